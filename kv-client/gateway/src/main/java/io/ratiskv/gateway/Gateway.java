@@ -14,6 +14,7 @@ import io.ratiskv.gateway.cluster.ClusterView;
 import io.ratiskv.gateway.etcd.EtcdApi;
 import io.ratiskv.gateway.etcd.WatchClients;
 import io.ratiskv.gateway.probes.Probes;
+import io.ratiskv.gateway.rest.RestApi;
 import io.ratiskv.gateway.rpc.GrpcTransport;
 import io.ratiskv.gateway.rpc.JsonTransport;
 import io.ratiskv.gateway.rpc.Methods;
@@ -118,7 +119,7 @@ final class Gateway implements AutoCloseable {
         RpcMetrics metrics = new RpcMetrics(registry);
         RequestHandler json = new JsonTransport(methods, cluster, metrics);
         RequestHandler probes = new Probes(cluster, registry);
-        RequestHandler rest = probes;
+        RequestHandler rest = new RestApi(slots, registry);
         HttpServerOptions options =
                 Listener.options(settings.listen().host(), settings.listen().port());
         settings.certificates().map(ListenerTls::open).ifPresent(tls -> tls.secure(options, vertx));

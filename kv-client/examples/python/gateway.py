@@ -1,0 +1,99 @@
+"""A small client of the HTTP API that retries safely at several gateways. It needs only the standard library."""
+
+import http.client
+import json
+import logging
+import random
+import time
+import urllib.parse
+import uuid
+
+# Less than the 10 minutes for which the cluster remembers an idempotency key.
+RETRY_SECONDS = 300
+# More than the 7 seconds after which a gateway gives up on the cluster.
+RESPONSE_SECONDS = 10
+TRANSIENT_STATUSES = {429, 502, 503, 504, 507}
+
+
+class Problem(Exception):
+    """An error that a retry cannot fix. `kind` is the end of its type, such as "delivery-gone"."""
+
+    def __init__(self, status, body):
+        fields = json.loads(body) if body.startswith(b"{") else {}
+        super().__init__(f"status {status}: {fields.get('detail', body)}")
+        self.kind = fields.get("type", "").rpartition(":")[2]
+
+
+class Gateways:
+    """Uses one gateway until a request fails, and then the next. Not thread-safe."""
+
+    def __init__(self, urls):
+        self._urls = [urllib.parse.urlsplit(url) for url in urls]
+        random.shuffle(self._urls)
+        self._connection = None
+
+    def declare(self, queue, **settings):
+        self._request("PUT", f"/v1/queues/{_quote(queue)}?ifAbsent=true", settings)
+
+    def get(self, key):
+        """Returns the key with its value and revision, or None."""
+        try:
+            return self._request("GET", f"/v1/keys/{_quote(key)}")
+        except Problem as problem:
+            if problem.kind == "key-not-found":
+                return None
+            raise
+
+    def commit(self, **parts):
+        # Every attempt has the same key, so the commit is applied once even if a response is lost.
+        return self._request("POST", "/v1/commit", parts, {"Idempotency-Key": str(uuid.uuid4())})
+
+    def receive(self, queue, **options):
+        # If a response is lost, its messages are delivered again after their timeout.
+        path = f"/v1/queues/{_quote(queue)}/receive"
+        return self._request("POST", path, options, wait=options.get("wait", 0))["messages"]
+
+    def _request(self, method, path, fields=None, headers=None, wait=0):
+        body = None if fields is None else json.dumps(fields).encode()
+        headers = {"Content-Type": "application/json", **(headers or {})}
+        deadline = time.monotonic() + RETRY_SECONDS
+        backoff = 0.05
+        while True:
+            try:
+                response = self._send(method, path, body, headers, wait + RESPONSE_SECONDS)
+                content = response.read()
+            except (OSError, http.client.HTTPException) as error:
+                failure, retry_after = repr(error), 0
+            else:
+                if response.status < 300:
+                    return json.loads(content)
+                if response.status not in TRANSIENT_STATUSES:
+                    raise Problem(response.status, content)
+                failure, retry_after = f"status {response.status}", int(response.getheader("Retry-After", "0"))
+            logging.warning("%s %s failed at %s: %s", method, path, self._urls[0].netloc, failure)
+            self._next_gateway()
+            pause = retry_after + random.uniform(0, backoff)
+            if time.monotonic() + pause > deadline:
+                raise TimeoutError(f"{method} {path} may or may not have been applied; last failure: {failure}")
+            time.sleep(pause)
+            backoff = min(2 * backoff, 2)
+
+    def _send(self, method, path, body, headers, timeout):
+        if self._connection is None:
+            url = self._urls[0]
+            kind = http.client.HTTPSConnection if url.scheme == "https" else http.client.HTTPConnection
+            self._connection = kind(url.netloc, timeout=RESPONSE_SECONDS)
+        if self._connection.sock is None:
+            self._connection.connect()
+        self._connection.sock.settimeout(timeout)
+        self._connection.request(method, path, body, headers)
+        return self._connection.getresponse()
+
+    def _next_gateway(self):
+        self._connection.close()
+        self._connection = None
+        self._urls.append(self._urls.pop(0))
+
+
+def _quote(name):
+    return urllib.parse.quote(name, safe="")

@@ -1,0 +1,166 @@
+package io.ratiskv.gateway.rest;
+
+import io.ratiskv.client.Bytes;
+import io.ratiskv.client.Compare;
+import io.ratiskv.client.Delete;
+import io.ratiskv.client.KeyRange;
+import io.ratiskv.client.KeyValue;
+import io.ratiskv.client.Op;
+import io.ratiskv.client.Put;
+import io.ratiskv.client.Range;
+import io.ratiskv.client.RangeResult;
+import io.ratiskv.client.Txn;
+import io.ratiskv.client.TxnResult;
+import io.ratiskv.gateway.call.RangeSlots;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Serves the routes of keys. The revision of a key is its entity tag. */
+final class KeyRoutes {
+    private static final int PAGE_KEYS_MAX = 100;
+
+    /** A page ends after the key with which it exceeds this size. */
+    private static final int PAGE_BYTES = 2 << 20;
+
+    private static final Pattern ENTITY_TAG = Pattern.compile("\"([1-9][0-9]*)\"");
+
+    /** The revision of the first page, and the next key. */
+    private static final Pattern CURSOR = Pattern.compile("([1-9][0-9]*)\\.((?:[0-9a-f][0-9a-f])++)");
+
+    private static final String IF_MATCH = "If-Match";
+    private static final String IF_NONE_MATCH = "If-None-Match";
+
+    /** What a conditional header accepts: any existing key if the revision is 0. */
+    private record Tag(long revision) {
+        static Optional<Tag> of(RestCall call, String header) {
+            return call.header(header).map(text -> {
+                Matcher tag = ENTITY_TAG.matcher(text);
+                if (!tag.matches() && !text.equals("*")) {
+                    throw Problem.invalid(header, "must be * or one revision in double quotes, as in ETag");
+                }
+                return new Tag(text.equals("*") ? 0 : Fields.parseInt64(header, tag.group(1)));
+            });
+        }
+
+        boolean matches(KeyValue entry) {
+            return revision == 0 || revision == entry.modRevision();
+        }
+
+        /** An absent key compares as revision 0. */
+        Compare compare(Bytes key, boolean mustMatch) {
+            boolean equal = mustMatch == (revision != 0);
+            return Compare.modRevision(KeyRange.key(key))
+                    .is(equal ? Compare.Relation.EQUAL : Compare.Relation.NOT_EQUAL, revision);
+        }
+    }
+
+    private KeyRoutes() {}
+
+    static CompletableFuture<Reply> get(RestCall call) {
+        Optional<Tag> wanted = Tag.of(call, IF_MATCH);
+        Optional<Tag> known = Tag.of(call, IF_NONE_MATCH);
+        return call.client().get(call.bytes("key")).thenApply(found -> {
+            KeyValue entry = found.orElseThrow(() -> new Problem(ProblemType.KEY_NOT_FOUND, "the key does not exist"));
+            if (wanted.isPresent() && !wanted.get().matches(entry)) {
+                throw preconditionFailed();
+            }
+            Reply reply = known.isPresent() && known.get().matches(entry)
+                    ? Reply.empty(304)
+                    : Reply.json(200, json -> write(json, entry));
+            return tagged(reply, entry.modRevision());
+        });
+    }
+
+    static CompletableFuture<Reply> put(RestCall call) {
+        Put put = CommitRoute.put(call.bytes("key"), call.body().allow("value", "valueBase64", "lease"));
+        return change(call, put)
+                .thenApply(result ->
+                        tagged(Reply.json(200, json -> json.int64("revision", result.revision())), result.revision()));
+    }
+
+    static CompletableFuture<Reply> delete(RestCall call) {
+        return change(call, Delete.key(call.bytes("key")))
+                .thenApply(result -> Reply.json(
+                        200,
+                        json -> json.int64("revision", result.revision())
+                                .count("deleted", result.delete(0).deleted())));
+    }
+
+    private static CompletableFuture<TxnResult> change(RestCall call, Op operation) {
+        List<Compare> conditions = new ArrayList<>();
+        Tag.of(call, IF_MATCH).ifPresent(tag -> conditions.add(tag.compare(call.bytes("key"), true)));
+        Tag.of(call, IF_NONE_MATCH).ifPresent(tag -> conditions.add(tag.compare(call.bytes("key"), false)));
+        return call.commit(new Txn(conditions, List.of(operation), List.of())).thenApply(result -> {
+            if (!result.succeeded()) {
+                throw preconditionFailed();
+            }
+            return result;
+        });
+    }
+
+    static CompletableFuture<Reply> list(RestCall call, RangeSlots slots) {
+        Bytes prefix = call.parameter("prefix").orElse(Bytes.EMPTY);
+        long limit = call.textParameter("limit")
+                .map(text -> Fields.parseInt64("limit", text))
+                .orElse((long) PAGE_KEYS_MAX);
+        if (limit < 1 || limit > PAGE_KEYS_MAX) {
+            throw Problem.invalid("limit", "must be 1 to " + PAGE_KEYS_MAX);
+        }
+        Range range = call.textParameter("cursor")
+                .map(cursor -> rest(prefix, cursor))
+                .orElse(Range.of(KeyRange.prefix(prefix)));
+        return slots.read(call.transport(), () -> call.client().page(range.limit(limit)))
+                .thenApply(KeyRoutes::page);
+    }
+
+    private static Range rest(Bytes prefix, String text) {
+        Matcher cursor = CURSOR.matcher(text);
+        Bytes next = cursor.matches() ? Bytes.of(HexFormat.of().parseHex(cursor.group(2))) : Bytes.EMPTY;
+        if (next.isEmpty() || !next.startsWith(prefix)) {
+            throw Problem.invalid("cursor", "is not from a page of this prefix");
+        }
+        return Range.of(new KeyRange(next, KeyRange.prefix(prefix).end()))
+                .atRevision(Fields.parseInt64("cursor", cursor.group(1)));
+    }
+
+    private static Reply page(RangeResult found) {
+        List<KeyValue> entries = found.entries();
+        int count = 0;
+        for (long bytes = 0; count < entries.size() && bytes < PAGE_BYTES; count++) {
+            bytes += entries.get(count).key().length()
+                    + entries.get(count).value().length();
+        }
+        List<KeyValue> page = entries.subList(0, count);
+        Optional<Bytes> next =
+                count < entries.size() ? Optional.of(entries.get(count).key()) : found.nextKey();
+        return Reply.json(200, json -> {
+            json.int64("revision", found.revision()).objects("keys", page, KeyRoutes::write);
+            next.ifPresent(key ->
+                    json.text("cursor", found.revision() + "." + HexFormat.of().formatHex(key.toArray())));
+        });
+    }
+
+    private static void write(JsonWriter json, KeyValue entry) {
+        json.bytes("key", entry.key())
+                .bytes("value", entry.value())
+                .int64("revision", entry.modRevision())
+                .int64("createRevision", entry.createRevision())
+                .int64("version", entry.version());
+        if (entry.lease() != 0) {
+            json.int64("lease", entry.lease());
+        }
+    }
+
+    private static Reply tagged(Reply reply, long revision) {
+        return reply.with("ETag", "\"" + revision + "\"");
+    }
+
+    private static Problem preconditionFailed() {
+        return new Problem(ProblemType.PRECONDITION_FAILED, "the key does not satisfy If-Match or If-None-Match");
+    }
+}

@@ -1,0 +1,148 @@
+package io.ratiskv.gateway.rest;
+
+import io.ratiskv.client.CompactedException;
+import io.ratiskv.client.DeliveryGoneException;
+import io.ratiskv.client.DuplicateMessageException;
+import io.ratiskv.client.FenceException;
+import io.ratiskv.client.InvalidRequestException;
+import io.ratiskv.client.KvException;
+import io.ratiskv.client.LeaseNotFoundException;
+import io.ratiskv.client.LimitReachedException;
+import io.ratiskv.client.OutOfSpaceException;
+import io.ratiskv.client.Outcome;
+import io.ratiskv.client.OverloadedException;
+import io.ratiskv.client.PermissionDeniedException;
+import io.ratiskv.client.ProtocolMismatchException;
+import io.ratiskv.client.QueueFullException;
+import io.ratiskv.client.QueueNotEmptyException;
+import io.ratiskv.client.QueueNotFoundException;
+import io.ratiskv.client.RejectedException;
+import io.ratiskv.client.ServerFaultException;
+import io.ratiskv.client.TooLargeException;
+import java.time.Duration;
+
+/** An error response as RFC 9457 defines it, with the outcome of the request. */
+final class Problem extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+
+    /** The field with which members refuse an idempotency key that was used for another transaction. */
+    private static final String REUSED_KEY = "txn.idempotency_key";
+
+    /** An invalid name can be as long as the request. */
+    private static final int TEXT_CHARS_MAX = 1_000;
+
+    private final ProblemType type;
+    private final String field;
+    private final Outcome outcome;
+    private final Duration retryAfter;
+
+    Problem(ProblemType type, String detail) {
+        this(type, "", detail, Outcome.NOT_APPLIED, Duration.ZERO);
+    }
+
+    private Problem(ProblemType type, String field, String detail, Outcome outcome, Duration retryAfter) {
+        super(detail, null, false, false);
+        this.type = type;
+        this.field = field;
+        this.outcome = outcome;
+        this.retryAfter = retryAfter;
+    }
+
+    /** @param field a JSON field such as {@code puts[0].key}, a parameter or a header; empty for the whole body */
+    static Problem invalid(String field, String why) {
+        return about(ProblemType.INVALID_REQUEST, field, why);
+    }
+
+    static Problem about(ProblemType type, String field, String why) {
+        String name = shortened(field);
+        return new Problem(
+                type, name, (name.isEmpty() ? "the body" : name) + ": " + why, Outcome.NOT_APPLIED, Duration.ZERO);
+    }
+
+    /** Reports what the client or a member found invalid, under the name that the caller knows. */
+    static Problem of(InvalidRequestException invalid, String field) {
+        String message = String.valueOf(invalid.getMessage());
+        String prefix = invalid.field() + ": ";
+        int at = message.lastIndexOf(prefix);
+        String why = at < 0 ? message : message.substring(at + prefix.length());
+        if (invalid instanceof TooLargeException) {
+            return about(ProblemType.TOO_LARGE, field, why);
+        }
+        return invalid.field().equals(REUSED_KEY)
+                ? about(ProblemType.IDEMPOTENCY_KEY_REUSED, RestCall.IDEMPOTENCY_KEY, why)
+                : invalid(field, why);
+    }
+
+    static Problem of(KvException failure) {
+        if (failure instanceof InvalidRequestException invalid) {
+            return of(invalid, Fields.nameOf(invalid));
+        }
+        return new Problem(
+                typeOf(failure),
+                "",
+                String.valueOf(failure.getMessage()),
+                failure.outcome(),
+                failure instanceof OverloadedException overloaded ? overloaded.retryAfter() : Duration.ZERO);
+    }
+
+    /** A defect of the gateway, which may have happened after a write. */
+    static Problem internal() {
+        return new Problem(ProblemType.INTERNAL, "", "the gateway failed; see its log", Outcome.UNKNOWN, Duration.ZERO);
+    }
+
+    private static ProblemType typeOf(KvException failure) {
+        if (failure.outcome() == Outcome.UNKNOWN) {
+            return ProblemType.OUTCOME_UNKNOWN;
+        } else if (failure instanceof RejectedException rejected) {
+            return typeOfRejection(rejected);
+        } else if (failure instanceof OutOfSpaceException) {
+            return ProblemType.OUT_OF_SPACE;
+        } else if (failure instanceof OverloadedException) {
+            return ProblemType.TOO_MANY_REQUESTS;
+        } else if (failure instanceof ProtocolMismatchException) {
+            return ProblemType.UNSUPPORTED;
+        }
+        return failure instanceof ServerFaultException ? ProblemType.INTERNAL : ProblemType.UNAVAILABLE;
+    }
+
+    private static ProblemType typeOfRejection(RejectedException rejected) {
+        if (rejected instanceof PermissionDeniedException) {
+            return ProblemType.PERMISSION_DENIED;
+        } else if (rejected instanceof QueueNotFoundException) {
+            return ProblemType.QUEUE_NOT_FOUND;
+        } else if (rejected instanceof LeaseNotFoundException) {
+            return ProblemType.LEASE_NOT_FOUND;
+        } else if (rejected instanceof DuplicateMessageException) {
+            return ProblemType.DUPLICATE_MESSAGE;
+        } else if (rejected instanceof QueueNotEmptyException) {
+            return ProblemType.QUEUE_NOT_EMPTY;
+        } else if (rejected instanceof FenceException) {
+            return ProblemType.FENCED;
+        } else if (rejected instanceof DeliveryGoneException) {
+            return ProblemType.DELIVERY_GONE;
+        } else if (rejected instanceof CompactedException) {
+            return ProblemType.COMPACTED;
+        } else if (rejected instanceof QueueFullException) {
+            return ProblemType.QUEUE_FULL;
+        }
+        return rejected instanceof LimitReachedException ? ProblemType.TOO_MANY_REQUESTS : ProblemType.INVALID_REQUEST;
+    }
+
+    private static String shortened(String text) {
+        return text.length() > TEXT_CHARS_MAX ? text.substring(0, TEXT_CHARS_MAX) + "..." : text;
+    }
+
+    Reply reply() {
+        Reply reply = Reply.json(type.status, json -> {
+                    json.text("type", type.uri())
+                            .text("title", type.title)
+                            .count("status", type.status)
+                            .text("detail", String.valueOf(getMessage()))
+                            .text("outcome", Fields.word(outcome))
+                            .textUnlessEmpty("field", field);
+                })
+                .with("Content-Type", "application/problem+json");
+        long seconds = Math.max(1, retryAfter.plusMillis(999).toSeconds());
+        return type.isTransient() ? reply.with("Retry-After", Long.toString(seconds)) : reply;
+    }
+}

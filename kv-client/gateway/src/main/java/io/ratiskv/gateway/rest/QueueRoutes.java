@@ -1,0 +1,155 @@
+package io.ratiskv.gateway.rest;
+
+import io.ratiskv.client.Binding;
+import io.ratiskv.client.Message;
+import io.ratiskv.client.QueueDetails;
+import io.ratiskv.client.QueueInfo;
+import io.ratiskv.client.QueueSpec;
+import io.ratiskv.client.Settlement;
+import io.ratiskv.client.Txn;
+import java.math.BigDecimal;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+
+/** Serves the routes of queues, topics and receipts, except for receiving. */
+final class QueueRoutes {
+    private static final Duration DEDUPE_TIME_MAX = Duration.ofDays(7);
+
+    private QueueRoutes() {}
+
+    static CompletableFuture<Reply> define(RestCall call) {
+        QueueSpec spec = spec(call.text("queue"), call.body());
+        return (call.flag("ifAbsent")
+                        ? call.queues().declare(spec)
+                        : call.queues().define(spec))
+                .thenApply(QueueRoutes::created);
+    }
+
+    private static QueueSpec spec(String name, Fields json) {
+        json.allow(
+                "messagesMax",
+                "bytesMax",
+                "overflow",
+                "failuresMax",
+                "backoff",
+                "handlerTime",
+                "timeToLive",
+                "keepExpired",
+                "deadLetterQueue",
+                "holdGroups",
+                "dedupeTime");
+        QueueSpec limited = json.checked("queue", () -> QueueSpec.of(name))
+                .messagesMax(json.integer("messagesMax", 1, Integer.MAX_VALUE, 0))
+                .bytesMax(json.int64("bytesMax"))
+                .overflow(json.choice("overflow", QueueSpec.Overflow.REFUSE))
+                .failuresMax(json.integer("failuresMax", 1, Integer.MAX_VALUE, 0))
+                .handlerTime(json.seconds("handlerTime", Fields.TIME_MAX))
+                .dedupeTime(json.seconds("dedupeTime", DEDUPE_TIME_MAX));
+        QueueSpec spec = json.checked("deadLetterQueue", () -> limited.deadLetterQueue(json.text("deadLetterQueue")));
+        spec = json.flag("keepExpired") ? spec.keepingExpired() : spec;
+        spec = json.flag("holdGroups") ? spec.holdingGroups() : spec;
+        spec = json.has("timeToLive") ? spec.timeToLive(json.seconds("timeToLive", Fields.TIME_MAX)) : spec;
+        return json.has("backoff")
+                ? withBackoff(spec, json.object("backoff").allow("first", "max", "multiplier"))
+                : spec;
+    }
+
+    private static QueueSpec withBackoff(QueueSpec spec, Fields json) {
+        Duration first = json.positiveSeconds("first");
+        Duration max = json.positiveSeconds("max");
+        if (max.compareTo(first) < 0) {
+            throw Problem.invalid(json.path("max"), "must not be less than first");
+        }
+        return json.checked("multiplier", () -> spec.backoff(first, max, json.number("multiplier")));
+    }
+
+    static CompletableFuture<Reply> status(RestCall call) {
+        return call.queues()
+                .details(call.text("queue"))
+                .thenApply(details -> Reply.json(200, json -> write(json, details)));
+    }
+
+    private static void write(JsonWriter json, QueueDetails details) {
+        QueueInfo info = details.info();
+        json.text("name", info.name())
+                .flag("paused", info.paused())
+                .count("ready", info.ready())
+                .count("delayed", info.delayed())
+                .count("held", info.held())
+                .count("bytes", info.bytes())
+                .seconds("oldestReady", info.oldestReady())
+                .count("heldGroups", info.heldGroups())
+                .count("consumers", info.consumers())
+                .object("settings", settings -> write(settings, info.spec()))
+                .objects(
+                        "bindings",
+                        details.bindings(),
+                        (one, binding) -> one.text("topic", binding.topic()).text("pattern", binding.pattern()));
+    }
+
+    /** Writes what {@link #spec} reads. */
+    private static void write(JsonWriter json, QueueSpec spec) {
+        QueueSpec.Backoff backoff = spec.backoff().orElse(QueueSpec.Backoff.DEFAULT);
+        json.count("messagesMax", spec.messagesMax())
+                .int64("bytesMax", spec.bytesMax())
+                .text("overflow", Fields.word(spec.overflow()))
+                .count("failuresMax", spec.failuresMax())
+                .object(
+                        "backoff",
+                        one -> one.seconds("first", backoff.first())
+                                .seconds("max", backoff.max())
+                                .decimal("multiplier", BigDecimal.valueOf(backoff.multiplier())))
+                .seconds("handlerTime", spec.handlerTime())
+                .seconds("timeToLive", spec.timeToLive().orElse(Duration.ZERO))
+                .flag("keepExpired", spec.keepsExpired())
+                .textUnlessEmpty("deadLetterQueue", spec.deadLetterQueue())
+                .flag("holdGroups", spec.holdsGroups())
+                .seconds("dedupeTime", spec.dedupeTime());
+    }
+
+    static CompletableFuture<Reply> delete(RestCall call) {
+        String queue = call.text("queue");
+        CompletableFuture<?> deleted = call.flag("force")
+                ? call.queues().deleteWithMessages(queue)
+                : call.queues().delete(queue);
+        return deleted.thenApply(any -> Reply.empty(204));
+    }
+
+    static CompletableFuture<Reply> bind(RestCall call) {
+        call.body().allow();
+        String pattern = call.textParameter("pattern").orElse(Binding.ALL);
+        CompletableFuture<Boolean> bound = pattern.equals(Binding.ALL)
+                ? call.queues().bind(call.text("topic"), call.text("queue"))
+                : call.queues().bind(call.text("topic"), call.text("queue"), pattern);
+        return bound.thenApply(QueueRoutes::created);
+    }
+
+    static CompletableFuture<Reply> unbind(RestCall call) {
+        return call.textParameter("pattern")
+                .map(pattern -> call.queues().unbind(call.text("topic"), call.text("queue"), pattern))
+                .orElseGet(() -> call.queues().unbind(call.text("topic"), call.text("queue")))
+                .thenApply(any -> Reply.empty(204));
+    }
+
+    static CompletableFuture<Reply> sendToQueue(RestCall call) {
+        return send(call, Message.to(call.text("queue")));
+    }
+
+    static CompletableFuture<Reply> sendToTopic(RestCall call) {
+        return send(call, Message.toTopic(call.text("topic")));
+    }
+
+    private static CompletableFuture<Reply> send(RestCall call, Message empty) {
+        return call.commit(Txn.of(Messages.read(empty, call.body())))
+                .thenApply(result -> Reply.json(200, json -> Messages.writeSent(json, result.send(0))));
+    }
+
+    static CompletableFuture<Reply> settle(RestCall call, Settlement.Kind kind) {
+        return call.commit(Txn.of(Messages.settlement(call.text("receipt"), kind, call.body())))
+                .thenApply(result -> Reply.empty(204));
+    }
+
+    private static Reply created(boolean created) {
+        return Reply.json(created ? 201 : 200, json -> json.flag("created", created));
+    }
+}

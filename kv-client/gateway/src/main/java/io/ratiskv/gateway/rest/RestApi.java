@@ -1,0 +1,189 @@
+package io.ratiskv.gateway.rest;
+
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.Timer;
+import io.ratiskv.client.KvException;
+import io.ratiskv.client.Settlement;
+import io.ratiskv.gateway.call.BodyTooLargeException;
+import io.ratiskv.gateway.call.BusyException;
+import io.ratiskv.gateway.call.Call;
+import io.ratiskv.gateway.call.RangeSlots;
+import io.ratiskv.gateway.call.RequestHandler;
+import io.ratiskv.gateway.users.AuthenticationException;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpHeaders;
+import io.vertx.core.http.HttpServerResponse;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Routes the requests under {@code /v1}, and turns their results and failures into responses. Thread-safe. */
+public final class RestApi implements RequestHandler {
+    /** A commit of two values or three messages of the largest size, in Base64. */
+    private static final int BODY_BYTES_MAX = 5 << 20;
+
+    private static final String OPENAPI_PATH = "/v1/openapi.json";
+    private static final Pattern JSON_TYPE =
+            Pattern.compile("application/json\\s*(;\\s*charset=(\"?)utf-8\\2)?", Pattern.CASE_INSENSITIVE);
+    private static final Logger LOG = LoggerFactory.getLogger(RestApi.class);
+
+    private record Series(String route, int status) {}
+
+    private final List<Route> routes;
+    private final MeterRegistry registry;
+    private final Map<Series, Timer> timers = new ConcurrentHashMap<>();
+
+    public RestApi(RangeSlots slots, MeterRegistry registry) {
+        LongPolls polls = new LongPolls();
+        this.registry = registry;
+        this.routes = routes(slots, polls);
+        Gauge.builder("ratiskv.gateway.polls.waiting", polls::waiting)
+                .description("Long polls that wait for messages")
+                .register(registry);
+    }
+
+    static List<Route> routes(RangeSlots slots, LongPolls polls) {
+        Reply openApi = Reply.of(200, openApi());
+        List<Route> routes = new ArrayList<>(List.of(
+                Route.of("POST", "/v1/commit", CommitRoute::serve),
+                Route.of("GET", "/v1/keys", call -> KeyRoutes.list(call, slots), "prefix", "limit", "cursor"),
+                Route.of("GET", "/v1/keys/{key}", KeyRoutes::get),
+                Route.of("PUT", "/v1/keys/{key}", KeyRoutes::put),
+                Route.of("DELETE", "/v1/keys/{key}", KeyRoutes::delete),
+                Route.of("GET", "/v1/queues/{queue}", QueueRoutes::status),
+                Route.of("PUT", "/v1/queues/{queue}", QueueRoutes::define, "ifAbsent"),
+                Route.of("DELETE", "/v1/queues/{queue}", QueueRoutes::delete, "force"),
+                Route.of("POST", "/v1/queues/{queue}/messages", QueueRoutes::sendToQueue),
+                Route.of("POST", "/v1/queues/{queue}/receive", polls::serve),
+                Route.of("POST", "/v1/topics/{topic}/messages", QueueRoutes::sendToTopic),
+                Route.of("PUT", "/v1/topics/{topic}/bindings/{queue}", QueueRoutes::bind, "pattern"),
+                Route.of("DELETE", "/v1/topics/{topic}/bindings/{queue}", QueueRoutes::unbind, "pattern"),
+                Route.of("GET", OPENAPI_PATH, call -> CompletableFuture.completedFuture(openApi))));
+        for (Settlement.Kind kind : Settlement.Kind.values()) {
+            routes.add(Route.of(
+                    "POST", "/v1/receipts/{receipt}/" + Fields.word(kind), call -> QueueRoutes.settle(call, kind)));
+        }
+        return List.copyOf(routes);
+    }
+
+    static byte[] openApi() {
+        try (InputStream in = Objects.requireNonNull(RestApi.class.getResourceAsStream("openapi.json"))) {
+            return in.readAllBytes();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    @Override
+    public void handle(Call call) {
+        long startNanos = System.nanoTime();
+        String path = call.request().path();
+        List<String> allowed = new ArrayList<>();
+        for (Route route : routes) {
+            Optional<Map<String, String>> parameters = route.match(path);
+            if (parameters.isPresent()
+                    && route.method().equals(call.request().method().name())) {
+                call.resume(serve(call, route, parameters.get()))
+                        .exceptionally(RestApi::replyTo)
+                        .thenAccept(reply -> respond(call, reply, route.method() + " " + route.path(), startNanos))
+                        .exceptionally(failure -> {
+                            LOG.error("Could not send a response", failure);
+                            call.request().connection().close();
+                            return null;
+                        });
+                return;
+            }
+            parameters.ifPresent(any -> allowed.add(route.method()));
+        }
+        String methods = String.join(", ", allowed);
+        Reply reply = allowed.isEmpty()
+                ? new Problem(ProblemType.ROUTE_NOT_FOUND, OPENAPI_PATH + " lists the routes").reply()
+                : new Problem(ProblemType.METHOD_NOT_ALLOWED, "use " + methods)
+                        .reply()
+                        .with("Allow", methods);
+        respond(call, reply, "unknown", startNanos);
+    }
+
+    private static CompletableFuture<Reply> serve(Call call, Route route, Map<String, String> parameters) {
+        // A web page cannot send this type to another origin without asking first.
+        String type = call.request().getHeader(HttpHeaders.CONTENT_TYPE);
+        if (route.hasBody() && (type == null || !JSON_TYPE.matcher(type).matches())) {
+            return CompletableFuture.failedFuture(
+                    Problem.about(ProblemType.UNSUPPORTED_MEDIA_TYPE, "Content-Type", "must be application/json"));
+        }
+        return call.readBody(route.hasBody() ? BODY_BYTES_MAX : 0).thenCompose(body -> {
+            call.admit();
+            CompletableFuture<?> identified =
+                    route.path().equals(OPENAPI_PATH) ? CompletableFuture.completedFuture(null) : call.authenticate();
+            return identified.thenCompose(
+                    any -> route.handler().apply(new RestCall(call, route, parameters, body.getBytes())));
+        });
+    }
+
+    private static Reply replyTo(Throwable wrapped) {
+        Throwable failure = Call.cause(wrapped);
+        String message = String.valueOf(failure.getMessage());
+        if (failure instanceof Problem problem) {
+            return problem.reply();
+        } else if (failure instanceof KvException fromClient) {
+            return Problem.of(fromClient).reply();
+        } else if (failure instanceof BusyException) {
+            return new Problem(ProblemType.TOO_MANY_REQUESTS, message).reply();
+        } else if (failure instanceof BodyTooLargeException) {
+            return new Problem(ProblemType.TOO_LARGE, message).reply();
+        } else if (failure instanceof AuthenticationException) {
+            return new Problem(ProblemType.UNAUTHENTICATED, message)
+                    .reply()
+                    .with("WWW-Authenticate", "Bearer realm=\"ratis-kv\"");
+        }
+        LOG.error("A request failed unexpectedly", failure);
+        return Problem.internal().reply();
+    }
+
+    private void respond(Call call, Reply reply, String route, long startNanos) {
+        if (call.isEnded()) {
+            reply.undelivered().run();
+            return;
+        }
+        Reply sent = reply;
+        // Only reads and polls have responses that are large enough to be refused.
+        if (reply.status() == 200 && !call.hasRoomForResponse(reply.body().length)) {
+            reply.undelivered().run();
+            sent = new Problem(
+                            ProblemType.TOO_MANY_REQUESTS,
+                            "the gateway has no memory for the response (gateway.response-bytes)")
+                    .reply();
+        }
+        HttpServerResponse response = call.request().response().setStatusCode(sent.status());
+        sent.headers().forEach(response::putHeader);
+        response.putHeader(HttpHeaders.CACHE_CONTROL, "no-store").putHeader("X-Content-Type-Options", "nosniff");
+        byte[] body = sent.body();
+        if (body.length > 0) {
+            Runnable undelivered = sent.undelivered();
+            response.putHeader(HttpHeaders.CONTENT_LENGTH, Integer.toString(body.length));
+            call.sending(body.length, response.write(Buffer.buffer(body))).onFailure(gone -> undelivered.run());
+        }
+        response.end();
+        timers.computeIfAbsent(new Series(route, sent.status()), this::timer)
+                .record(System.nanoTime() - startNanos, TimeUnit.NANOSECONDS);
+    }
+
+    private Timer timer(Series series) {
+        return Timer.builder("ratiskv.gateway.http.requests")
+                .description("Completed requests of the HTTP API")
+                .tags("route", series.route(), "status", Integer.toString(series.status()))
+                .register(registry);
+    }
+}

@@ -1,0 +1,114 @@
+package io.ratiskv.gateway.rest;
+
+import io.ratiskv.client.AsyncKv;
+import io.ratiskv.client.AsyncKvClient;
+import io.ratiskv.client.AsyncQueues;
+import io.ratiskv.client.Bytes;
+import io.ratiskv.client.Fence;
+import io.ratiskv.client.Txn;
+import io.ratiskv.client.TxnResult;
+import io.ratiskv.gateway.call.Call;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** An authenticated request to one {@link Route}. Thread: the event loop of its connection. */
+final class RestCall {
+    static final String IDEMPOTENCY_KEY = "Idempotency-Key";
+
+    /** The standard has the key in double quotes, and most clients send it without. */
+    private static final Pattern KEY = Pattern.compile("(\"?)([!#-~][ !#-~]{0,254})\\1");
+
+    private final Call call;
+    private final Map<String, String> path;
+    private final Map<String, Bytes> query;
+    private byte[] body;
+
+    RestCall(Call call, Route route, Map<String, String> path, byte[] body) {
+        this.call = call;
+        this.path = path;
+        this.query = UrlText.query(call.request().query(), route.query());
+        this.body = body;
+    }
+
+    /** Returns the underlying call, for its timers and its memory. */
+    Call transport() {
+        return call;
+    }
+
+    AsyncKvClient client() {
+        return call.db();
+    }
+
+    AsyncQueues queues() {
+        return call.db().queues();
+    }
+
+    /** Returns a parameter of the path, which is never empty. */
+    Bytes bytes(String name) {
+        Bytes bytes = UrlText.bytes(name, Objects.requireNonNull(path.get(name), name));
+        if (bytes.isEmpty()) {
+            throw Problem.invalid(name, "is empty");
+        }
+        return bytes;
+    }
+
+    /** Like {@link #bytes}, for a name. */
+    String text(String name) {
+        return UrlText.text(name, bytes(name));
+    }
+
+    /** Returns a parameter of the query. */
+    Optional<Bytes> parameter(String name) {
+        return Optional.ofNullable(query.get(name));
+    }
+
+    Optional<String> textParameter(String name) {
+        return parameter(name).map(bytes -> UrlText.text(name, bytes));
+    }
+
+    /** Returns false if the query does not have the parameter. */
+    boolean flag(String name) {
+        String text = textParameter(name).orElse("false");
+        if (!text.equals("true") && !text.equals("false")) {
+            throw Problem.invalid(name, "must be true or false");
+        }
+        return text.equals("true");
+    }
+
+    Optional<String> header(String name) {
+        List<String> values = call.request().headers().getAll(name);
+        if (values.size() > 1) {
+            throw Problem.invalid(name, "occurs twice");
+        }
+        return values.stream().findFirst();
+    }
+
+    /** Parses the body, and may be called once. */
+    Fields body() {
+        byte[] json = body;
+        body = new byte[0];
+        // The parsed values, and the request to the member.
+        call.reserve(2L * json.length);
+        return JsonReader.read(json);
+    }
+
+    /** Runs the transaction as the caller, with the request's idempotency key if it has one. */
+    CompletableFuture<TxnResult> commit(Txn txn, Fence... fences) {
+        AsyncKv db = client().withFences(fences);
+        return header(IDEMPOTENCY_KEY).map(key -> db.txn(txn, unquoted(key))).orElseGet(() -> db.txn(txn));
+    }
+
+    private static String unquoted(String header) {
+        Matcher key = KEY.matcher(header);
+        if (!key.matches()) {
+            throw Problem.invalid(
+                    IDEMPOTENCY_KEY, "must be 1 to 255 printable ASCII characters other than double quotes");
+        }
+        return key.group(2);
+    }
+}

@@ -1,0 +1,14 @@
+/**
+ * The JSON API under {@code /v1}: keys, commits, queues and receipts. Start with {@link io.ratiskv.gateway.rest.RestApi}.
+ *
+ * <p>Invariant: no state outlives a request. Members keep deliveries and idempotency keys, so any gateway can serve a
+ * caller's next request, and every request reaches the members as its caller.
+ *
+ * <p>Invariant: {@code openapi.json} describes exactly the routes of {@code RestApi}.
+ *
+ * <p>Not here: etcd's JSON ({@code rpc}); the checks of {@code Host} and {@code Origin} ({@code server}).
+ */
+@NullMarked
+package io.ratiskv.gateway.rest;
+
+import org.jspecify.annotations.NullMarked;
