@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonLocation;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.JsonStreamContext;
 import com.fasterxml.jackson.core.JsonToken;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -35,8 +36,6 @@ final class JsonReader {
 
     private final JsonParser in;
     private int values;
-    /** The field that was begun last, for syntax errors. */
-    private String reading = "";
 
     /** A number as it was written. */
     record Numeral(String text) {}
@@ -68,7 +67,6 @@ final class JsonReader {
                 throw Problem.invalid("", "must be a JSON object");
             }
             Object root = value("", 1);
-            reading = "";
             if (in.nextToken() != null) {
                 throw Problem.invalid("", "continues after its JSON object");
             }
@@ -76,12 +74,23 @@ final class JsonReader {
         } catch (JsonProcessingException malformed) {
             JsonLocation at = in.currentLocation();
             throw Problem.invalid(
-                    reading, "is not valid JSON near line " + at.getLineNr() + ", column " + at.getColumnNr());
+                    pathOf(in.getParsingContext()),
+                    "is not valid JSON near line " + at.getLineNr() + ", column " + at.getColumnNr());
         }
     }
 
+    private static String pathOf(JsonStreamContext at) {
+        if (at.inRoot()) {
+            return "";
+        }
+        String parent = pathOf(at.getParent());
+        if (at.inArray()) {
+            return parent + "[" + at.getCurrentIndex() + "]";
+        }
+        return at.hasCurrentName() ? Fields.join(parent, at.getCurrentName()) : parent;
+    }
+
     private Object value(String path, int depth) throws IOException {
-        reading = path;
         JsonToken token = in.currentToken();
         if (++values > VALUES_MAX) {
             throw Problem.about(ProblemType.TOO_LARGE, "", "has more than " + VALUES_MAX + " JSON values");
@@ -110,12 +119,12 @@ final class JsonReader {
         Map<String, Object> fields = new LinkedHashMap<>();
         while (in.nextToken() == JsonToken.FIELD_NAME) {
             String name = text(path, in.currentName());
-            reading = Fields.join(path, name);
+            String field = Fields.join(path, name);
             if (fields.containsKey(name)) {
-                throw Problem.invalid(reading, "occurs twice");
+                throw Problem.invalid(field, "occurs twice");
             }
             in.nextToken();
-            fields.put(name, value(reading, depth + 1));
+            fields.put(name, value(field, depth + 1));
         }
         return fields;
     }

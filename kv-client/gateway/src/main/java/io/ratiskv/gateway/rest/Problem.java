@@ -75,7 +75,7 @@ final class Problem extends RuntimeException {
 
     static Problem of(KvException failure) {
         if (failure instanceof InvalidRequestException invalid) {
-            return of(invalid, Fields.nameOf(invalid));
+            return of(invalid, invalid.field().equals("request") ? "" : Fields.nameOf(invalid));
         }
         return new Problem(
                 typeOf(failure),

@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
 
 /** Routes the requests under {@code /v1}, and turns their results and failures into responses. Thread-safe. */
 public final class RestApi implements RequestHandler {
-    /** A commit of two values or three messages of the largest size, in Base64. */
+    /** The largest request that a member accepts by default, as text that its escapes make three times as long. */
     private static final int BODY_BYTES_MAX = 5 << 20;
 
     private static final String OPENAPI_PATH = "/v1/openapi.json";

@@ -1,0 +1,530 @@
+package io.ratiskv.jepsen.gateway;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.ratiskv.client.KeyRange;
+import io.ratiskv.client.KvClient;
+import io.ratiskv.client.Message;
+import io.ratiskv.jepsen.cluster.ClusterSpec;
+import io.ratiskv.jepsen.cluster.GatewayProcess;
+import io.ratiskv.jepsen.cluster.LocalCluster;
+import io.ratiskv.jepsen.cluster.Member;
+import io.ratiskv.jepsen.cluster.Poll;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.net.http.HttpClient;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The HTTP API at two gateways of one member. Each test has its own keys and queues. */
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+class HttpApiIT {
+    private static final Duration WAIT = Duration.ofSeconds(60);
+    private static final String COMMIT = "POST /v1/commit";
+    private static final String KEY = "Idempotency-Key";
+    private static final String POLLS = "ratiskv_gateway_polls_waiting";
+    private static final Deque<AutoCloseable> OPEN = new ArrayDeque<>();
+
+    private static Member member;
+    private static KvClient db;
+    private static GatewayProcess gateway;
+    private static GatewayProcess small;
+    private static RestClient api;
+    private static RestClient other;
+
+    @BeforeAll
+    static void start() {
+        member = opened(LocalCluster.start(ClusterSpec.named("http-api").members(1)))
+                .members()
+                .get(0);
+        gateway = opened(GatewayProcess.start(member));
+        small = opened(GatewayProcess.start(member, "--gateway.response-bytes=1MiB"));
+        db = opened(
+                KvClient.builder().endpoints(member.endpoint()).deadline(WAIT).build());
+        api = new RestClient(HttpClient.newBuilder(), gateway.url());
+        other = api.at(small.url());
+    }
+
+    private static <T extends AutoCloseable> T opened(T resource) {
+        OPEN.push(resource);
+        return resource;
+    }
+
+    @AfterAll
+    static void stop() throws Exception {
+        while (!OPEN.isEmpty()) {
+            OPEN.pop().close();
+        }
+    }
+
+    /** It runs first, because the manual shows the revisions and ids of a new cluster. */
+    @Test
+    @Order(1)
+    void the_examples_of_the_manual_print_what_it_shows() throws IOException {
+        Programs.require("curl", "--version");
+        Programs.require("jq", "--version");
+        StringBuilder script = new StringBuilder("export no_proxy=127.0.0.1\n");
+        StringBuilder shown = new StringBuilder();
+        Pattern.compile("(?s)```console\n(.*?)```")
+                .matcher(Files.readString(Path.of("../../docs/http-api.md")))
+                .results()
+                .flatMap(block -> block.group(1).lines())
+                .forEach(line -> {
+                    boolean typed = line.startsWith("$ ") || line.startsWith("> ");
+                    (typed ? script : shown)
+                            .append(typed ? line.substring(2) : line)
+                            .append('\n');
+                });
+
+        assertThat(Programs.run(script.toString().replace("http://127.0.0.1:2379", gateway.url()), "bash", "-e"))
+                .isEqualTo(new Programs.Result(0, shown.toString(), ""));
+    }
+
+    @Test
+    @Order(Integer.MAX_VALUE)
+    void the_other_tests_have_used_all_of_the_openapi_file_and_left_no_memory_reserved() {
+        api.ok("GET /v1/openapi.json", "");
+
+        assertThat(api.contract().unused()).isEmpty();
+        await("the memory to be released", () -> api.gauge("ratiskv_gateway_memory_used_bytes") < 4_096);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "p/a/b|p/a/b",
+                "p%2Fslash|p/slash",
+                "p/100%25|p/100%",
+                "p/%252F|p/%2F",
+                "p//../x/./|p//../x/./",
+                "..|..",
+                "p/a+b%20c%3F|p/a+b c?",
+                "p/%C3%A4|p/\u00e4"
+            })
+    void a_path_is_decoded_once_and_not_normalized(String path, String key) {
+        api.ok("PUT /v1/keys/" + path, "{'value': 'v'}");
+
+        assertThat(db.get(key)).isPresent();
+        assertThat(api.ok("GET /v1/keys/" + path, "").at("/key")).isEqualTo(key);
+    }
+
+    @Test
+    void bytes_that_are_not_text_travel_in_base64_and_a_lease_id_as_a_string() {
+        long lease = db.leases().grantOnce(WAIT, Long.MAX_VALUE);
+        api.ok("PUT /v1/keys/%FF%00", "{'valueBase64': 'wK8=', 'lease': '" + lease + "'}");
+
+        RestClient.Response read = api.ok("GET /v1/keys/%ff%00", "");
+        assertThat(List.of(read.at("/keyBase64"), read.at("/valueBase64"), read.at("/lease")))
+                .containsExactly("/wA=", "wK8=", "9223372036854775807");
+        api.ok(
+                COMMIT,
+                "{'compares': [{'keyBase64': '/wA=', 'valueBase64': 'wK8='}, {'prefixBase64': '/w==', 'version': '1'}],"
+                        + "'puts': [{'keyBase64': '/gA=', 'valueBase64': '', 'lease': '" + lease + "'}],"
+                        + "'deletes': [{'keyBase64': '/wA='}, {'prefixBase64': '/Q=='}]}");
+        assertThat(api.call("GET /v1/keys/%ff%00", "").problem()).isEqualTo("404 key-not-found");
+        assertThat(api.call("PUT /v1/keys/k", "{'value': '', 'lease': '5'}").problem())
+                .isEqualTo("404 lease-not-found");
+    }
+
+    @Test
+    void the_revision_of_a_key_is_its_entity_tag() {
+        String put = "PUT /v1/keys/tagged";
+        assertThat(api.call(put, "{'value': '0'}", "If-Match", "*").problem()).isEqualTo("412 precondition-failed");
+        String first = api.ok(put, "{'value': '1'}", "If-None-Match", "*").header("ETag");
+        assertThat(api.call(put, "{'value': '0'}", "If-None-Match", "*").status())
+                .isEqualTo(412);
+        assertThat(api.ok("GET /v1/keys/tagged", "", "If-None-Match", first).status())
+                .isEqualTo(304);
+        String second = api.ok(put, "{'value': '2'}", "If-Match", first).header("ETag");
+
+        assertThat(api.call("GET /v1/keys/tagged", "", "If-Match", first).status())
+                .isEqualTo(412);
+        assertThat(api.call("DELETE /v1/keys/tagged", "", "If-Match", first).status())
+                .isEqualTo(412);
+        assertThat(api.call(put, "{'value': '3'}", "If-Match", "W/" + second).problem())
+                .isEqualTo("400 invalid-request If-Match");
+        assertThat(api.ok("DELETE /v1/keys/tagged", "", "If-Match", second).at("/deleted"))
+                .isEqualTo("1");
+    }
+
+    @Test
+    void all_pages_show_one_revision_and_large_values_shorten_them() {
+        IntStream.range(0, 5).forEach(i -> db.put("pages/" + i, "v".repeat(1_100_000)));
+
+        RestClient.Response page = api.ok("GET /v1/keys?prefix=pages/", "");
+        db.delete("pages/4");
+        assertThat(page.json().findValuesAsText("key")).containsExactly("pages/0", "pages/1");
+        page = api.ok("GET /v1/keys?prefix=pages/&limit=1&cursor=" + page.at("/cursor"), "");
+        assertThat(api.call("GET /v1/keys?prefix=other/&cursor=" + page.at("/cursor"), "")
+                        .problem())
+                .isEqualTo("400 invalid-request cursor");
+        page = api.ok("GET /v1/keys?prefix=pages/&cursor=" + page.at("/cursor"), "");
+        assertThat(page.json().findValuesAsText("key")).containsExactly("pages/3", "pages/4");
+        assertThat(page.json().has("cursor")).isFalse();
+    }
+
+    @Test
+    void a_commit_is_applied_whole_or_not_at_all() {
+        define("whole", "{'messagesMax': 1}");
+        db.put("whole/old", "1");
+        String commit =
+                "{'compares': [%s], 'puts': [{'key': 'whole/new', 'value': 'v'}], 'deletes': [{'key': 'whole/old'}, {'prefix': 'whole/none/'}], 'sends': [%s]}";
+        String send = "{'queue': 'whole', 'body': 'b'}";
+        String holds =
+                "{'key': 'whole/old', 'value': '1'}, {'key': 'whole/new', 'revision': '0'}, {'prefix': 'whole/', 'is': 'greater', 'createRevision': '0'}";
+
+        assertThat(api.call(COMMIT, commit.formatted("{'key': 'whole/old', 'is': 'not-equal', 'value': '1'}", send))
+                        .problem())
+                .isEqualTo("409 comparison-failed");
+        RestClient.Response full = api.call(COMMIT, commit.formatted(holds, send + "," + send));
+        assertThat(List.of(full.problem(), full.at("/outcome"), full.header("Retry-After")))
+                .containsExactly("429 queue-full", "not-applied", "1");
+        assertThat(api.ok(COMMIT, commit.formatted(holds, send)).json().get("deletes"))
+                .isEqualTo(RestClient.json("[{'deleted': 1}, {'deleted': 0}]"));
+        assertThat(db.queues().details("whole").info().ready()).isEqualTo(1);
+    }
+
+    @Test
+    void a_protected_range_needs_its_fencing_token() {
+        db.admin().protect(KeyRange.prefix("fenced/"));
+        long token = db.put("lock", "").revision();
+        String commit = "{'puts': [{'key': 'fenced/a', 'value': ''}], 'fences': [%s]}";
+
+        assertThat(api.call(COMMIT, commit.formatted("")).problem()).isEqualTo("409 fenced");
+        api.ok(COMMIT, commit.formatted("{'key': 'fenced/', 'token': '" + token + "'}"));
+        assertThat(api.call(COMMIT, commit.formatted("{'token': '" + (token - 1) + "'}"))
+                        .problem())
+                .isEqualTo("409 fenced");
+        api.ok(COMMIT, commit.formatted("{'keyBase64': 'ZmVuY2VkLw==', 'token': '" + token + "'}"));
+    }
+
+    @Test
+    void copies_with_one_idempotency_key_are_applied_once_even_at_the_same_time() {
+        define("once", "{}");
+        String commit =
+                "{'compares': [{'key': 'once', 'revision': '0'}], 'puts': [{'key': 'once', 'value': 'v'}], 'sends': [{'queue': 'once', 'body': 'b', 'headers': {%s}}]}";
+        List<CompletableFuture<RestClient.Response>> copies = IntStream.range(0, 10)
+                .mapToObj(i -> i % 2 == 0
+                        ? api.start(COMMIT, commit.formatted("'a': '1', 'b': '2'"), KEY, "first")
+                        : other.start(COMMIT, commit.formatted("'b':'2','a':'1'"), KEY, "\"first\""))
+                .toList();
+
+        assertThat(copies.stream().map(copy -> copy.join().json()).distinct())
+                .singleElement()
+                .matches(json -> json.has("revision"));
+        assertThat(other.call(COMMIT, commit.formatted(""), KEY, "first").problem())
+                .isEqualTo("422 idempotency-key-reused Idempotency-Key");
+        String send = "POST /v1/queues/once/messages";
+        assertThat(api.ok(send, "{'body': ''}", KEY, "second").json())
+                .isEqualTo(other.ok(send, "{'body': ''}", KEY, "second").json());
+        assertThat(db.queues().details("once").info().ready()).isEqualTo(2);
+        String done = "POST /v1/receipts/" + receive(api, "once", "{}").at("/messages/0/receipt") + "/done";
+        api.ok(done, "{}", KEY, "third");
+        other.ok(done, "{}", KEY, "third");
+        assertThat(api.call(done, "").problem()).isEqualTo("410 delivery-gone");
+    }
+
+    @Test
+    void a_queue_reports_the_settings_that_define_it() {
+        String settings =
+                "{'messagesMax': 5, 'bytesMax': '9223372036854775807', 'overflow': 'oldest-dead', 'failuresMax': 2,"
+                        + "'backoff': {'first': 0.25, 'max': 10, 'multiplier': 1.5}, 'handlerTime': 30, 'timeToLive': 100,"
+                        + "'keepExpired': true, 'deadLetterQueue': 'failed', 'holdGroups': true, 'dedupeTime': 60}";
+        assertThat(api.ok("PUT /v1/queues/a%2Fb", settings).status()).isEqualTo(201);
+        assertThat(api.ok("PUT /v1/queues/a%2Fb?ifAbsent=true", "{}").status()).isEqualTo(200);
+        assertThat(api.ok("GET /v1/queues/a%2Fb", "").json().get("settings")).isEqualTo(RestClient.json(settings));
+
+        db.queues().send(Message.to("a/b"));
+        assertThat(api.call("DELETE /v1/queues/a%2Fb", "").problem()).isEqualTo("409 queue-not-empty");
+        api.ok("DELETE /v1/queues/a%2Fb?force=true", "");
+        assertThat(api.call("POST /v1/queues/a%2Fb/receive", "{'wait': 60}").problem())
+                .isEqualTo("404 queue-not-found");
+    }
+
+    @Test
+    void a_message_arrives_through_a_topic_with_all_its_options() {
+        define("bound", "{}");
+        String binding = " /v1/topics/news/bindings/bound?pattern=a.%23";
+        assertThat(List.of(
+                        api.ok("PUT" + binding, "").status(),
+                        api.ok("PUT" + binding, "{}").status()))
+                .containsExactly(201, 200);
+        String options =
+                "'bodyBase64': '/w==', 'headers': {'h': 'v'}, 'group': 'g', 'priority': 9, 'routingKey': 'a.b', 'messageId': 'm'";
+        String message = options + ", 'delay': 0.05, 'timeToLive': 600}";
+
+        String id =
+                api.ok(COMMIT, "{'sends': [{'topic': 'news', " + message + "]}").at("/sends/0/id");
+        assertThat(api.call("POST /v1/topics/news/messages", "{" + message).problem())
+                .isEqualTo("409 duplicate-message");
+        JsonNode received = receive(api, "bound", "{'wait': 60}").json().at("/messages/0");
+        assertThat(received.properties())
+                .containsAll(RestClient.json("{'id': '" + id + "', 'topic': 'news', 'queue': 'bound', " + options + "}")
+                        .properties());
+        assertThat(api.ok("GET /v1/queues/bound", "").at("/bindings/0/pattern")).isEqualTo("a.#");
+        api.ok("DELETE" + binding, "");
+        assertThat(api.ok("POST /v1/topics/news/messages", "{" + message).at("/queues"))
+                .isEqualTo("0");
+    }
+
+    @Test
+    void a_group_waits_for_its_first_message_through_every_kind_of_settlement() {
+        define("ordered", "{'backoff': {'first': 0.001, 'max': 0.001, 'multiplier': 1}}");
+        List.of("1", "2")
+                .forEach(body ->
+                        db.queues().send(Message.to("ordered").group("g").body(body)));
+        List<String> seen = new ArrayList<>();
+        Supplier<String> next = () -> {
+            RestClient.Response got = receive(api, "ordered", "{'max': 10, 'wait': 60}");
+            seen.add((got.json().findValuesAsText("body") + " " + got.at("/messages/0/failures") + " "
+                            + got.at("/messages/0/reason"))
+                    .strip());
+            return got.at("/messages/0/receipt");
+        };
+
+        other.ok("POST /v1/receipts/" + next.get() + "/release", "{'delay': 0.01}");
+        other.ok("POST /v1/receipts/" + next.get() + "/retry", "{'delay': 0.01, 'reason': 'busy'}");
+        other.ok("POST /v1/receipts/" + next.get() + "/extend", "{'timeout': 0.001}");
+        other.ok("POST /v1/receipts/" + next.get() + "/dead", "{'reason': 'poison'}");
+        other.ok(
+                COMMIT,
+                "{'settlements': [{'receipt': '" + next.get()
+                        + "', 'action': 'retry', 'delay': 0, 'reason': 'again'}]}");
+        other.ok(COMMIT, "{'settlements': [{'receipt': '" + next.get() + "', 'action': 'extend', 'timeout': 5}]}");
+
+        assertThat(seen)
+                .containsExactly(
+                        "[1] 0", "[1] 0", "[1] 1 busy", "[1] 2 its receiver took too long", "[2] 0", "[2] 1 again");
+        assertThat(receive(api, "ordered.dead", "{}").at("/messages/0/reason")).isEqualTo("poison");
+    }
+
+    @Test
+    void a_caller_that_is_too_late_commits_nothing() {
+        define("late", "{'backoff': {'first': 0.001, 'max': 0.001, 'multiplier': 1}}");
+        db.queues().send(Message.to("late"));
+        String receipt = receive(api, "late", "{'timeout': 0.5}").at("/messages/0/receipt");
+        assertThat(receive(other, "late", "{'wait': 60}").at("/messages/0/deliveries"))
+                .isEqualTo("2");
+
+        assertThat(api.call(
+                                COMMIT,
+                                "{'puts': [{'key': 'late', 'value': ''}], 'settlements': [{'receipt': '" + receipt
+                                        + "'}]}")
+                        .problem())
+                .isEqualTo("410 delivery-gone");
+        assertThat(db.get("late")).isEmpty();
+    }
+
+    @Test
+    void a_killed_gateway_invalidates_no_receipt_and_its_polls_hold_no_message() {
+        define("killed", "{}");
+        db.queues().send(Message.to("killed"));
+        String receipt = receive(other, "killed", "{}").at("/messages/0/receipt");
+        other.start("POST /v1/queues/killed/receive", "{'wait': 60}");
+        await("the poll to wait", () -> other.gauge(POLLS) == 1);
+        small.process().kill();
+        small.launch();
+        try {
+            db.queues().send(Message.to("killed"));
+
+            assertThat(receive(api, "killed", "{}").at("/messages/0/deliveries"))
+                    .isEqualTo("1");
+            api.ok("POST /v1/receipts/" + receipt + "/done", "");
+        } finally {
+            small.awaitListening();
+        }
+    }
+
+    @Test
+    void an_abandoned_poll_counts_no_failure_and_holds_no_message() throws IOException {
+        define("abandoned", "{}");
+        try (Socket waiting = poll("abandoned")) {
+            await("the poll to wait", () -> api.gauge(POLLS) == 1);
+        }
+        await("the poll to end", () -> api.gauge(POLLS) == 0);
+        db.queues().send(Message.to("abandoned"));
+
+        assertThat(receive(other, "abandoned", "{}").at("/messages/0/deliveries"))
+                .isEqualTo("1");
+    }
+
+    @Test
+    void messages_whose_caller_leaves_while_they_are_being_taken_are_released() throws IOException {
+        define("left", "{}");
+        // Large enough that the response cannot be written to a socket that nobody reads.
+        List.of(1, 2).forEach(i -> db.queues().send(Message.to("left").body(new byte[1_000_000])));
+        try (Socket unread = poll("left")) {
+            await(
+                    "the messages to be taken",
+                    () -> db.queues().details("left").info().held() == 2);
+        }
+
+        assertThat(receive(api, "left", "{'max': 2, 'wait': 60}").json().findValuesAsText("failures"))
+                .containsExactly("0", "0");
+    }
+
+    @Test
+    void messages_for_which_a_gateway_has_no_memory_are_released() {
+        define("large", "{}");
+        db.queues().send(Message.to("large").body("b".repeat(1_000_000)));
+
+        assertThat(other.call("POST /v1/queues/large/receive", "{}").problem()).isEqualTo("429 too-many-requests");
+        assertThat(receive(api, "large", "{'wait': 60}").at("/messages/0/failures"))
+                .isEqualTo("0");
+    }
+
+    @Test
+    void idle_polls_write_nothing_and_each_gets_a_message_of_its_own() {
+        define("shared", "{}");
+        long logEnd = member.logEnd().orElseThrow();
+        List<CompletableFuture<RestClient.Response>> polls = IntStream.range(0, 100)
+                .mapToObj(i -> (i % 2 == 0 ? api : other).start("POST /v1/queues/shared/receive", "{'wait': 60}"))
+                .toList();
+        await("the polls to wait", () -> api.gauge(POLLS) + other.gauge(POLLS) == 100);
+        assertThat(receive(api, "shared", "{'wait': 0.05}").json().get("messages"))
+                .isEmpty();
+        // Timers of other tests may add a few entries.
+        assertThat(member.logEnd().orElseThrow()).isLessThan(logEnd + 5);
+
+        polls.forEach(poll -> db.async().queues().send(Message.to("shared")));
+
+        assertThat(polls.stream().map(poll -> poll.join().at("/messages/0/id")))
+                .doesNotContain("")
+                .doesNotHaveDuplicates();
+    }
+
+    @Test
+    void a_receipt_cannot_name_the_delivery_of_a_registered_consumer() {
+        assertThat(api.call("POST /v1/receipts/0000000000000001/done", "").problem())
+                .isEqualTo("400 invalid-request receipt");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '"',
+            value = {
+                "POST /v1/commit|{}|400 invalid-request",
+                "POST /v1/commit|{'put': []}|400 invalid-request put",
+                "POST /v1/commit|{'puts': {}}|400 invalid-request puts",
+                "POST /v1/commit|{'puts': [1]}|400 invalid-request puts[0]",
+                "POST /v1/commit|{'puts': [{'key': 'k'}]}|400 invalid-request puts[0].value",
+                "POST /v1/commit|{'puts': [{'key': '', 'value': ''}]}|400 invalid-request puts[0].key",
+                "POST /v1/commit|{'puts': [{'key': 'k', 'value': '', 'valueBase64': ''}]}|400 invalid-request puts[0].valueBase64",
+                "POST /v1/commit|{'puts': [{'keyBase64': '?', 'value': ''}]}|400 invalid-request puts[0].keyBase64",
+                "POST /v1/commit|{'puts': [{'key': 'k', 'value': ''}, {'key': 'k', 'value': ''}]}|400 invalid-request",
+                "POST /v1/commit|{'deletes': [{'key': 'd'}], 'puts': [{'key': 'LONG', 'value': ''}]}|413 too-large puts[0].key",
+                "POST /v1/commit|{'puts': [{'key': 'k', 'value': 'HUGE'}]}|413 too-large",
+                "POST /v1/commit|{'deletes': [{'prefix': ''}]}|400 invalid-request deletes[0].prefix",
+                "POST /v1/commit|{'compares': [{'key': 'k', 'is': '=', 'version': '1'}]}|400 invalid-request compares[0].is",
+                "POST /v1/commit|{'compares': [{'key': 'LONG', 'version': '1'}]}|413 too-large compares[0].key",
+                "POST /v1/commit|{'sends': [{'topic': '', 'body': ''}]}|400 invalid-request sends[0].topic",
+                "POST /v1/commit|{'sends': [{'queue': 'q', 'body': '', 'messageId': 'LONG'}]}|413 too-large sends[0].messageId",
+                "POST /v1/commit|{'settlements': [{'receipt': '4000000000000000', 'delay': 1}]}|400 invalid-request settlements[0].delay",
+                "POST /v1/commit|{'puts': [{'key': 'k', 'value': ''}], 'fences': [{'token': '0'}]}|400 invalid-request fences[0].token",
+                "POST /v1/queues/q/messages|{'body': 'HUGE'}|413 too-large body",
+                "POST /v1/queues/q/messages|{'body': '', 'headers': {'h': 1}}|400 invalid-request headers.h",
+                "POST /v1/queues/q/messages|{'body': '', 'priority': 10}|400 invalid-request priority",
+                "POST /v1/queues/%FF/messages|{'body': ''}|400 invalid-request queue",
+                "POST /v1/queues/q/receive|{'wait': 61}|400 invalid-request wait",
+                "POST /v1/queues/q/receive|{'max': 101}|400 invalid-request max",
+                "POST /v1/queues/q/receive|{'timeout': 0}|400 invalid-request timeout",
+                "POST /v1/receipts/4000000000000000/extend|{}|400 invalid-request timeout",
+                "PUT /v1/queues/q|{'deadLetterQueue': 'q'}|400 invalid-request deadLetterQueue",
+                "PUT /v1/queues/q|{'backoff': {'first': 1, 'max': 2, 'multiplier': 0}}|400 invalid-request backoff.multiplier",
+                "PUT /v1/queues/%0A|{}|400 invalid-request queue",
+                "PUT /v1/queues/q?ifAbsent=yes|{}|400 invalid-request ifAbsent",
+                "PUT /v1/topics/t/bindings/q?pattern=a*|{}|400 invalid-request pattern",
+                "PUT /v1/keys/LONG|{'value': ''}|413 too-large key",
+                "DELETE /v1/keys/|\"\"|400 invalid-request key",
+                "GET /v1/keys?prefx=a|\"\"|400 invalid-request prefx",
+                "GET /v1/keys?limit=0|\"\"|400 invalid-request limit",
+                "GET /v1/commit|\"\"|405 method-not-allowed",
+                "GET /v1/queues/a/b/c|\"\"|404 route-not-found"
+            })
+    void a_bad_request_is_refused_with_the_name_of_its_field(String line, String body, String problem) {
+        String longText = "x".repeat(17_000);
+        RestClient.Response response = api.call(
+                line.replace("LONG", longText), body.replace("LONG", longText).replace("HUGE", "x".repeat(1_600_000)));
+
+        assertThat(response.problem()).as(response.at("/detail")).isEqualTo(problem);
+        assertThat(response.at("/outcome")).isEqualTo("not-applied");
+    }
+
+    @Test
+    void a_body_beyond_the_limit_and_a_broken_escape_are_refused() throws IOException {
+        assertThat(statusOf("POST /v1/commit", "Content-Length: 6000000\r\n")).isEqualTo("413");
+        assertThat(statusOf("GET /v1/keys/100%", "")).isEqualTo("400");
+    }
+
+    @Test
+    void what_a_web_page_can_send_is_refused() {
+        String commit = "{'puts': [{'key': 'web', 'value': ''}]}";
+
+        assertThat(api.call(COMMIT, commit, "Content-Type", "text/plain; application/json")
+                        .problem())
+                .isEqualTo("415 unsupported-media-type Content-Type");
+        assertThat(api.call(COMMIT, commit, "Origin", gateway.url()).status()).isEqualTo(403);
+        assertThat(db.get("web")).isEmpty();
+        assertThat(api.ok(COMMIT, commit, "Content-Type", "application/json; charset=UTF-8")
+                        .headers()
+                        .map())
+                .noneSatisfy((name, value) -> assertThat(name).startsWithIgnoringCase("access-control"));
+    }
+
+    private static void define(String queue, String settings) {
+        api.ok("PUT /v1/queues/" + queue, settings);
+    }
+
+    private static RestClient.Response receive(RestClient at, String queue, String options) {
+        return at.ok("POST /v1/queues/" + queue + "/receive", options);
+    }
+
+    /** Starts a long poll whose response is not read. */
+    private static Socket poll(String queue) throws IOException {
+        String body = "{\"max\": 2, \"wait\": 60}";
+        return send("POST /v1/queues/" + queue + "/receive", "Content-Length: " + body.length() + "\r\n", body);
+    }
+
+    private static String statusOf(String line, String headers) throws IOException {
+        try (Socket socket = send(line, headers, "")) {
+            return new String(socket.getInputStream().readNBytes(12), UTF_8).substring(9);
+        }
+    }
+
+    private static Socket send(String line, String headers, String body) throws IOException {
+        Socket socket = new Socket(InetAddress.getLoopbackAddress(), gateway.port());
+        socket.setSoTimeout((int) WAIT.toMillis());
+        String request =
+                line + " HTTP/1.1\r\nHost: localhost\r\nContent-Type: application/json\r\n" + headers + "\r\n" + body;
+        socket.getOutputStream().write(request.getBytes(UTF_8));
+        return socket;
+    }
+
+    private static void await(String what, BooleanSupplier condition) {
+        Poll.until(what, WAIT, () -> Optional.of(true).filter(any -> condition.getAsBoolean()));
+    }
+}

@@ -1,0 +1,60 @@
+package io.ratiskv.gateway.rest;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ratiskv.gateway.call.RangeSlots;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import org.junit.jupiter.api.Test;
+
+class OpenApiFileTest {
+    private final JsonObject file = new JsonObject(new String(RestApi.openApi(), UTF_8));
+
+    @Test
+    void it_describes_exactly_the_routes_and_their_query_parameters() {
+        List<String> described = new ArrayList<>();
+        JsonObject paths = file.getJsonObject("paths");
+        for (String path : paths.fieldNames()) {
+            for (String method : paths.getJsonObject(path).fieldNames()) {
+                JsonObject operation = paths.getJsonObject(path).getJsonObject(method);
+                List<String> query = operation.getJsonArray("parameters", new JsonArray()).stream()
+                        .map(JsonObject.class::cast)
+                        .filter(parameter -> "query".equals(parameter.getString("in")))
+                        .map(parameter -> parameter.getString("name"))
+                        .toList();
+                described.add(
+                        method.toUpperCase(Locale.ROOT) + " " + path + query + operation.containsKey("requestBody"));
+            }
+        }
+
+        assertThat(RestApi.routes(new RangeSlots(), new LongPolls()))
+                .map(route -> route.method() + " " + route.path() + route.query() + route.hasBody())
+                .containsExactlyInAnyOrderElementsOf(described);
+    }
+
+    @Test
+    void it_and_the_manual_list_every_type_of_problem() throws IOException {
+        JsonObject type = file.getJsonObject("components")
+                .getJsonObject("schemas")
+                .getJsonObject("Problem")
+                .getJsonObject("properties")
+                .getJsonObject("type");
+        String manual = Files.readString(Path.of("../../docs/http-api.md"));
+
+        assertThat(type.getJsonArray("enum"))
+                .containsExactly(Arrays.stream(ProblemType.values())
+                        .map(ProblemType::uri)
+                        .toArray());
+        for (ProblemType problem : ProblemType.values()) {
+            assertThat(manual).containsPattern("\n\\| [0-9, ]*" + problem.status + ".*`" + Fields.word(problem) + "`");
+        }
+    }
+}
