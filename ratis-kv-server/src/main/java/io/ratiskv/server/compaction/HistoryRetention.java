@@ -28,7 +28,9 @@ final class HistoryRetention {
         long byNumber = revisions == 0 ? 0 : state.retention().keepingRevisions(revisions);
         long millis = config.retainTime().orElseGet(() -> usual(state)).toMillis();
         long byAge = millis == 0 ? 0 : state.retention().keepingMillis(millis);
-        return Math.max(byNumber, byAge);
+        // Clients of etcd read a range and then watch from the revision that they read, however long ago it was
+        // written.
+        return Math.max(byNumber, Math.min(byAge, state.retention().keepingRevisions(2)));
     }
 
     private Duration usual(ReplicatedState state) {

@@ -58,6 +58,22 @@ class HistoryRetentionTest {
         }
     }
 
+    @Test
+    void an_idle_cluster_keeps_the_changes_of_its_last_revision() {
+        HistoryRetention retention = new HistoryRetention(new CompactionConfig(0, UNSET, Duration.ofSeconds(5)));
+        try (ReplicatedState state = ReplicatedState.open(parent.resolve("idle"), StateLimits.defaults())) {
+            for (int i = 0; i < 5; i++) {
+                state.apply(1, i, write(LogFormat.VERSION, Duration.ofMinutes(i)));
+            }
+            CommandBatch idle = write(LogFormat.VERSION, Duration.ofHours(3)).toBuilder()
+                    .clearCommands()
+                    .build();
+            state.apply(1, 5, idle);
+
+            assertThat(retention.outlived(state)).isEqualTo(state.revision() - 1);
+        }
+    }
+
     /** After two hours with a write every ten minutes. */
     private long outlived(int beganWith, int revisions, Optional<Duration> time) {
         HistoryRetention retention = new HistoryRetention(new CompactionConfig(revisions, time, Duration.ofSeconds(5)));

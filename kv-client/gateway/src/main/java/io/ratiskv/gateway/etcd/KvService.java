@@ -1,6 +1,8 @@
 package io.ratiskv.gateway.etcd;
 
+import io.ratiskv.client.CompactResult;
 import io.ratiskv.client.Delete;
+import io.ratiskv.client.MemberStatus;
 import io.ratiskv.client.Op;
 import io.ratiskv.client.OpResult;
 import io.ratiskv.client.Range;
@@ -27,6 +29,12 @@ final class KvService {
     private final ClusterView cluster;
     private final RangeReader ranges;
 
+    /**
+     * The revision of the last compaction through this gateway. The store can still read the one before it, and a
+     * follower may not have applied the compaction yet.
+     */
+    private volatile long lastCompaction;
+
     KvService(ClusterView cluster, RangeReader ranges) {
         this.cluster = cluster;
         this.ranges = ranges;
@@ -42,6 +50,9 @@ final class KvService {
 
     private CompletableFuture<RangeResponse> range(RangeRequest request, Call call) {
         RangeQuery query = new RangeQuery(request);
+        if (request.getRevision() > 0 && request.getRevision() < lastCompaction) {
+            throw EtcdError.COMPACTED.exception();
+        }
         Range read = request.getSerializable() ? ranges.serializable(query.read()) : query.read();
         return ranges.read(read, call).thenApply(result -> {
             // A watch from the header's revision must miss nothing, so it is the revision that was read, if the latest.
@@ -68,13 +79,38 @@ final class KvService {
                 .thenApply(result -> Results.txn(request, result, cluster.header(result.revision())));
     }
 
+    /**
+     * After a compaction at a revision, etcd can still watch from that revision, and the store only from the next one.
+     * The store is therefore compacted one revision earlier.
+     */
     private CompletableFuture<CompactionResponse> compact(CompactionRequest request, Call call) {
-        if (request.getRevision() <= 0) {
+        long revision = request.getRevision();
+        if (revision < 0) {
             throw EtcdError.COMPACTED.exception();
         }
-        return call.resume(call.db().admin().compact(request.getRevision()))
-                .thenApply(result -> CompactionResponse.newBuilder()
-                        .setHeader(cluster.header(result.revision()))
-                        .build());
+        return call.resume(cluster.readRevision())
+                .thenCompose(current -> {
+                    if (revision > current) {
+                        throw EtcdError.FUTURE_REVISION.exception();
+                    }
+                    return revision > 1
+                            ? call.resume(call.db().admin().compact(revision - 1))
+                                    .thenApply(CompactResult::revision)
+                            : call.resume(cluster.ownStatus()).thenApply(KvService::revisionUnlessCompacted);
+                })
+                .thenApply(current -> {
+                    lastCompaction = revision;
+                    return CompactionResponse.newBuilder()
+                            .setHeader(cluster.header(current))
+                            .build();
+                });
+    }
+
+    /** No history precedes the first revision, so a compaction there has nothing to do. */
+    private static long revisionUnlessCompacted(MemberStatus status) {
+        if (status.compactRevision() > 0) {
+            throw EtcdError.COMPACTED.exception();
+        }
+        return status.revision();
     }
 }

@@ -149,7 +149,7 @@ final class MaintenanceService {
                         .thenApply(all -> HashKVResponse.newBuilder()
                                 .setHeader(cluster.header(Math.max(all.revision(), status.revision())))
                                 .setHash((int) checksum.getValue())
-                                .setCompactRevision(status.compactRevision() > 1 ? status.compactRevision() : -1)
+                                .setCompactRevision(status.compactRevision() > 0 ? status.compactRevision() + 1 : -1)
                                 .build()));
     }
 }

@@ -241,7 +241,8 @@ final class WatchSession implements RequestListener<WatchRequest>, Watcher.Owner
             }
             out.send(response(watcher.id, 0)
                     .setCanceled(true)
-                    .setCompactRevision(compacted.oldestRevision())
+                    // The first revision that can be watched, at which clients start again.
+                    .setCompactRevision(compacted.oldestRevision() + 1)
                     .build());
         } else if (reason == null) {
             // Clients open the stream again, and resume all its watches.

@@ -66,17 +66,16 @@ public final class JsonTransport implements RequestHandler {
                 });
     }
 
-    /** Returns the HTTP status that etcd 3.4 and 3.5 give for the error. */
+    /** Returns the HTTP status that etcd gives for the error. */
     private static int httpStatus(RpcException error) {
         return switch (error.status()) {
             case OK -> 200;
-            case INVALID_ARGUMENT, OUT_OF_RANGE -> 400;
+            case INVALID_ARGUMENT, FAILED_PRECONDITION, OUT_OF_RANGE -> 400;
             case UNAUTHENTICATED -> 401;
             case PERMISSION_DENIED -> 403;
             case NOT_FOUND -> 404;
             case CANCELLED -> 408;
             case ALREADY_EXISTS, ABORTED -> 409;
-            case FAILED_PRECONDITION -> 412;
             case RESOURCE_EXHAUSTED -> 429;
             case UNKNOWN, INTERNAL, DATA_LOSS -> 500;
             case UNIMPLEMENTED -> 501;
