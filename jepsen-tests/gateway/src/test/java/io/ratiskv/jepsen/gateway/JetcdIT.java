@@ -1,0 +1,289 @@
+package io.ratiskv.jepsen.gateway;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.etcd.jetcd.ByteSequence;
+import io.etcd.jetcd.Client;
+import io.etcd.jetcd.Election;
+import io.etcd.jetcd.KV;
+import io.etcd.jetcd.Watch;
+import io.etcd.jetcd.common.exception.CompactedException;
+import io.etcd.jetcd.election.CampaignResponse;
+import io.etcd.jetcd.election.LeaderResponse;
+import io.etcd.jetcd.election.NoLeaderException;
+import io.etcd.jetcd.election.NotLeaderException;
+import io.etcd.jetcd.kv.GetResponse;
+import io.etcd.jetcd.lease.LeaseKeepAliveResponse;
+import io.etcd.jetcd.lock.LockResponse;
+import io.etcd.jetcd.op.Cmp;
+import io.etcd.jetcd.op.CmpTarget;
+import io.etcd.jetcd.op.Op;
+import io.etcd.jetcd.options.GetOption;
+import io.etcd.jetcd.options.LeaseOption;
+import io.etcd.jetcd.options.PutOption;
+import io.etcd.jetcd.options.WatchOption;
+import io.etcd.jetcd.support.CloseableClient;
+import io.etcd.jetcd.support.Observers;
+import io.etcd.jetcd.watch.WatchEvent;
+import io.etcd.jetcd.watch.WatchResponse;
+import io.grpc.Metadata;
+import io.grpc.Status;
+import io.ratiskv.gateway.wire.LockWire;
+import io.ratiskv.gateway.wire.WatchWire;
+import io.ratiskv.jepsen.cluster.ClusterSpec;
+import io.ratiskv.jepsen.cluster.GatewayProcess;
+import io.ratiskv.jepsen.cluster.LocalCluster;
+import io.ratiskv.jepsen.cluster.Member;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+
+/** Uses each service of the gateway with jetcd. */
+class JetcdIT {
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
+
+    private static LocalCluster cluster;
+    private static GatewayProcess gateway;
+    private static Client client;
+    private static KV kv;
+
+    @BeforeAll
+    static void start() {
+        cluster = LocalCluster.start(ClusterSpec.named("gateway-jetcd").members(1));
+        gateway = GatewayProcess.start(cluster.members().get(0), "--gateway.watch-progress=1s");
+        client = Client.builder().endpoints(gateway.url()).build();
+        kv = client.getKVClient();
+    }
+
+    @AfterAll
+    static void stop() {
+        try (LocalCluster a = cluster;
+                GatewayProcess b = gateway;
+                Client c = client) {
+            assertThat(gateway.process().log()).doesNotContain("ERROR");
+        }
+    }
+
+    @Test
+    void a_nested_comparison_sees_the_state_before_the_transaction() {
+        Cmp absent = new Cmp(bytes("nested"), Cmp.Op.EQUAL, CmpTarget.version(0));
+        Op inner = Op.txn(new Cmp[] {absent}, new Op[] {Op.get(bytes("nested"), GetOption.DEFAULT)}, new Op[0]);
+
+        var response = get(kv.txn()
+                .Then(Op.put(bytes("nested"), bytes("1"), PutOption.DEFAULT), inner)
+                .commit());
+
+        var nested = response.getTxnResponses().get(0);
+        assertThat(nested.isSucceeded()).isTrue();
+        assertThat(nested.getGetResponses().get(0).getKvs().get(0).getValue()).isEqualTo(bytes("1"));
+    }
+
+    @Test
+    void a_lease_lives_while_it_is_kept_alive_and_then_deletes_its_keys() {
+        long lease = get(client.getLeaseClient().grant(4)).getID();
+        get(kv.put(
+                bytes("leased"),
+                bytes("1"),
+                PutOption.builder().withLeaseId(lease).build()));
+        List<LeaseKeepAliveResponse> renewals = new CopyOnWriteArrayList<>();
+
+        try (CloseableClient renewing = client.getLeaseClient().keepAlive(lease, Observers.observer(renewals::add))) {
+            await().atMost(TIMEOUT).until(() -> renewals.size() > 4);
+            LeaseOption withKeys = LeaseOption.builder().withAttachedKeys().build();
+            assertThat(get(client.getLeaseClient().timeToLive(lease, withKeys)).getKeys())
+                    .containsExactly(bytes("leased"));
+        }
+
+        await().atMost(TIMEOUT).until(() -> get(kv.get(bytes("leased"))).getCount() == 0);
+        assertThatThrownBy(() -> get(client.getLeaseClient().keepAliveOnce(lease)))
+                .hasMessageContaining("requested lease not found");
+    }
+
+    @Test
+    void a_watch_from_the_compacted_revision_gets_its_deletion_and_an_earlier_one_fails() {
+        get(kv.put(bytes("compacted"), bytes("1")));
+        long revision = get(kv.delete(bytes("compacted"))).getHeader().getRevision();
+        get(kv.compact(revision));
+        List<WatchEvent> events = new CopyOnWriteArrayList<>();
+        CompletableFuture<Throwable> failure = new CompletableFuture<>();
+
+        try (Watch.Watcher from = client.getWatchClient()
+                        .watch(bytes("compacted"), from(revision), response -> events.addAll(response.getEvents()));
+                Watch.Watcher before = client.getWatchClient()
+                        .watch(bytes("compacted"), from(revision - 1), response -> {}, failure::complete)) {
+            await().atMost(TIMEOUT).until(() -> !events.isEmpty());
+
+            assertThat(events.get(0).getEventType()).isEqualTo(WatchEvent.EventType.DELETE);
+            assertThat(((CompactedException) get(failure)).getCompactedRevision())
+                    .isEqualTo(revision);
+        }
+    }
+
+    @Test
+    void an_idle_watch_that_asks_for_it_learns_the_current_revision() {
+        List<WatchResponse> responses = new CopyOnWriteArrayList<>();
+        WatchOption notifying = WatchOption.builder().withProgressNotify(true).build();
+        try (Watch.Watcher idle = client.getWatchClient().watch(bytes("idle"), notifying, responses::add)) {
+            long revision =
+                    get(kv.put(bytes("elsewhere"), bytes("1"))).getHeader().getRevision();
+
+            await().atMost(TIMEOUT)
+                    .until(() -> responses.stream()
+                            .anyMatch(response -> response.isProgressNotify()
+                                    && response.getHeader().getRevision() >= revision));
+        }
+    }
+
+    @Test
+    void a_lock_passes_to_the_next_waiter_but_not_to_one_whose_lease_has_ended() {
+        long holder = lease();
+        long expired = lease();
+        get(client.getLockClient().lock(bytes("lock"), holder));
+        CompletableFuture<LockResponse> second = client.getLockClient().lock(bytes("lock"), expired);
+        awaitKeys("lock/", 2);
+        CompletableFuture<LockResponse> third = client.getLockClient().lock(bytes("lock"), lease());
+        awaitKeys("lock/", 3);
+
+        get(client.getLeaseClient().revoke(expired));
+        assertThat(third).isNotDone();
+        get(client.getLeaseClient().revoke(holder));
+
+        assertThatThrownBy(() -> get(second)).hasMessageContaining("session is expired");
+        get(client.getLockClient().unlock(get(third).getKey()));
+        awaitKeys("lock/", 0);
+    }
+
+    @Test
+    void a_waiter_that_goes_away_leaves_the_queue_unless_it_has_asked_again() {
+        LockResponse held = get(client.getLockClient().lock(bytes("retried"), lease()));
+        LockWire.LockRequest.Builder request = LockWire.LockRequest.newBuilder().setName(Stubs.bytes("retried"));
+        try (Stubs stubs = new Stubs(gateway.port())) {
+            var gone = stubs.open(Rpcs.LOCK);
+            gone.send(request.setLease(lease()).build());
+            awaitKeys("retried/", 2);
+            gone.close();
+            awaitKeys("retried/", 1);
+
+            long lease = lease();
+            var first = stubs.open(Rpcs.LOCK);
+            first.send(request.setLease(lease).build());
+            awaitKeys("retried/", 2);
+            CompletableFuture<LockResponse> again = client.getLockClient().lock(bytes("retried"), lease);
+            await().atMost(TIMEOUT)
+                    .until(() -> keys("retried/").getKvs().stream().anyMatch(key -> key.getVersion() == 2));
+            first.close();
+            await().atMost(TIMEOUT).until(() -> Metrics.value(gateway, "ratiskv_gateway_watches") == 1);
+            get(client.getLockClient().unlock(held.getKey()));
+
+            assertThat(get(kv.get(get(again).getKey())).getCount()).isOne();
+        }
+    }
+
+    @Test
+    void an_observer_sees_each_leader_and_what_it_proclaims() {
+        Election elections = client.getElectionClient();
+        assertThatThrownBy(() -> get(elections.leader(bytes("vote")))).hasCauseInstanceOf(NoLeaderException.class);
+        CampaignResponse first = get(elections.campaign(bytes("vote"), lease(), bytes("a")));
+        List<String> seen = new CopyOnWriteArrayList<>();
+        try (Client observer = Client.builder().endpoints(gateway.url()).build()) {
+            observer.getElectionClient().observe(bytes("vote"), new Election.Listener() {
+                @Override
+                public void onNext(LeaderResponse response) {
+                    seen.add(response.getKv().getValue().toString(UTF_8));
+                }
+
+                @Override
+                public void onError(Throwable failure) {
+                    seen.add(failure.toString());
+                }
+
+                @Override
+                public void onCompleted() {
+                    seen.add("completed");
+                }
+            });
+            await().atMost(TIMEOUT).until(() -> !seen.isEmpty());
+            CompletableFuture<CampaignResponse> second = elections.campaign(bytes("vote"), lease(), bytes("c"));
+            awaitKeys("vote/", 2);
+
+            get(elections.proclaim(first.getLeader(), bytes("b")));
+            get(elections.resign(first.getLeader()));
+
+            assertThat(get(second).getLeader().getRevision())
+                    .isGreaterThan(first.getLeader().getRevision());
+            await().atMost(TIMEOUT).untilAsserted(() -> assertThat(seen).containsExactly("a", "b", "c"));
+        }
+        assertThatThrownBy(() -> get(elections.proclaim(first.getLeader(), bytes("late"))))
+                .hasCauseInstanceOf(NotLeaderException.class);
+    }
+
+    @Test
+    void the_member_list_and_the_status_agree_on_the_leader() {
+        var member = get(client.getClusterClient().listMember()).getMembers().get(0);
+        var status = get(client.getMaintenanceClient().statusMember(gateway.url()));
+
+        assertThat(member.getClientURIs()).map(Object::toString).containsExactly(gateway.url());
+        assertThat(status.getLeader())
+                .isEqualTo(member.getId())
+                .isEqualTo(status.getHeader().getMemberId());
+        assertThat(get(client.getMaintenanceClient().listAlarms()).getAlarms()).isEmpty();
+    }
+
+    @Test
+    void without_a_leader_only_the_streams_that_require_one_end() {
+        Member member = cluster.members().get(0);
+        Metadata requiresLeader = new Metadata();
+        requiresLeader.put(Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER), "true");
+        WatchWire.WatchRequest create = WatchWire.WatchRequest.newBuilder()
+                .setCreateRequest(WatchWire.WatchCreateRequest.newBuilder().setKey(Stubs.bytes("patient")))
+                .build();
+        try (Stubs stubs = new Stubs(gateway.port());
+                var strict = stubs.open(Rpcs.WATCH, requiresLeader);
+                var patient = stubs.open(Rpcs.WATCH)) {
+            patient.send(create);
+            assertThat(patient.next().getCreated()).isTrue();
+
+            member.kill();
+            Status status = strict.status();
+            member.start();
+            cluster.awaitServing(TIMEOUT);
+
+            assertThat(status.getCode()).isEqualTo(Status.Code.UNAVAILABLE);
+            assertThat(status.getDescription()).isEqualTo("etcdserver: no leader");
+            stubs.put("patient", Stubs.bytes("1"));
+            assertThat(patient.next().getEventsCount()).isOne();
+        }
+    }
+
+    private static WatchOption from(long revision) {
+        return WatchOption.builder().withRevision(revision).build();
+    }
+
+    private static long lease() {
+        return get(client.getLeaseClient().grant(600)).getID();
+    }
+
+    private static GetResponse keys(String prefix) {
+        return get(kv.get(bytes(prefix), GetOption.builder().isPrefix(true).build()));
+    }
+
+    private static void awaitKeys(String prefix, int count) {
+        await().atMost(TIMEOUT).until(() -> keys(prefix).getCount() == count);
+    }
+
+    private static ByteSequence bytes(String text) {
+        return ByteSequence.from(text, UTF_8);
+    }
+
+    private static <T> T get(CompletableFuture<T> future) {
+        return future.orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS).join();
+    }
+}

@@ -1,0 +1,73 @@
+package io.ratiskv.jepsen.gateway;
+
+import com.google.protobuf.TextFormat;
+import io.ratiskv.gateway.wire.Mvcc.Event;
+import io.ratiskv.gateway.wire.WatchWire.WatchProgressRequest;
+import io.ratiskv.gateway.wire.WatchWire.WatchRequest;
+import io.ratiskv.gateway.wire.WatchWire.WatchResponse;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+
+/** What one watch stream has said about each of its watches, regardless of how events were grouped into responses. */
+final class WatchTranscript implements AutoCloseable {
+    final Map<Long, List<String>> byWatch = new TreeMap<>();
+    private final Stubs.Stream<WatchRequest, WatchResponse> stream;
+
+    WatchTranscript(Stubs stubs) {
+        stream = stubs.open(Rpcs.WATCH);
+    }
+
+    /** Sends a request, and returns the first later response that matches. */
+    WatchResponse ask(WatchRequest.Builder request, Predicate<WatchResponse> isAnswer) {
+        stream.send(request.build());
+        WatchResponse response = next();
+        while (!isAnswer.test(response)) {
+            response = next();
+        }
+        return response;
+    }
+
+    /** Reads all events up to the current revision, as a progress response guarantees, and returns that revision. */
+    long catchUp() {
+        return ask(
+                        WatchRequest.newBuilder().setProgressRequest(WatchProgressRequest.getDefaultInstance()),
+                        response -> response.getWatchId() == -1 && !response.getCreated())
+                .getHeader()
+                .getRevision();
+    }
+
+    /** Reads until this transcript has as many lines as the other. */
+    void catchUpWith(WatchTranscript other) {
+        while (lines() < other.lines()) {
+            next();
+        }
+    }
+
+    private long lines() {
+        return byWatch.values().stream().mapToLong(List::size).sum();
+    }
+
+    private WatchResponse next() {
+        WatchResponse response = stream.next();
+        List<String> lines = new ArrayList<>();
+        if (response.getCreated() || response.getCanceled()) {
+            lines.add(TextFormat.printer().emittingSingleLine(true).printToString(Stubs.withoutIds(response)));
+        }
+        for (Event event : response.getEventsList()) {
+            lines.add(TextFormat.printer().emittingSingleLine(true).printToString(event));
+        }
+        if (!lines.isEmpty()) {
+            byWatch.computeIfAbsent(response.getWatchId(), id -> new ArrayList<>())
+                    .addAll(lines);
+        }
+        return response;
+    }
+
+    @Override
+    public void close() {
+        stream.close();
+    }
+}
