@@ -2,9 +2,12 @@ package io.ratiskv.server.space;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ratiskv.protocol.AccessRequest;
 import io.ratiskv.protocol.Backoff;
 import io.ratiskv.protocol.CommitRequest;
 import io.ratiskv.protocol.ErrorCode;
+import io.ratiskv.protocol.LeaseGrantRequest;
+import io.ratiskv.protocol.NewToken;
 import io.ratiskv.protocol.Operation;
 import io.ratiskv.protocol.PutRequest;
 import io.ratiskv.protocol.QueueRequest;
@@ -292,6 +295,22 @@ class MessageAdmissionTest {
             assertThat(refusal.code()).isEqualTo(ErrorCode.UNSUPPORTED_COMMAND);
             assertThat(refusal.message()).contains("raft.log-format=5");
         });
+    }
+
+    @Test
+    void below_format_5_the_leader_names_what_a_gateway_needs() {
+        Map<String, Command.Builder> commands = Map.of(
+                "etcd's comparisons",
+                        Command.newBuilder().setTxn(TxnRequest.newBuilder().setEtcdCompares(true)),
+                "a detached lease",
+                        Command.newBuilder()
+                                .setLeaseGrant(LeaseGrantRequest.newBuilder().setDetached(true)),
+                "a token",
+                        Command.newBuilder()
+                                .setAccess(AccessRequest.newBuilder().setIssueToken(NewToken.getDefaultInstance())));
+
+        commands.forEach((what, command) ->
+                assertThat(refusal(command.build()).orElseThrow().message()).contains(what, "raft.log-format=5"));
     }
 
     @Test

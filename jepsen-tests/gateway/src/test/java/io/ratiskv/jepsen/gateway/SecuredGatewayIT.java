@@ -319,6 +319,24 @@ class SecuredGatewayIT {
     }
 
     @Test
+    void the_http_api_takes_the_same_credentials() throws Exception {
+        admin.put("team/http", "1");
+        String own = "/v1/keys/team/http";
+
+        assertThat(ann.get(own)).startsWith("200");
+        assertThat(anonymous.get(own, basic("ann:" + PASSWORD))).startsWith("200");
+        assertThat(anonymous.get(own, "Authorization", "Bearer " + token("ann")))
+                .startsWith("200");
+        assertThat(anonymous.get(own)).startsWith("401");
+        assertThat(anonymous.get(own, basic("ann:wrong"))).startsWith("401");
+        assertThat(ann.get("/v1/keys/top-secret")).startsWith("403");
+        assertThat(ann.get("/v1/keys?prefix=t")).startsWith("403");
+        assertThat(opened(new TlsCaller(gateway.endpoint(), memberFiles)).get(own))
+                .startsWith("403");
+        assertThat(anonymous.get("/health")).startsWith("200");
+    }
+
+    @Test
     void basic_credentials_stand_for_a_token_and_outlast_it() {
         addUser("script");
         assertThat(anonymous.call(JSON, RANGE, "key: 'top-secret'", basic("script:" + PASSWORD)))
@@ -335,13 +353,19 @@ class SecuredGatewayIT {
 
     @Test
     void while_roles_are_not_required_the_member_judges_anonymous_callers_and_passwords_work() {
+        String token = token("ann");
         access.permit();
         try {
-            // The member does not accept plaintext, and so still requires a login.
             await(DENIED, () -> anonymous.call(GRPC, RANGE, OWN_KEY));
-            assertThat(anonymous.call(GRPC, RANGE, "key: 'top-secret'", "token", token("ann")))
-                    .contains(SUCCESS);
-            assertThat(ann.call(GRPC, USERS, "")).contains(DENIED);
+
+            // Only a member that accepts plaintext serves anonymous clients.
+            member.kill();
+            member.set("security.accept-plaintext", "true").start();
+            cluster.awaitServing(LocalCluster.START_TIMEOUT);
+
+            await(SUCCESS, () -> anonymous.call(GRPC, RANGE, "key: 'top-secret'"));
+            await(SUCCESS, () -> atOtherGateway.call(GRPC, RANGE, "key: 'top-secret'", "token", token));
+            assertThat(anonymous.call(GRPC, USERS, "")).contains(DENIED);
         } finally {
             access.require(true);
         }

@@ -28,6 +28,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -114,6 +115,15 @@ final class TlsCaller implements AutoCloseable {
 
     String call(Transport transport, Rpc rpc, String request, String... header) {
         return start(transport, rpc, request, header).next();
+    }
+
+    /** Returns the status and the body of a GET request. */
+    String get(String path, String... header) throws IOException, InterruptedException {
+        HttpRequest.Builder get =
+                HttpRequest.newBuilder(URI.create("https://" + endpoint + path)).timeout(Duration.ofSeconds(30));
+        HttpResponse<String> response = http.send(
+                (header.length == 0 ? get : get.headers(header)).build(), HttpResponse.BodyHandlers.ofString());
+        return response.statusCode() + " " + response.body();
     }
 
     @SuppressWarnings("unchecked") // the request was parsed for this method
