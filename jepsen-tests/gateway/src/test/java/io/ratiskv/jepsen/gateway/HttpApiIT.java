@@ -417,6 +417,58 @@ class HttpApiIT {
     }
 
     @Test
+    void a_write_whose_outcome_is_unknown_can_be_repeated_with_its_key() {
+        define("unknown", "{}");
+        String send = "POST /v1/queues/unknown/messages";
+        member.process().pause();
+        try {
+            CompletableFuture<RestClient.Response> read = api.start("GET /v1/keys/any", "");
+            RestClient.Response write = api.call(send, "{'body': ''}", KEY, "unknown");
+
+            assertThat(write.problem() + ", " + write.at("/outcome")).isEqualTo("504 outcome-unknown, unknown");
+            assertThat(read.join().problem() + ", " + read.join().header("Retry-After"))
+                    .isEqualTo("503 unavailable, 1");
+        } finally {
+            member.process().resume();
+        }
+        await(
+                "the retry to succeed",
+                () -> other.call(send, "{'body': ''}", KEY, "unknown").status() == 200);
+        assertThat(db.queues().details("unknown").info().ready()).isEqualTo(1);
+    }
+
+    @Test
+    void the_java_client_releases_what_a_cancelled_receive_has_taken() {
+        define("cancelled", "{}");
+        List.of(1, 2).forEach(i -> db.queues().send(Message.to("cancelled")));
+        member.process().pause();
+        try {
+            db.async().queues().receive("cancelled", 5, Duration.ZERO).cancel(false);
+        } finally {
+            member.process().resume();
+        }
+
+        await(
+                "both to be released",
+                () -> db.queues().details("cancelled").info().counters().released() == 2);
+    }
+
+    @Test
+    void a_gateway_that_shuts_down_ends_its_polls_without_messages() {
+        define("stopped", "{}");
+        CompletableFuture<RestClient.Response> poll = other.start("POST /v1/queues/stopped/receive", "{'wait': 60}");
+        await("the poll to wait", () -> other.gauge(POLLS) == 1);
+        small.process().terminate();
+        try {
+            assertThat(poll.join().json()).isEqualTo(RestClient.json("{'messages': []}"));
+        } finally {
+            small.process().awaitExit(WAIT);
+            small.launch();
+            small.awaitListening();
+        }
+    }
+
+    @Test
     void a_receipt_cannot_name_the_delivery_of_a_registered_consumer() {
         assertThat(api.call("POST /v1/receipts/0000000000000001/done", "").problem())
                 .isEqualTo("400 invalid-request receipt");

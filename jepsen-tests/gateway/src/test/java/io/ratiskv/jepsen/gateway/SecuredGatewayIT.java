@@ -21,7 +21,9 @@ import io.ratiskv.client.AccessControl;
 import io.ratiskv.client.Grant;
 import io.ratiskv.client.KeyRange;
 import io.ratiskv.client.KvClient;
+import io.ratiskv.client.Message;
 import io.ratiskv.client.Put;
+import io.ratiskv.client.QueueSpec;
 import io.ratiskv.jepsen.cluster.ClusterSpec;
 import io.ratiskv.jepsen.cluster.GatewayProcess;
 import io.ratiskv.jepsen.cluster.LocalCluster;
@@ -37,9 +39,11 @@ import io.ratiskv.protocol.NewPassword;
 import io.ratiskv.protocol.Request;
 import io.ratiskv.protocol.login.PasswordKeys;
 import io.ratiskv.protocol.login.PasswordSalt;
+import io.ratiskv.protocol.tls.LiveCertificates;
 import io.ratiskv.protocol.tls.TestCertificates;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.http.HttpClient;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -430,6 +434,37 @@ class SecuredGatewayIT {
                             () -> client.getKVClient().get(bytes("top-secret")).get(30, SECONDS))
                     .hasMessageContaining(DENIED);
         }
+    }
+
+    @Test
+    void the_http_api_receives_settles_and_repeats_requests_as_its_caller() throws IOException {
+        admin.queues().define(QueueSpec.of("jobs"));
+        admin.queues().send(Message.to("jobs"));
+        access.grant("worker", List.of(Grant.of(Grant.Verb.RECEIVE, KeyRange.key("jobs"))));
+        access.addUser("wes", List.of("team", "worker"), PASSWORD);
+        RestClient api = new RestClient(
+                HttpClient.newBuilder()
+                        .sslContext(LiveCertificates.ofClient(trustOnly).context(LiveCertificates.Callers.MEMBERS)),
+                "https://" + gateway.endpoint());
+        String auth = "Authorization";
+        String wes = "Bearer " + token("wes");
+        String other = basic("ann:" + PASSWORD)[1];
+        String receive = "POST /v1/queues/jobs/receive";
+
+        assertThat(api.call(receive, "{}").problem()).isEqualTo("401 unauthenticated");
+        assertThat(api.call(receive, "{'wait': 60}", auth, other).problem()).isEqualTo("403 permission-denied");
+        String receipt = api.ok(receive, "{}", auth, wes).at("/messages/0/receipt");
+        String commit = "{'puts': [{'key': '%s', 'value': ''}], 'settlements': [{'receipt': '" + receipt + "'}]}";
+        assertThat(api.call("POST /v1/commit", commit.formatted("team/job"), auth, other)
+                        .status())
+                .isEqualTo(403);
+        assertThat(api.call("POST /v1/commit", commit.formatted("top-secret"), auth, wes)
+                        .status())
+                .isEqualTo(403);
+        api.ok("POST /v1/commit", commit.formatted("team/job"), auth, wes, "Idempotency-Key", "same");
+        assertThat(api.call("POST /v1/commit", commit.formatted("team/job"), auth, other, "Idempotency-Key", "same")
+                        .problem())
+                .isEqualTo("410 delivery-gone");
     }
 
     /** Ends the user's tokens by setting its password again, and waits until the gateway has noticed. */
