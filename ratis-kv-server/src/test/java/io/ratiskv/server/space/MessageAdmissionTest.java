@@ -299,6 +299,7 @@ class MessageAdmissionTest {
 
     @Test
     void below_format_5_the_leader_names_what_a_gateway_needs() {
+        format = 4;
         Map<String, Command.Builder> commands = Map.of(
                 "etcd's comparisons",
                         Command.newBuilder().setTxn(TxnRequest.newBuilder().setEtcdCompares(true)),
