@@ -163,6 +163,7 @@ spec:
             max by (job, queue) (ratiskv_queue_oldest_ready_seconds) > 300
             and on (job, queue) max by (job, queue) (ratiskv_queue_open_consumers) == 0
             unless on (job, queue) max by (job, queue) (ratiskv_queue_dead_messages) > 0
+            unless on (job, queue) max by (job, queue) (increase(ratiskv_queue_delivered_messages_total[5m])) > 0
           for: 5m
           labels:
             severity: warning

@@ -471,6 +471,16 @@ tests:
       - expr: *firing
         eval_time: 55m
         exp_samples: []
+  - name: old messages that HTTP callers receive without a consumer are not unattended
+    interval: 1m
+    input_series:
+      - {series: 'ratiskv_queue_oldest_ready_seconds{job="kv", instance="n1", queue="orders"}', values: '0+60x39'}
+      - {series: 'ratiskv_queue_open_consumers{job="kv", instance="n1", queue="orders"}', values: '0x39'}
+      - {series: 'ratiskv_queue_delivered_messages_total{job="kv", instance="n1", queue="orders"}', values: '0+10x39'}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 30m
+        exp_samples: []
   - name: old messages that a slow consumer works on are not unattended
     interval: 1m
     input_series:
