@@ -7,11 +7,10 @@ metadata:
     ratis-kv/gateway: "true"
 spec:
   template:
-    metadata:
-      annotations:
-        kubectl.kubernetes.io/default-container: kv
     spec:
       containers:
+        # Kustomize moves the containers of a patch to the front, so this keeps the member first.
+        - name: kv
         - name: gateway
           image: ratis-kv:0.3.0-SNAPSHOT
           imagePullPolicy: IfNotPresent

@@ -6,6 +6,8 @@ spec:
   template:
     spec:
       containers:
+        # Kustomize moves the containers of a patch to the front, so this keeps the member first.
+        - name: kv
         - name: gateway
           env:
             - name: RATISKV_SECURITY_CERTIFICATES
