@@ -1,0 +1,193 @@
+package io.ratiskv.jepsen.gateway;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.ratiskv.client.KvClient;
+import io.ratiskv.jepsen.cluster.ClusterSpec;
+import io.ratiskv.jepsen.cluster.GatewayProcess;
+import io.ratiskv.jepsen.cluster.LocalCluster;
+import io.ratiskv.jepsen.cluster.Member;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Runs two PostgreSQL servers under Patroni, with the gateways as its etcd. One Patroni knows a single gateway, so that
+ * killing that gateway cuts it off while its server is running. The other finds all gateways in the member list.
+ */
+class PatroniIT {
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
+    private static final Duration POLL = Duration.ofMillis(200);
+
+    @TempDir
+    Path directory;
+
+    private final ScheduledExecutorService observer = Executors.newSingleThreadScheduledExecutor();
+    private final List<AutoCloseable> started = new ArrayList<>();
+    private Future<?> neverTwoPrimaries;
+    private LocalCluster cluster;
+    private KvClient store;
+    private List<GatewayProcess> gateways;
+    private PatroniNode pinned;
+    private PatroniNode roaming;
+    private int rows;
+
+    @BeforeEach
+    void start() throws IOException, SQLException {
+        PatroniNode.requireInstalled();
+        Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxr-xr-x"));
+        startCluster(ClusterSpec.named("gateway-patroni"));
+        gateways = GatewayProcess.startAll(cluster);
+        started.addAll(gateways);
+        pinned = node("pinned", false);
+        roaming = node("roaming", true);
+        neverTwoPrimaries = observer.scheduleWithFixedDelay(
+                // The first is asked again, because a fail-over may happen between two questions.
+                () -> assertThat(pinned.isPrimary() && roaming.isPrimary() && pinned.isPrimary())
+                        .as("two primaries")
+                        .isFalse(),
+                0,
+                POLL.toMillis(),
+                TimeUnit.MILLISECONDS);
+        pinned.start();
+        await().atMost(TIMEOUT).pollInterval(POLL).until(pinned::isPrimary);
+        pinned.execute("create table orders (id int)");
+        roaming.start();
+        awaitReplication(pinned, roaming);
+    }
+
+    @AfterEach
+    void stop() throws Exception {
+        observer.shutdown();
+        Collections.reverse(started);
+        for (AutoCloseable resource : started) {
+            resource.close();
+        }
+    }
+
+    @Test
+    void patroni_fails_over_in_time_without_two_primaries_and_goes_on_after_a_restore() throws Exception {
+        cutOffThePinnedPrimary();
+        restoreUnderTheOldName(roaming, pinned);
+    }
+
+    @Test
+    @Tag("soak")
+    void the_same_holds_over_many_fail_overs_and_crashes() throws Exception {
+        for (int round = 0; round < Integer.getInteger("patroni.rounds", 5); round++) {
+            cutOffThePinnedPrimary();
+            crashTheRoamingPrimary(gateways.get(1 + round % 2));
+        }
+        restoreUnderTheOldName(pinned, roaming);
+    }
+
+    private void cutOffThePinnedPrimary() throws Exception {
+        failOver(roaming, gateways.get(0), () -> {});
+        awaitReplication(roaming, pinned);
+    }
+
+    private void crashTheRoamingPrimary(GatewayProcess alsoKilled) throws Exception {
+        failOver(pinned, alsoKilled, roaming::kill);
+        roaming.start();
+        awaitReplication(pinned, roaming);
+    }
+
+    /** Injects the fault, kills a gateway and the Raft leader, and restarts those two after the fail-over. */
+    private void failOver(PatroniNode successor, GatewayProcess gateway, Runnable fault) throws Exception {
+        Member leader = cluster.awaitLeader(TIMEOUT);
+        fault.run();
+        gateway.process().kill();
+        long begin = System.nanoTime();
+        leader.kill();
+
+        await().atMost(TIMEOUT).pollInterval(POLL).until(() -> leads(successor));
+        Duration taken = Duration.ofNanos(System.nanoTime() - begin);
+        System.out.println(successor.name() + " has the leader key after " + taken.toMillis() + " ms");
+        assertThat(taken).isLessThanOrEqualTo(PatroniNode.TTL.plus(PatroniNode.LOOP_WAIT));
+        await().atMost(TIMEOUT).pollInterval(POLL).until(successor::isPrimary);
+
+        leader.start();
+        cluster.awaitServing(leader, TIMEOUT);
+        gateway.launch();
+        gateway.awaitListening();
+    }
+
+    /** The gateways and Patroni keep running. The restored cluster has a lower term than Patroni has seen. */
+    private void restoreUnderTheOldName(PatroniNode primary, PatroniNode replica) throws Exception {
+        Path backup = directory.resolve("patroni.backup");
+        store.admin().backup(backup, progress -> {});
+        LocalCluster lost = cluster;
+        lost.members().forEach(Member::kill);
+        startCluster(ClusterSpec.named("gateway-patroni-restored")
+                .clusterId(lost.clusterId())
+                .inPlaceOf(lost)
+                .restoredFrom(backup));
+
+        // The primary has demoted itself during the outage, so either server may be the next one.
+        await().atMost(TIMEOUT)
+                .pollInterval(POLL)
+                .until(() -> Stream.of(primary, replica).anyMatch(node -> node.isPrimary() && leads(node)));
+        PatroniNode next = leads(primary) ? primary : replica;
+        PatroniNode other = next == primary ? replica : primary;
+        awaitReplication(next, other);
+
+        next.terminate();
+        await().atMost(TIMEOUT).pollInterval(POLL).until(() -> leads(other) && other.isPrimary());
+        assertThat(other.holds("select count(*) = " + rows + " from orders")).isTrue();
+        requireNeverTwoPrimaries();
+    }
+
+    private void awaitReplication(PatroniNode primary, PatroniNode replica) throws SQLException {
+        primary.execute("insert into orders values (" + ++rows + ")");
+        String caughtUp = "select pg_is_in_recovery() and count(*) = " + rows + " from orders";
+        await().atMost(TIMEOUT).pollInterval(POLL).until(() -> replica.holds(caughtUp));
+        requireNeverTwoPrimaries();
+    }
+
+    /** A periodic task ends only by failing. */
+    private void requireNeverTwoPrimaries() {
+        if (neverTwoPrimaries.isDone()) {
+            assertThat(neverTwoPrimaries).succeedsWithin(Duration.ZERO);
+        }
+    }
+
+    private boolean leads(PatroniNode node) {
+        return store.get(PatroniNode.LEADER_KEY)
+                .filter(key -> key.value().utf8().equals(node.name()))
+                .isPresent();
+    }
+
+    private void startCluster(ClusterSpec spec) {
+        cluster = LocalCluster.start(spec);
+        started.add(cluster);
+        store = KvClient.builder()
+                .endpoints(cluster.endpoints().split(","))
+                .deadline(TIMEOUT)
+                .build();
+        started.add(store);
+    }
+
+    private PatroniNode node(String name, boolean discovers) throws IOException {
+        Path home = Files.createDirectory(directory.resolve(name));
+        PatroniNode node = new PatroniNode(name, home, cluster.directory(), gateways.get(0), discovers);
+        started.add(node);
+        return node;
+    }
+}
