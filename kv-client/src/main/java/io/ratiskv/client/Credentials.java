@@ -10,15 +10,16 @@ import java.util.Optional;
  * such as a gateway. The methods require a member's certificate, and tokens require log format 5. Every call blocks.
  * Thread-safe.
  *
- * <p>A token is valid at every member until it expires, its user is disabled or removed or gets a new password, or
- * the cluster is restored. The cluster keeps 10,000 tokens; beyond that it drops the oldest of the user who has the most. It never
- * receives a password or a token, only hashes.
+ * <p>A token is valid at every member until it expires, its user is disabled or removed or gets a new password, or the
+ * cluster is restored. The cluster keeps 10,000 tokens; beyond that it drops the oldest of the user who has the most.
+ * It never receives a password or a token, only hashes.
  */
 public interface Credentials {
     /**
      * What the cluster knows of a credential.
      *
-     * @param user empty if the credential is refused, or is a certificate that names no user who may connect. A member's certificate names none
+     * @param user empty if the credential is refused, or is a certificate that names no user who may connect. A
+     *     member's certificate names none
      * @param refused whether the token is unknown or has ended, or the certificate is revoked, expired or not trusted
      * @param remaining the time until a token expires; zero for a certificate
      */
@@ -43,8 +44,8 @@ public interface Credentials {
     List<Identity> identifyTokens(List<String> tokens);
 
     /**
-     * Identifies each of the chains as a member would, with a linearizable read. The program must have verified, in a TLS
-     * handshake, that its caller has the private key.
+     * Identifies each of the chains as a member would, with a linearizable read. The program must have verified, in a
+     * TLS handshake, that its caller has the private key.
      */
     List<Identity> identifyCertificates(List<List<X509Certificate>> chains);
 }

@@ -45,7 +45,8 @@ public interface Leases {
 
     /**
      * Like {@link #grantOnce}, for a program that grants leases for many other processes, such as a gateway. The lease
-     * does not count against the limit for one client, and may last up to {@link #DETACHED_TTL_MAX}. It needs log format 5.
+     * does not count against the limit for one client, and may last up to {@link #DETACHED_TTL_MAX}. It needs log
+     * format 5.
      *
      * @param id a positive id, or 0 to let the cluster choose
      */

@@ -20,7 +20,8 @@ import java.util.OptionalLong;
  * @param alarms the reasons why the member is not serving requests, if any
  * @param space the member's storage use
  * @param epoch a number that changes when the cluster is restored or a standby is promoted, and once more with the
- *     first log entry after that; 0 if the cluster was never restored. Empty if the member has no state at present, or is of an earlier version
+ *     first log entry after that; 0 if the cluster was never restored. Empty if the member has no state at present, or
+ *     is of an earlier version
  */
 public record MemberStatus(
         String clusterId,

@@ -16,8 +16,8 @@ final class ReadFloor {
     /**
      * Records a result before the caller receives it.
      *
-     * @param expected the revision that the read must have reached. If it has not, the cluster was created anew under the
-     * same name, and local reads would wait for the old floor forever
+     * @param expected the revision that the read must have reached. If it has not, the cluster was created anew under
+     *     the same name, and local reads would wait for the old floor forever
      */
     void read(long found, long expected) {
         if (found > revision || found < expected) {

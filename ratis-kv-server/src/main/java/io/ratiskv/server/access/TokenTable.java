@@ -79,7 +79,9 @@ public final class TokenTable {
         return table;
     }
 
-    /** Adds the removal of all tokens to the batch of a restore: one that has ended since the backup must not return. */
+    /**
+     * Adds the removal of all tokens to the batch of a restore: one that has ended since the backup must not return.
+     */
     public static void removeAll(StoreBatch batch) {
         batch.deleteRange(Family.LEASES, new byte[] {ROW}, new byte[] {ROW + 1});
     }
@@ -147,7 +149,8 @@ public final class TokenTable {
 
     /**
      * Ends the tokens of the users who were disabled or removed, or whose password was set. Roles are checked for each
-     * request instead: jetcd does not replace the token of its keep-alive stream, and would lose its leases with a grant.
+     * request instead: jetcd does not replace the token of its keep-alive stream, and would lose its leases with a
+     * grant.
      */
     void usersChanged(Permissions before, Permissions after, Consumer<byte[]> effects) {
         for (Map.Entry<Long, NavigableSet<Token>> tokens : new TreeMap<>(byUser).entrySet()) {

@@ -63,7 +63,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Two gateways of a secured cluster. Users with the role {@code team} may read and write {@code team/}, and write {@code drop/}. */
+/**
+ * Two gateways of a secured cluster. Users with the role {@code team} may read and write {@code team/}, and write
+ * {@code drop/}.
+ */
 class SecuredGatewayIT {
     private static final String PASSWORD = "of one test run";
     private static final String DENIED = "etcdserver: permission denied";
@@ -480,7 +483,9 @@ class SecuredGatewayIT {
         setPassword(user, PASSWORD);
     }
 
-    /** With the fewest iterations, because the usual number takes seconds in processes without the optimizing compiler. */
+    /**
+     * With the fewest iterations, because the usual number takes seconds in processes without the optimizing compiler.
+     */
     private static void setPassword(String user, String password) {
         PasswordSalt salt = new PasswordSalt(PasswordSalt.random().bytes(), PasswordSalt.ITERATIONS_MIN);
         NewPassword.Builder change = NewPassword.newBuilder()

@@ -66,7 +66,10 @@ final class TlsCaller implements AutoCloseable {
     private final ManagedChannel channel;
     private final HttpClient http;
 
-    /** @param files a directory with {@code ca.crt}, and with {@code tls.crt} and {@code tls.key} to present a certificate */
+    /**
+     * @param files a directory with {@code ca.crt}, and with {@code tls.crt} and {@code tls.key} to present a
+     *     certificate
+     */
     TlsCaller(String endpoint, Path files) throws IOException {
         this.endpoint = endpoint;
         channel = NettyChannelBuilder.forTarget(endpoint)

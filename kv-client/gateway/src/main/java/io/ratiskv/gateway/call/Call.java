@@ -157,7 +157,10 @@ public final class Call implements Executor {
         }
     }
 
-    /** Sets how a call that could last long ends early, when the gateway shuts down or the caller's credential stops being valid. In both cases the client should call again. */
+    /**
+     * Sets how a call that could last long ends early, when the gateway shuts down or the caller's credential stops
+     * being valid. In both cases the client should call again.
+     */
     public void onStop(Runnable action) {
         whenStopping = action;
         if (invalid) {

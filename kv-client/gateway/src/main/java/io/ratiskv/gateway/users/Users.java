@@ -25,8 +25,9 @@ public interface Users extends AutoCloseable {
     boolean isSecured();
 
     /**
-     * Returns the caller of a request. Fails with {@link AuthenticationException}, or with one of the client's exceptions
-     * if a certificate is refused, a limit is reached or the members cannot be asked. Call it on the request's event loop.
+     * Returns the caller of a request. Fails with {@link AuthenticationException}, or with one of the client's
+     * exceptions if a certificate is refused, a limit is reached or the members cannot be asked. Call it on the
+     * request's event loop.
      */
     CompletableFuture<Caller> authenticate(HttpServerRequest request);
 
