@@ -63,6 +63,8 @@
                         <configuration>
                             <outputFormat>json</outputFormat>
                             <outputName>sbom</outputName>
+                            <!-- This module is not published, for which the plugin would write nothing. -->
+                            <skipNotDeployed>false</skipNotDeployed>
                             <includeTestScope>false</includeTestScope>
                         </configuration>
                         <executions>
