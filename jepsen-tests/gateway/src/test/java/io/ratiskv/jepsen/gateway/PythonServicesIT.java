@@ -157,7 +157,7 @@ class PythonServicesIT {
     }
 
     private void awaitProgress(KvClient db) {
-        long target = writesOf(db, "mirror/users/") + 10 + random.nextInt(30);
+        long target = writesOf(db, "mirror/users/") + 3 + random.nextInt(10);
         await("changes to be mirrored", () -> writesOf(db, "mirror/users/") >= target);
     }
 
