@@ -257,8 +257,8 @@ public final class ReplicatedState implements AutoCloseable {
     }
 
     /**
-     * Log time at which the next session, message id or idempotency key expires; {@link LeaseTable#NEVER} if there is none.
-     * The first entry at or after that time removes it. Never waits.
+     * Log time at which the next session, message id or idempotency key expires; {@link LeaseTable#NEVER} if there
+     * is none. The first entry at or after that time removes it. Never waits.
      */
     public long nextCleanupMillis() {
         return nextCleanupMillis;

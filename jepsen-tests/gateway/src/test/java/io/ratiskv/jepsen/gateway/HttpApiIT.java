@@ -190,11 +190,12 @@ class HttpApiIT {
     void a_commit_is_applied_whole_or_not_at_all() {
         define("whole", "{'messagesMax': 1}");
         db.put("whole/old", "1");
-        String commit =
-                "{'compares': [%s], 'puts': [{'key': 'whole/new', 'value': 'v'}], 'deletes': [{'key': 'whole/old'}, {'prefix': 'whole/none/'}], 'sends': [%s]}";
+        String commit = "{'compares': [%s], 'puts': [{'key': 'whole/new', 'value': 'v'}], "
+                + "'deletes': [{'key': 'whole/old'}, {'prefix': 'whole/none/'}], 'sends': [%s]}";
         String send = "{'queue': 'whole', 'body': 'b'}";
         String holds =
-                "{'key': 'whole/old', 'value': '1'}, {'key': 'whole/new', 'revision': '0'}, {'prefix': 'whole/', 'is': 'greater', 'createRevision': '0'}";
+                "{'key': 'whole/old', 'value': '1'}, {'key': 'whole/new', 'revision': '0'}, {'prefix': 'whole/', "
+                        + "'is': 'greater', 'createRevision': '0'}";
 
         assertThat(api.call(COMMIT, commit.formatted("{'key': 'whole/old', 'is': 'not-equal', 'value': '1'}", send))
                         .problem())
@@ -224,8 +225,8 @@ class HttpApiIT {
     @Test
     void copies_with_one_idempotency_key_are_applied_once_even_at_the_same_time() {
         define("once", "{}");
-        String commit =
-                "{'compares': [{'key': 'once', 'revision': '0'}], 'puts': [{'key': 'once', 'value': 'v'}], 'sends': [{'queue': 'once', 'body': 'b', 'headers': {%s}}]}";
+        String commit = "{'compares': [{'key': 'once', 'revision': '0'}], 'puts': [{'key': 'once', 'value': 'v'}], "
+                + "'sends': [{'queue': 'once', 'body': 'b', 'headers': {%s}}]}";
         List<CompletableFuture<RestClient.Response>> copies = IntStream.range(0, 10)
                 .mapToObj(i -> i % 2 == 0
                         ? api.start(COMMIT, commit.formatted("'a': '1', 'b': '2'"), KEY, "first")
@@ -251,7 +252,8 @@ class HttpApiIT {
     void a_queue_reports_the_settings_that_define_it() {
         String settings =
                 "{'messagesMax': 5, 'bytesMax': '9223372036854775807', 'overflow': 'oldest-dead', 'failuresMax': 2,"
-                        + "'backoff': {'first': 0.25, 'max': 10, 'multiplier': 1.5}, 'handlerTime': 30, 'timeToLive': 100,"
+                        + "'backoff': {'first': 0.25, 'max': 10, 'multiplier': 1.5}, 'handlerTime': 30, "
+                        + "'timeToLive': 100,"
                         + "'keepExpired': true, 'deadLetterQueue': 'failed', 'holdGroups': true, 'dedupeTime': 60}";
         assertThat(api.ok("PUT /v1/queues/a%2Fb", settings).status()).isEqualTo(201);
         assertThat(api.ok("PUT /v1/queues/a%2Fb?ifAbsent=true", "{}").status()).isEqualTo(200);
@@ -273,7 +275,8 @@ class HttpApiIT {
                         api.ok("PUT" + binding, "{}").status()))
                 .containsExactly(201, 200);
         String options =
-                "'bodyBase64': '/w==', 'headers': {'h': 'v'}, 'group': 'g', 'priority': 9, 'routingKey': 'a.b', 'messageId': 'm'";
+                "'bodyBase64': '/w==', 'headers': {'h': 'v'}, 'group': 'g', 'priority': 9, 'routingKey': 'a.b', "
+                        + "'messageId': 'm'";
         String message = options + ", 'delay': 0.05, 'timeToLive': 600}";
 
         String id =
@@ -485,18 +488,24 @@ class HttpApiIT {
                 "POST /v1/commit|{'puts': [1]}|400 invalid-request puts[0]",
                 "POST /v1/commit|{'puts': [{'key': 'k'}]}|400 invalid-request puts[0].value",
                 "POST /v1/commit|{'puts': [{'key': '', 'value': ''}]}|400 invalid-request puts[0].key",
-                "POST /v1/commit|{'puts': [{'key': 'k', 'value': '', 'valueBase64': ''}]}|400 invalid-request puts[0].valueBase64",
+                "POST /v1/commit|{'puts': [{'key': 'k', 'value': '', 'valueBase64': ''}]}"
+                        + "|400 invalid-request puts[0].valueBase64",
                 "POST /v1/commit|{'puts': [{'keyBase64': '?', 'value': ''}]}|400 invalid-request puts[0].keyBase64",
                 "POST /v1/commit|{'puts': [{'key': 'k', 'value': ''}, {'key': 'k', 'value': ''}]}|400 invalid-request",
-                "POST /v1/commit|{'deletes': [{'key': 'd'}], 'puts': [{'key': 'LONG', 'value': ''}]}|413 too-large puts[0].key",
+                "POST /v1/commit|{'deletes': [{'key': 'd'}], 'puts': [{'key': 'LONG', 'value': ''}]}"
+                        + "|413 too-large puts[0].key",
                 "POST /v1/commit|{'puts': [{'key': 'k', 'value': 'HUGE'}]}|413 too-large",
                 "POST /v1/commit|{'deletes': [{'prefix': ''}]}|400 invalid-request deletes[0].prefix",
-                "POST /v1/commit|{'compares': [{'key': 'k', 'is': '=', 'version': '1'}]}|400 invalid-request compares[0].is",
+                "POST /v1/commit|{'compares': [{'key': 'k', 'is': '=', 'version': '1'}]}"
+                        + "|400 invalid-request compares[0].is",
                 "POST /v1/commit|{'compares': [{'key': 'LONG', 'version': '1'}]}|413 too-large compares[0].key",
                 "POST /v1/commit|{'sends': [{'topic': '', 'body': ''}]}|400 invalid-request sends[0].topic",
-                "POST /v1/commit|{'sends': [{'queue': 'q', 'body': '', 'messageId': 'LONG'}]}|413 too-large sends[0].messageId",
-                "POST /v1/commit|{'settlements': [{'receipt': '4000000000000000', 'delay': 1}]}|400 invalid-request settlements[0].delay",
-                "POST /v1/commit|{'puts': [{'key': 'k', 'value': ''}], 'fences': [{'token': '0'}]}|400 invalid-request fences[0].token",
+                "POST /v1/commit|{'sends': [{'queue': 'q', 'body': '', 'messageId': 'LONG'}]}"
+                        + "|413 too-large sends[0].messageId",
+                "POST /v1/commit|{'settlements': [{'receipt': '4000000000000000', 'delay': 1}]}"
+                        + "|400 invalid-request settlements[0].delay",
+                "POST /v1/commit|{'puts': [{'key': 'k', 'value': ''}], 'fences': [{'token': '0'}]}"
+                        + "|400 invalid-request fences[0].token",
                 "POST /v1/queues/q/messages|{'body': 'HUGE'}|413 too-large body",
                 "POST /v1/queues/q/messages|{'body': '', 'headers': {'h': 1}}|400 invalid-request headers.h",
                 "POST /v1/queues/q/messages|{'body': '', 'priority': 10}|400 invalid-request priority",
@@ -506,7 +515,8 @@ class HttpApiIT {
                 "POST /v1/queues/q/receive|{'timeout': 0}|400 invalid-request timeout",
                 "POST /v1/receipts/4000000000000000/extend|{}|400 invalid-request timeout",
                 "PUT /v1/queues/q|{'deadLetterQueue': 'q'}|400 invalid-request deadLetterQueue",
-                "PUT /v1/queues/q|{'backoff': {'first': 1, 'max': 2, 'multiplier': 0}}|400 invalid-request backoff.multiplier",
+                "PUT /v1/queues/q|{'backoff': {'first': 1, 'max': 2, 'multiplier': 0}}"
+                        + "|400 invalid-request backoff.multiplier",
                 "PUT /v1/queues/%0A|{}|400 invalid-request queue",
                 "PUT /v1/queues/q?ifAbsent=yes|{}|400 invalid-request ifAbsent",
                 "PUT /v1/topics/t/bindings/q?pattern=a*|{}|400 invalid-request pattern",

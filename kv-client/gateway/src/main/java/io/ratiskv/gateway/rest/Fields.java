@@ -55,7 +55,7 @@ final class Fields {
         return constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
-    /** The JSON name of the field that the client or a member has refused: {@code messageId} for {@code send.message_id}. */
+    /** The JSON name of a field that the client has refused: {@code messageId} for {@code send.message_id}. */
     static String nameOf(InvalidRequestException invalid) {
         String name = invalid.field().substring(invalid.field().lastIndexOf('.') + 1);
         return WORD_START.matcher(name).replaceAll(letter -> letter.group(1).toUpperCase(Locale.ROOT));

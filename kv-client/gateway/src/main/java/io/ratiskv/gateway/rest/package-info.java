@@ -1,5 +1,6 @@
 /**
- * The JSON API under {@code /v1}: keys, commits, queues and receipts. Start with {@link io.ratiskv.gateway.rest.RestApi}.
+ * The JSON API under {@code /v1}: keys, commits, queues and receipts.
+ * Start with {@link io.ratiskv.gateway.rest.RestApi}.
  *
  * <p>Invariant: no state outlives a request. Members keep deliveries and idempotency keys, so any gateway can serve a
  * caller's next request, and every request reaches the members as its caller.
