@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param login empty if the client is identified by its certificate or is anonymous
  * @param keyStores an alternative to {@code certificates}; if both are empty, connections are not encrypted
  * @param nearest empty if no member is preferred
+ * @param discovery empty if only members name further endpoints
  */
 public record ClientSettings(
         List<String> endpoints,
@@ -42,9 +43,10 @@ public record ClientSettings(
         Optional<Path> certificates,
         Optional<Login> login,
         Optional<Supplier<KeyStores>> keyStores,
-        Optional<String> nearest) {
+        Optional<String> nearest,
+        Optional<Supplier<List<String>>> discovery) {
 
-    /** Creates settings without a nearest member. */
+    /** Creates settings without a nearest member or discovery. */
     public ClientSettings(
             List<String> endpoints,
             String name,
@@ -83,6 +85,7 @@ public record ClientSettings(
                 certificates,
                 login,
                 keyStores,
+                Optional.empty(),
                 Optional.empty());
     }
     /** Creates settings without key stores. */

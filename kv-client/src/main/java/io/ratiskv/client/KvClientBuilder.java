@@ -25,6 +25,7 @@ public final class KvClientBuilder {
 
     private final List<String> endpoints = new ArrayList<>();
     private @Nullable String nearest;
+    private @Nullable Supplier<List<String>> discovery;
     private String name = "kv-client";
     private @Nullable String identity;
     private @Nullable String clusterId;
@@ -47,8 +48,8 @@ public final class KvClientBuilder {
     KvClientBuilder() {}
 
     /**
-     * Sets the members to contact first, each as {@code host:port}. At least one is required; the client discovers the
-     * others.
+     * Sets the members to contact first, each as {@code host:port}. At least one is required. The client also learns the
+     * address of the leader from them; list all members, so that it survives the loss of any.
      */
     public KvClientBuilder endpoints(String... hostsAndPorts) {
         return endpoints(List.of(hostsAndPorts));
@@ -58,6 +59,18 @@ public final class KvClientBuilder {
     public KvClientBuilder endpoints(List<String> hostsAndPorts) {
         endpoints.clear();
         endpoints.addAll(hostsAndPorts);
+        return this;
+    }
+
+    /**
+     * Sets a source of further endpoints, which the client asks when a call needs a second attempt. Otherwise it knows
+     * only its {@link #endpoints} and the leaders that they have named.
+     *
+     * @param members returns valid addresses as {@code host:port}. It runs on the network thread, and must not block or
+     *     throw
+     */
+    public KvClientBuilder discovery(Supplier<List<String>> members) {
+        discovery = requireNonNull(members);
         return this;
     }
 
@@ -326,7 +339,8 @@ public final class KvClientBuilder {
                 Optional.ofNullable(certificates),
                 Optional.ofNullable(login),
                 Optional.ofNullable(keyStores),
-                Optional.ofNullable(nearest));
+                Optional.ofNullable(nearest),
+                Optional.ofNullable(discovery));
     }
 
     private static void check(boolean holds, String field, String message) {

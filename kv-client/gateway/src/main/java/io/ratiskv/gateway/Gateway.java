@@ -35,11 +35,14 @@ import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -55,6 +58,7 @@ final class Gateway implements AutoCloseable {
     private static final int START_AND_STOP_SECONDS = 30;
     private static final Logger LOG = LoggerFactory.getLogger(Gateway.class);
 
+    private final AtomicReference<List<String>> memberAddresses = new AtomicReference<>(List.of());
     private final GatewaySettings settings;
     private final Vertx vertx;
     private final KvClient ownClient;
@@ -71,7 +75,7 @@ final class Gateway implements AutoCloseable {
                         .setFileCachingEnabled(false)));
         ownClient = clientBuilder().build();
         users = Users.of(ownClient, this::clientBuilder, settings.certificates());
-        cluster = new ClusterView(vertx, ownClient.async(), settings.member().toString());
+        cluster = new ClusterView(vertx, ownClient.async(), settings.member().toString(), memberAddresses::set);
     }
 
     /** Returns a gateway that listens. Its member need not be running. */
@@ -86,12 +90,18 @@ final class Gateway implements AutoCloseable {
         return gateway;
     }
 
+    /** Completes with the reason if the gateway must be restarted, because its member belongs to a new cluster. */
+    CompletableFuture<String> clusterReplaced() {
+        return cluster.replaced();
+    }
+
     /** Callbacks run on the event loops, so they must not block. */
     private KvClientBuilder clientBuilder() {
         KvClientBuilder builder = KvClient.builder()
                 .name("gateway")
                 .endpoints(settings.member().toString())
                 .nearest(settings.member().toString())
+                .discovery(memberAddresses::get)
                 .rangeBytesMax(RangeSlots.RESULT_BYTES_MAX)
                 .deadline(DEADLINE)
                 .inFlightMax(IN_FLIGHT_MAX)

@@ -101,6 +101,10 @@ public final class GatewayMain {
                     settings.listen());
         }
         Gateway gateway = start(settings, log);
+        gateway.clusterReplaced().thenAccept(reason -> {
+            log.error("The gateway exits, and must be started again: {}", reason);
+            Runtime.getRuntime().halt(FAULT);
+        });
         Runnable stop = () -> {
             gateway.close();
             log.info("The gateway has stopped");

@@ -135,7 +135,7 @@ final class ConnectedCluster implements Cluster {
         }
         this.network = new LiveNetwork(
                 threads.loop(),
-                new Members(endpoints, nearest, dialer),
+                new Members(endpoints, nearest, settings.discovery().orElse(List::of), dialer),
                 new RetryPolicy(settings.attemptTimeout(), new SplittableRandom()),
                 Throttles.of(settings.throttling()),
                 settings.rangeBytesMax());

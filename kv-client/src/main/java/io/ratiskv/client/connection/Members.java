@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,6 +56,7 @@ final class Members implements Connection.Observer {
 
     private final Map<Endpoint, Remote> known = new LinkedHashMap<>();
     private final @Nullable Endpoint nearest;
+    private final Supplier<List<String>> discovery;
     private final Dialer dialer;
     private final LeaderTracker leader = new LeaderTracker();
     private int turn;
@@ -62,10 +64,11 @@ final class Members implements Connection.Observer {
     private String clusterId = "";
 
     Members(List<Endpoint> configured, Dialer dialer) {
-        this(configured, null, dialer);
+        this(configured, null, List::of, dialer);
     }
 
-    Members(List<Endpoint> configured, @Nullable Endpoint nearest, Dialer dialer) {
+    Members(List<Endpoint> configured, @Nullable Endpoint nearest, Supplier<List<String>> discovery, Dialer dialer) {
+        this.discovery = discovery;
         this.nearest = nearest;
         this.dialer = dialer;
         configured.forEach(endpoint -> known.put(endpoint, new Remote()));
@@ -102,6 +105,7 @@ final class Members implements Connection.Observer {
             giveUpIfGone(known.get(route.only()));
             return route.only();
         }
+        discover(asked);
         if (route.nearestFirst() && mayAskNearest(asked)) {
             return nearest;
         }
@@ -120,6 +124,7 @@ final class Members implements Connection.Observer {
      */
     @Nullable
     Endpoint draw(Set<Endpoint> asked) {
+        discover(asked);
         if (mayAskNearest(asked)) {
             return nearest;
         }
@@ -130,6 +135,13 @@ final class Members implements Connection.Observer {
             }
         }
         return well.isEmpty() ? null : well.get(ThreadLocalRandom.current().nextInt(well.size()));
+    }
+
+    /** Not after a permanent error, such as a wrong password, which the other members would only repeat. */
+    private void discover(Set<Endpoint> asked) {
+        if (!asked.isEmpty() && known.values().stream().allMatch(remote -> remote.fatal == null)) {
+            discovery.get().forEach(address -> learn(Endpoint.parse(address)));
+        }
     }
 
     private boolean mayAskNearest(Set<Endpoint> asked) {

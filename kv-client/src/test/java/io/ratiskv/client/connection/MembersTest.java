@@ -67,7 +67,7 @@ class MembersTest {
 
     @Test
     void a_watch_starts_at_the_nearest_member_unless_that_is_unresponsive() {
-        Members near = new Members(List.of(ONE, TWO), THREE, dialer);
+        Members near = new Members(List.of(ONE, TWO), THREE, List::of, dialer);
         for (int i = 0; i < 30; i++) {
             assertThat(near.draw(Set.of())).isEqualTo(THREE);
         }

@@ -286,7 +286,9 @@ class PressureIT {
                 .setStartRevision(start);
         try (var stream = stubs.open(Rpcs.WATCH)) {
             stream.send(WatchRequest.newBuilder().setCreateRequest(watch).build());
-            assertThat(stream.next().getCreated()).isTrue();
+            assertThat(stream.next().getHeader().getRevision())
+                    .as("where a client would resume")
+                    .isEqualTo(start - 1);
             assertThat(stream.next().getEventsCount()).isEqualTo(3);
 
             stream.send(WatchRequest.newBuilder()
@@ -296,6 +298,33 @@ class PressureIT {
             assertThat(List.of(stream.next(), stream.next(), stream.next()))
                     .map(WatchResponse::getFragment)
                     .containsExactly(true, true, false);
+        }
+    }
+
+    @Test
+    void a_watch_is_cancelled_at_a_revision_that_can_never_fit_in_memory() {
+        for (int i = 0; i < 30; i++) {
+            stubs.put("huge/" + i, MEGABYTE);
+        }
+        ByteString start = Stubs.bytes("huge/");
+        ByteString end = Stubs.bytes("huge0");
+        try (var stream = stubs.open(Rpcs.WATCH)) {
+            stream.send(WatchRequest.newBuilder()
+                    .setCreateRequest(WatchCreateRequest.newBuilder()
+                            .setKey(start)
+                            .setRangeEnd(end)
+                            .setPrevKv(true))
+                    .build());
+            assertThat(stream.next().getCreated()).isTrue();
+
+            stubs.call(
+                    Rpcs.DELETE_RANGE,
+                    DeleteRangeRequest.newBuilder()
+                            .setKey(start)
+                            .setRangeEnd(end)
+                            .build());
+
+            assertThat(stream.next().getCancelReason()).contains("gateway.response-bytes");
         }
     }
 

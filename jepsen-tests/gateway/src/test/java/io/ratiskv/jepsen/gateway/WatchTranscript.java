@@ -15,6 +15,7 @@ import java.util.function.Predicate;
 final class WatchTranscript implements AutoCloseable {
     final Map<Long, List<String>> byWatch = new TreeMap<>();
     private final Stubs.Stream<WatchRequest, WatchResponse> stream;
+    private boolean startsEarlier;
 
     WatchTranscript(Stubs stubs) {
         stream = stubs.open(Rpcs.WATCH);
@@ -22,6 +23,7 @@ final class WatchTranscript implements AutoCloseable {
 
     /** Sends a request, and returns the first later response that matches. */
     WatchResponse ask(WatchRequest.Builder request, Predicate<WatchResponse> isAnswer) {
+        startsEarlier = request.getCreateRequest().getStartRevision() > 0;
         stream.send(request.build());
         WatchResponse response = next();
         while (!isAnswer.test(response)) {
@@ -53,7 +55,10 @@ final class WatchTranscript implements AutoCloseable {
     private WatchResponse next() {
         WatchResponse response = stream.next();
         List<String> lines = new ArrayList<>();
-        if (response.getCreated() || response.getCanceled()) {
+        if (response.getCreated() && !response.getCanceled() && startsEarlier) {
+            // The gateway reports the revision before the start, and etcd the latest.
+            lines.add("created");
+        } else if (response.getCreated() || response.getCanceled()) {
             lines.add(TextFormat.printer().emittingSingleLine(true).printToString(Stubs.withoutIds(response)));
         }
         for (Event event : response.getEventsList()) {

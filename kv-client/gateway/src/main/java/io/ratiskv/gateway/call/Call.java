@@ -40,6 +40,8 @@ public final class Call implements Executor {
     private boolean admitted;
     private boolean ended;
     private boolean invalid;
+    private boolean awaitsRequest;
+    private boolean paused;
     private long reservedBytes;
     private long partialRequestBytes;
     private long unsentBytes;
@@ -220,6 +222,22 @@ public final class Call implements Executor {
     }
 
     /**
+     * Checks that a call which may stay open for ever does not use the memory that is kept for small calls.
+     *
+     * @throws BusyException if it does
+     */
+    public void admitLongLived() {
+        if (!budget.tryReserve(0, false)) {
+            throw busy();
+        }
+    }
+
+    /** Returns whether the budget would have room for this much if nothing else used it. */
+    public boolean couldEverReserve(long bytes) {
+        return bytes + OVERHEAD_BYTES <= budget.largeLimit();
+    }
+
+    /**
      * Reserves memory until it is released or the call ends.
      *
      * @throws BusyException if the budget is exhausted or the call has ended
@@ -280,9 +298,23 @@ public final class Call implements Executor {
         partialRequestBytes += bytes;
     }
 
+    /** Counts the call as stalled until its first message is {@link #completed}. */
+    public void awaitRequest() {
+        awaitsRequest = true;
+    }
+
+    /** Records whether the gateway has stopped reading the request, which is then not the peer's delay. */
+    public void setPaused(boolean newPaused) {
+        paused = newPaused;
+        if (unsentBytes == 0) {
+            progressNanos = System.nanoTime();
+        }
+    }
+
     /** Turns bytes that were {@link #received} into reserved memory, because their message is complete. */
     public void completed(long bytes) {
         long moved = Math.min(bytes, partialRequestBytes);
+        awaitsRequest = false;
         partialRequestBytes -= moved;
         reservedBytes += moved;
         if (unsentBytes == 0) {
@@ -297,6 +329,7 @@ public final class Call implements Executor {
     public CompletableFuture<Buffer> readBody(int bytesMax) {
         CompletableFuture<Buffer> result = new CompletableFuture<>();
         Buffer body = Buffer.buffer();
+        awaitRequest();
         request.handler(chunk -> {
             if (result.isDone()) {
                 return;
@@ -354,7 +387,7 @@ public final class Call implements Executor {
 
     /** Returns the bytes that the call holds until its peer sends the rest of a message or reads the response. */
     public long stalledBytes() {
-        return partialRequestBytes + unsentBytes;
+        return unsentBytes + (paused || ended ? 0 : partialRequestBytes + (awaitsRequest ? OVERHEAD_BYTES : 0));
     }
 
     /** Returns the {@link System#nanoTime} at which the peer last completed a message in either direction. */

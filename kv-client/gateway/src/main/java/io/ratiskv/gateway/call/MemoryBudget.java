@@ -30,8 +30,12 @@ public final class MemoryBudget {
         return used.get() > limit / 2;
     }
 
+    long largeLimit() {
+        return limit - limit / 8;
+    }
+
     boolean tryReserve(long bytes, boolean small) {
-        if (used.addAndGet(bytes) <= (small ? limit : limit - limit / 8)) {
+        if (used.addAndGet(bytes) <= (small ? limit : largeLimit())) {
             return true;
         }
         used.addAndGet(-bytes);

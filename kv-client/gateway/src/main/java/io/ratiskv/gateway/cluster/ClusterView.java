@@ -4,7 +4,7 @@ import io.ratiskv.client.AsyncKvClient;
 import io.ratiskv.client.Member;
 import io.ratiskv.client.MemberStatus;
 import io.ratiskv.client.Range;
-import io.ratiskv.client.RangeResult;
+import io.ratiskv.client.WrongClusterException;
 import io.ratiskv.gateway.wire.HeaderWire.ResponseHeader;
 import io.vertx.core.Vertx;
 import java.nio.charset.StandardCharsets;
@@ -15,6 +15,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -39,6 +40,8 @@ public final class ClusterView {
     private final Vertx vertx;
     private final AsyncKvClient client;
     private final String endpoint;
+    private final Consumer<List<String>> addresses;
+    private final CompletableFuture<String> replaced = new CompletableFuture<>();
     private final CompletableFuture<Boolean> first = new CompletableFuture<>();
     private volatile @Nullable Known known;
     private volatile long leaderSeenNanos = System.nanoTime();
@@ -49,8 +52,10 @@ public final class ClusterView {
     /**
      * @param client has the gateway's own identity
      * @param endpoint the client address of the gateway's member
+     * @param addresses receives the client addresses of all members
      */
-    public ClusterView(Vertx vertx, AsyncKvClient client, String endpoint) {
+    public ClusterView(Vertx vertx, AsyncKvClient client, String endpoint, Consumer<List<String>> addresses) {
+        this.addresses = addresses;
         this.vertx = vertx;
         this.client = client;
         this.endpoint = endpoint;
@@ -64,6 +69,14 @@ public final class ClusterView {
         stopped = true;
     }
 
+    /**
+     * Completes with the reason if the member now belongs to a cluster with another name or an earlier state. The
+     * gateway's clients cannot continue there.
+     */
+    public CompletableFuture<String> replaced() {
+        return replaced;
+    }
+
     private void poll() {
         status(endpoint)
                 .handle((status, failure) -> {
@@ -74,6 +87,12 @@ public final class ClusterView {
                         } else {
                             LOG.warn("The member at {} does not respond: {}", endpoint, failure.toString());
                         }
+                    }
+                    if (failure instanceof WrongClusterException) {
+                        replaced.complete(String.valueOf(failure.getMessage()));
+                    } else if (failure == null && known != null && status.revision() < revision()) {
+                        // The member is behind, or the whole cluster is.
+                        readRevision();
                     }
                     return failure == null && update(status, true);
                 })
@@ -154,6 +173,10 @@ public final class ClusterView {
         AtomicLong revision = last != null && sameCluster ? last.revision() : new AtomicLong(1);
         revision.accumulateAndGet(status.revision(), Math::max);
         known = new Known(own, members, header, revision);
+        addresses.accept(members.stream()
+                .map(Member::clientAddress)
+                .filter(address -> !address.isEmpty())
+                .toList());
         first.complete(true);
         return hasLeader;
     }
@@ -194,15 +217,16 @@ public final class ClusterView {
 
     /** Returns the store's revision by a linearizable read, which fails if the cluster has no quorum. */
     public CompletableFuture<Long> readRevision() {
-        return client.range(Range.key("health").withKeysOnly())
-                .thenApply(RangeResult::revision)
-                .thenApply(revision -> {
-                    Known last = known;
-                    if (last != null) {
-                        last.revision().accumulateAndGet(revision, Math::max);
-                    }
-                    return revision;
-                });
+        Known last = known;
+        long seen = last == null ? 0 : last.revision().get();
+        return client.range(Range.key("health").withKeysOnly()).thenApply(read -> {
+            if (read.revision() < seen) {
+                replaced.complete("the cluster's revision went back from " + seen + " to " + read.revision());
+            } else if (last != null) {
+                last.revision().accumulateAndGet(read.revision(), Math::max);
+            }
+            return read.revision();
+        });
     }
 
     /** Returns the header of a response that reflects this revision. */

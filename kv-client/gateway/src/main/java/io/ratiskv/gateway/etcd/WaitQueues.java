@@ -7,10 +7,12 @@ import io.ratiskv.client.Compare;
 import io.ratiskv.client.Delete;
 import io.ratiskv.client.KeyRange;
 import io.ratiskv.client.KeyValue;
+import io.ratiskv.client.OutcomeUnknownException;
 import io.ratiskv.client.Put;
 import io.ratiskv.client.Range;
 import io.ratiskv.client.RangeResult;
 import io.ratiskv.client.Txn;
+import io.ratiskv.client.UnavailableException;
 import io.ratiskv.client.Watch;
 import io.ratiskv.client.WatchItem;
 import io.ratiskv.gateway.call.Call;
@@ -33,6 +35,10 @@ final class WaitQueues {
     /** The lease that etcd grants to a caller without one. */
     private static final Duration DEFAULT_TTL = Duration.ofSeconds(60);
 
+    /** A waiter that has gone would block its queue, so its key is removed even after an outage of some minutes. */
+    private static final int LEAVE_ATTEMPTS_MAX = 30;
+
+    private static final long LEAVE_RETRY_MILLIS = 1000;
     private static final Logger LOG = LoggerFactory.getLogger(WaitQueues.class);
 
     /** @param revision a revision at which the key was the first of its queue */
@@ -86,6 +92,7 @@ final class WaitQueues {
 
     /** Returns the slot for the one watch of a call. */
     WatchClients.Slot slot(Call call) {
+        call.admitLongLived();
         WatchClients.Slot slot = watches.acquire(call.caller());
         call.onEnd(slot::close);
         return slot;
@@ -177,8 +184,12 @@ final class WaitQueues {
             }
         }
 
+        /** Once the key is written, an error must not say that nothing was applied. */
         private @Nullable Void failed(Throwable failure) {
-            result.completeExceptionally(failure);
+            Throwable cause = Call.cause(failure);
+            boolean isUnknown = modRevision != 0 && cause instanceof UnavailableException;
+            result.completeExceptionally(
+                    isUnknown ? EtcdError.TIMED_OUT.because(String.valueOf(cause.getMessage())) : cause);
             return null;
         }
 
@@ -199,9 +210,20 @@ final class WaitQueues {
                 leave = leave.and(
                         Compare.createRevision(KeyRange.key(before.key())).equalTo(before.createRevision()));
             }
+            leave(leave, 1);
+        }
+
+        private void leave(Txn leave, int attempt) {
             call.resume(call.db().txn(leave)).exceptionally(failure -> {
-                LOG.warn(
-                        "The key {} of a waiter that has gone stays until its lease ends: {}", key, failure.toString());
+                boolean mayPass = failure instanceof UnavailableException || failure instanceof OutcomeUnknownException;
+                if (mayPass && attempt < LEAVE_ATTEMPTS_MAX) {
+                    call.context().owner().setTimer(LEAVE_RETRY_MILLIS, id -> leave(leave, attempt + 1));
+                } else {
+                    LOG.warn(
+                            "The key {} of a waiter that has gone stays until its lease ends: {}",
+                            key,
+                            failure.toString());
+                }
                 return null;
             });
         }

@@ -64,10 +64,12 @@ final class WatchSession implements RequestListener<WatchRequest>, Watcher.Owner
     private @Nullable ProgressRequest progress;
     private CompletableFuture<Boolean> answered = new CompletableFuture<>();
     private boolean resumeScheduled;
+    private boolean lacksMemory;
     private long nextId;
     private long newestSent;
 
     WatchSession(Call call, ResponseStream out, ClusterView cluster, WatchClients clients, Duration progressInterval) {
+        call.admitLongLived();
         this.call = call;
         this.out = out;
         this.cluster = cluster;
@@ -162,10 +164,11 @@ final class WatchSession implements RequestListener<WatchRequest>, Watcher.Owner
     public void opened(Watcher watcher) {
         if (watcher.equals(creating)) {
             creating = null;
-            // Clients resume a watch from now after the revision in this header.
-            long revision = watcher.request.getStartRevision() == 0 ? watcher.position() : cluster.revision();
+            // jetcd and others resume after the revision in this header, so it must not skip any history.
+            long start = watcher.request.getStartRevision();
+            long revision = start == 0 ? watcher.position() : Math.min(start - 1, cluster.revision());
             out.send(response(watcher.id, revision).setCreated(true).build());
-            if (watcher.request.getStartRevision() == 0) {
+            if (start == 0) {
                 newestSent = Math.max(newestSent, revision);
             }
             if (watcher.request.getProgressNotify()) {
@@ -188,7 +191,12 @@ final class WatchSession implements RequestListener<WatchRequest>, Watcher.Owner
         long bytes = WatchResponses.size(events);
         ProgressRequest waiting = progress;
         long pending = call.unsentBytes() + (waiting == null ? 0 : waiting.heldBytes);
+        if (!call.couldEverReserve(bytes)) {
+            throw new BusyException(
+                    "the events of revision " + revision + " are larger than gateway.response-bytes allows");
+        }
         if (pending > UNSENT_BYTES_MAX || !call.tryReserve(bytes)) {
+            lacksMemory |= pending <= UNSENT_BYTES_MAX;
             suspended.add(watcher);
             scheduleResume();
             return false;
@@ -264,7 +272,7 @@ final class WatchSession implements RequestListener<WatchRequest>, Watcher.Owner
     private static @Nullable String cancelReason(Throwable failure) {
         if (failure instanceof PermissionDeniedException) {
             return "rpc error: code = PermissionDenied desc = " + EtcdError.PERMISSION_DENIED.text();
-        } else if (failure instanceof LimitReachedException) {
+        } else if (failure instanceof LimitReachedException || failure instanceof BusyException) {
             return EtcdError.TOO_MANY_REQUESTS.text() + ": " + failure.getMessage();
         }
         return failure instanceof InvalidRequestException ? "ratis-kv: " + failure.getMessage() : null;
@@ -276,6 +284,7 @@ final class WatchSession implements RequestListener<WatchRequest>, Watcher.Owner
             resumeScheduled = true;
             call.schedule(RESUME_INTERVAL, () -> {
                 resumeScheduled = false;
+                lacksMemory = false;
                 resumeSuspended();
                 if (!suspended.isEmpty()) {
                     scheduleResume();
@@ -286,6 +295,7 @@ final class WatchSession implements RequestListener<WatchRequest>, Watcher.Owner
 
     private void resumeSuspended() {
         while (!suspended.isEmpty()
+                && !lacksMemory
                 && resuming.size() < RESUMING_MAX
                 && call.unsentBytes() < UNSENT_BYTES_TO_RESUME
                 && progress == null) {

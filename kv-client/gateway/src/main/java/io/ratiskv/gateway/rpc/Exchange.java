@@ -99,12 +99,7 @@ abstract class Exchange implements ResponseStream {
 
     /** Queues a request, whose bytes the call has reserved. */
     final void request(Buffer request) {
-        if (finished) {
-            return;
-        }
-        if (anyRequest && !method.streaming()) {
-            // Failing the call would hide that its first request may be applied.
-            setReading(false);
+        if (finished || hasAllRequests()) {
             return;
         }
         anyRequest = true;
@@ -114,6 +109,18 @@ abstract class Exchange implements ResponseStream {
         }
         requests.add(request);
         deliver();
+    }
+
+    /** Returns whether the method has its only request, so that any further input is ignored. */
+    final boolean hasAllRequests() {
+        return anyRequest && !method.streaming();
+    }
+
+    /** Fails the call because of its input, unless that would hide that an earlier request may be applied. */
+    final void reject(RuntimeException reason) {
+        if (!hasAllRequests()) {
+            fail(reason);
+        }
     }
 
     final void lastRequest() {

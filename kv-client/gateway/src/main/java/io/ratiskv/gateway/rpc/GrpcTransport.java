@@ -84,6 +84,9 @@ public final class GrpcTransport implements RequestHandler {
         request.messageHandler(exchange::received)
                 .endHandler(done -> exchange.lastRequest())
                 .invalidMessageHandler(exchange::invalid);
+        if (!method.streaming()) {
+            http.call.awaitRequest();
+        }
         exchange.start("true".equals(http.getHeader("hasleader")));
     }
 
@@ -120,16 +123,16 @@ public final class GrpcTransport implements RequestHandler {
                 }
             });
             return super.handler(chunk -> {
-                if (exchange == null || call.isEnded()) {
+                if (exchange == null || call.isEnded() || exchange.hasAllRequests() || chunk.length() == 0) {
                     return;
                 }
                 try {
                     call.received(chunk.length());
                     deframer.handle(chunk);
                 } catch (BusyException e) {
-                    exchange.fail(e);
+                    exchange.reject(e);
                 } catch (UnsupportedOperationException e) {
-                    exchange.fail(compressed());
+                    exchange.reject(compressed());
                 }
             });
         }
@@ -150,7 +153,7 @@ public final class GrpcTransport implements RequestHandler {
 
         void received(GrpcMessage message) {
             if (message.isCompressed()) {
-                fail(compressed());
+                reject(compressed());
                 return;
             }
             Buffer payload = message.payload();
@@ -160,7 +163,7 @@ public final class GrpcTransport implements RequestHandler {
         }
 
         void invalid(InvalidMessageException invalid) {
-            fail(
+            reject(
                     invalid instanceof MessageSizeOverflowException overflow
                             ? new RpcException(
                                     GrpcStatus.RESOURCE_EXHAUSTED,
@@ -199,6 +202,7 @@ public final class GrpcTransport implements RequestHandler {
                 return;
             }
             reading = newReading;
+            call.setPaused(!reading);
             if (reading) {
                 request.resume();
             } else {

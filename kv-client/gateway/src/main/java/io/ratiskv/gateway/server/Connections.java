@@ -32,6 +32,11 @@ final class Connections {
     /** The same while memory is short, when it also applies to streams. */
     private static final long SHORT_TRANSFER_NANOS = Duration.ofSeconds(3).toNanos();
 
+    /** Large messages get more time, at this rate; the higher one applies while memory is short. */
+    private static final long NANOS_PER_MEBIBYTE = Duration.ofSeconds(16).toNanos();
+
+    private static final long SHORT_NANOS_PER_MEBIBYTE = Duration.ofMillis(500).toNanos();
+
     /** How long a connection may have no call, while more than half of {@link #OPEN_MAX} are open. */
     private static final long IDLE_NANOS = Duration.ofSeconds(30).toNanos();
 
@@ -111,7 +116,8 @@ final class Connections {
             if (!state.calls.isEmpty()) {
                 state.usedNanos = now;
             }
-            if (state.calls.stream().anyMatch(call -> isStalled(call, now))) {
+            long mebibytes = state.calls.stream().mapToLong(Call::stalledBytes).sum() >> 20;
+            if (state.calls.stream().anyMatch(call -> isStalled(call, mebibytes, now))) {
                 LOG.warn(
                         "Closing the connection from {}, which does not finish its requests or read its responses",
                         state.channel.remoteAddress());
@@ -126,13 +132,15 @@ final class Connections {
         }
     }
 
-    private boolean isStalled(Call call, long now) {
+    private boolean isStalled(Call call, long mebibytes, long now) {
         if (call.stalledBytes() == 0) {
             return false;
         }
         long waited = now - call.progressNanos();
         boolean isSlowStream = !call.isEnded() && call.unsentBytes() > 0;
-        return budget.isShort() ? waited > SHORT_TRANSFER_NANOS : waited > TRANSFER_NANOS && !isSlowStream;
+        return budget.isShort()
+                ? waited > SHORT_TRANSFER_NANOS + mebibytes * SHORT_NANOS_PER_MEBIBYTE
+                : waited > TRANSFER_NANOS + mebibytes * NANOS_PER_MEBIBYTE && !isSlowStream;
     }
 
     /** Ends the calls that would delay a shutdown. */

@@ -1,0 +1,53 @@
+package io.ratiskv.jepsen.gateway;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ratiskv.gateway.wire.WatchWire.WatchCreateRequest;
+import io.ratiskv.gateway.wire.WatchWire.WatchRequest;
+import io.ratiskv.jepsen.cluster.ClusterSpec;
+import io.ratiskv.jepsen.cluster.GatewayProcess;
+import io.ratiskv.jepsen.cluster.LocalCluster;
+import io.ratiskv.jepsen.cluster.Member;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+
+class OwnMemberIT {
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
+
+    @Test
+    void a_gateway_serves_after_the_loss_of_its_member_which_was_the_only_leader_that_it_knew() {
+        try (LocalCluster cluster = LocalCluster.start(ClusterSpec.named("gateway-own-leader"))) {
+            Member leader = cluster.awaitLeader(TIMEOUT);
+            try (GatewayProcess gateway = GatewayProcess.start(leader);
+                    Stubs stubs = new Stubs(gateway.port());
+                    var watch = stubs.open(Rpcs.WATCH)) {
+                watch.send(WatchRequest.newBuilder()
+                        .setCreateRequest(WatchCreateRequest.newBuilder().setKey(Stubs.bytes("key")))
+                        .build());
+                assertThat(watch.next().getCreated()).isTrue();
+
+                leader.kill();
+                cluster.awaitLeaderOtherThan(leader, TIMEOUT);
+                long revision = stubs.put("key", Stubs.bytes("1"));
+
+                assertThat(watch.next().getHeader().getRevision()).isEqualTo(revision);
+            }
+        }
+    }
+
+    @Test
+    void a_gateway_exits_when_its_cluster_has_started_again_from_nothing() {
+        try (LocalCluster cluster =
+                        LocalCluster.start(ClusterSpec.named("gateway-replaced").members(1));
+                GatewayProcess gateway = GatewayProcess.start(cluster.members().get(0));
+                Stubs stubs = new Stubs(gateway.port())) {
+            stubs.put("key", Stubs.bytes("1"));
+
+            cluster.members().get(0).killAndWipe();
+            cluster.members().get(0).start();
+
+            assertThat(gateway.process().awaitExit(TIMEOUT)).hasValue(1);
+            assertThat(gateway.process().log()).contains("revision went back from 2 to 1");
+        }
+    }
+}
