@@ -6,6 +6,9 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.ratiskv.client.KvClient;
+import io.ratiskv.gateway.wire.WatchWire.WatchCreateRequest;
+import io.ratiskv.gateway.wire.WatchWire.WatchRequest;
 import io.ratiskv.jepsen.cluster.ClusterSpec;
 import io.ratiskv.jepsen.cluster.GatewayProcess;
 import io.ratiskv.jepsen.cluster.LocalCluster;
@@ -167,6 +170,31 @@ class EtcdClientsIT {
 
         assertThat(expected.out()).as(expected.err()).endsWith("done\n");
         assertThat(actual.out()).as(actual.err()).isEqualTo(expected.out());
+    }
+
+    @Test
+    void a_watch_starts_at_the_latest_revision_after_any_compaction_and_a_cancelled_one_ends_its_stream()
+            throws Exception {
+        try (KvClient db = KvClient.builder().endpoints(cluster.endpoints()).build();
+                Stubs stubs = new Stubs(gateway.port());
+                var stream = stubs.open(Rpcs.WATCH)) {
+            long revision = db.put("w", "1").revision();
+            db.admin().compact(revision);
+
+            stream.send(WatchRequest.newBuilder()
+                    .setCreateRequest(WatchCreateRequest.newBuilder()
+                            .setKey(Stubs.bytes("w"))
+                            .setStartRevision(revision))
+                    .build());
+            assertThat(stream.next().getCreated()).isTrue();
+            db.put("w", "2");
+
+            assertThat(List.of(stream.next(), stream.next()))
+                    .map(response -> response.getEvents(0).getKv().getValue().toStringUtf8())
+                    .containsExactly("1", "2");
+            String late = "{\"create_request\":{\"key\":\"dw==\",\"start_revision\":" + revision + "}}";
+            assertThat(send(gateway.url(), "watch", late).body()).contains("\"canceled\":true");
+        }
     }
 
     @Test

@@ -6,6 +6,8 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ClientCalls;
 import io.ratiskv.gateway.wire.KvWire.DeleteRangeRequest;
@@ -325,6 +327,22 @@ class PressureIT {
                             .build());
 
             assertThat(stream.next().getCancelReason()).contains("gateway.response-bytes");
+        }
+    }
+
+    @Test
+    void a_client_that_opens_thousands_of_calls_without_sending_their_requests_is_disconnected() {
+        try (Stubs flood = new Stubs(gateway.port())) {
+            var first = flood.open(Rpcs.LEASE_KEEP_ALIVE);
+            for (int i = 0; i < 4200; i++) {
+                // The headers of a streaming call are sent at once.
+                flood.open(Rpcs.PUT.toBuilder()
+                        .setType(MethodDescriptor.MethodType.BIDI_STREAMING)
+                        .build());
+            }
+
+            assertThat(first.status().getCode()).isEqualTo(Status.Code.UNAVAILABLE);
+            assertThat(gateway.process().log()).contains("too many incomplete or unauthenticated calls");
         }
     }
 

@@ -36,6 +36,7 @@ public final class Call implements Executor {
     private final Users users;
     private final List<Runnable> whenEnded = new ArrayList<>(2);
     private @Nullable Runnable whenStopping;
+    private @Nullable Runnable whenEstablished;
     private @Nullable Caller caller;
     private boolean admitted;
     private boolean ended;
@@ -81,6 +82,7 @@ public final class Call implements Executor {
                 result.completeExceptionally(failure);
             } else {
                 caller = found;
+                checkEstablished();
                 found.onInvalid(() -> context.runOnContext(later -> invalidate()));
                 result.complete(found);
             }
@@ -175,6 +177,24 @@ public final class Call implements Executor {
         stop();
     }
 
+    /** Returns whether the caller's credential has ended since it was checked. */
+    public boolean isInvalid() {
+        return invalid;
+    }
+
+    /** Runs the action once: when the call has both a caller and its first request, or else when it ends. */
+    public void onEstablished(Runnable action) {
+        whenEstablished = action;
+    }
+
+    private void checkEstablished() {
+        Runnable action = whenEstablished;
+        if (action != null && (ended || (caller != null && !awaitsRequest))) {
+            whenEstablished = null;
+            action.run();
+        }
+    }
+
     /** Returns why the call was stopped, for an error's detail. */
     public String whyStopped() {
         return invalid ? "the credential of this call is no longer valid" : "the gateway is shutting down";
@@ -193,6 +213,7 @@ public final class Call implements Executor {
                 return;
             }
             ended = true;
+            checkEstablished();
             try {
                 whenEnded.forEach(Runnable::run);
             } finally {
@@ -213,12 +234,16 @@ public final class Call implements Executor {
      * @throws BusyException if the budget is exhausted
      */
     public void admit() {
-        if (!admitted && !ended) {
-            if (!budget.tryReserve(OVERHEAD_BYTES, true)) {
-                throw busy();
-            }
-            admitted = true;
+        if (!tryAdmit()) {
+            throw busy();
         }
+    }
+
+    private boolean tryAdmit() {
+        if (!admitted && !ended) {
+            admitted = budget.tryReserve(OVERHEAD_BYTES, true);
+        }
+        return admitted || ended;
     }
 
     /**
@@ -315,6 +340,7 @@ public final class Call implements Executor {
     public void completed(long bytes) {
         long moved = Math.min(bytes, partialRequestBytes);
         awaitsRequest = false;
+        checkEstablished();
         partialRequestBytes -= moved;
         reservedBytes += moved;
         if (unsentBytes == 0) {
@@ -353,7 +379,9 @@ public final class Call implements Executor {
         });
         // A request fails only with its connection or stream, so there is nobody to respond to.
         request.exceptionHandler(broken -> end());
-        if (declaredLength() > bytesMax) {
+        if (!tryAdmit()) {
+            result.completeExceptionally(busy());
+        } else if (declaredLength() > bytesMax) {
             result.completeExceptionally(new BodyTooLargeException(bytesMax));
         } else if (request.headers().contains(HttpHeaders.EXPECT, HttpHeaders.CONTINUE, true)) {
             request.response().writeContinue();

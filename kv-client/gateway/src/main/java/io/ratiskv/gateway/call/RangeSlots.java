@@ -1,8 +1,12 @@
 package io.ratiskv.gateway.call;
 
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -10,7 +14,7 @@ import java.util.function.Supplier;
 
 /**
  * Limits the reads of several keys that are in flight. The client assembles such a result before the gateway learns
- * its size, so the {@link MemoryBudget} cannot. Further reads wait their turn. Thread-safe.
+ * its size, so the {@link MemoryBudget} cannot. Further reads wait, and the user with the fewest slots is next. Thread-safe.
  */
 public final class RangeSlots {
     /** The limit of the gateway's clients for one result. A member sorts at most 16 MiB by default. */
@@ -19,12 +23,20 @@ public final class RangeSlots {
     private static final int SLOTS = 8;
     private static final Duration WAIT_MAX = Duration.ofSeconds(7);
 
-    private final Set<CompletableFuture<Boolean>> waiting = new LinkedHashSet<>();
+    private static final class Reader {
+        final Set<CompletableFuture<Boolean>> waiting = new LinkedHashSet<>();
+        int held;
+    }
+
+    /** The users who hold or await a slot. */
+    private final Map<String, Reader> readers = new LinkedHashMap<>();
+
     private int free = SLOTS;
 
     /** Starts the read when a slot is free. Completes on the call's event loop, or fails with {@link BusyException}. */
     public <T> CompletableFuture<T> read(Call call, Supplier<CompletableFuture<T>> read) {
-        return call.resume(acquire()).thenCompose(granted -> {
+        String user = call.caller().user();
+        return call.resume(acquire(user)).thenCompose(granted -> {
             if (!granted) {
                 throw new BusyException("too many range reads are waiting in the gateway");
             }
@@ -32,46 +44,63 @@ public final class RangeSlots {
                 if (call.isEnded()) {
                     throw new BusyException("the caller has gone");
                 }
-                return call.resume(read.get()).whenComplete((result, failure) -> release(call));
+                return call.resume(read.get()).whenComplete((result, failure) -> release(user, call));
             } catch (RuntimeException e) {
-                release(call);
+                release(user, call);
                 throw e;
             }
         });
     }
 
-    private synchronized CompletableFuture<Boolean> acquire() {
+    private synchronized CompletableFuture<Boolean> acquire(String user) {
+        Reader reader = readers.computeIfAbsent(user, name -> new Reader());
         if (free > 0) {
             free--;
+            reader.held++;
             return CompletableFuture.completedFuture(true);
         }
         CompletableFuture<Boolean> turn = new CompletableFuture<>();
-        waiting.add(turn);
+        reader.waiting.add(turn);
         turn.completeOnTimeout(false, WAIT_MAX.toMillis(), TimeUnit.MILLISECONDS)
-                .thenAccept(granted -> forget(turn));
+                .thenAccept(granted -> forget(user, reader, turn));
         return turn;
     }
 
     @SuppressWarnings("CollectionUndefinedEquality") // by identity
-    private synchronized void forget(CompletableFuture<Boolean> turn) {
-        waiting.remove(turn);
+    private synchronized void forget(String user, Reader reader, CompletableFuture<Boolean> turn) {
+        reader.waiting.remove(turn);
+        dropIfIdle(user, reader);
     }
 
-    private void release(Call call) {
-        CompletableFuture<Boolean> next;
-        synchronized (this) {
-            Iterator<CompletableFuture<Boolean>> first = waiting.iterator();
-            if (!first.hasNext()) {
-                free++;
-                return;
-            }
-            next = first.next();
-            first.remove();
+    private void dropIfIdle(String user, Reader reader) {
+        if (reader.held == 0 && reader.waiting.isEmpty()) {
+            readers.remove(user, reader);
         }
+    }
+
+    private synchronized void release(String user, Call call) {
+        // Moves the user to the end, so that users with equally many slots take turns.
+        Reader releasing = Objects.requireNonNull(readers.remove(user));
+        releasing.held--;
+        readers.put(user, releasing);
+        dropIfIdle(user, releasing);
+        Map.Entry<String, Reader> next = readers.entrySet().stream()
+                .filter(entry -> !entry.getValue().waiting.isEmpty())
+                .min(Comparator.comparingInt(entry -> entry.getValue().held))
+                .orElse(null);
+        if (next == null) {
+            free++;
+            return;
+        }
+        String nextUser = next.getKey();
+        Iterator<CompletableFuture<Boolean>> first = next.getValue().waiting.iterator();
+        CompletableFuture<Boolean> turn = first.next();
+        first.remove();
+        next.getValue().held++;
         // In a task of its own, because a run of waiters that have gone would overflow the stack.
         call.context().runOnContext(later -> {
-            if (!next.complete(true)) {
-                release(call);
+            if (!turn.complete(true)) {
+                release(nextUser, call);
             }
         });
     }

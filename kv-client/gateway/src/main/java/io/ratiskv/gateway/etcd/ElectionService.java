@@ -120,7 +120,7 @@ final class ElectionService {
     private final class Observer implements RequestListener<LeaderRequest> {
         private final Call call;
         private final ResponseStream out;
-        private final WatchClients.Slot slot;
+        private WatchClients.@Nullable Slot slot;
         private @Nullable MemberWatch watch;
         private ByteString name = ByteString.EMPTY;
         private Bytes leader = Bytes.EMPTY;
@@ -129,7 +129,7 @@ final class ElectionService {
         Observer(Call call, ResponseStream out) {
             this.call = call;
             this.out = out;
-            this.slot = queues.slot(call);
+            call.admitLongLived();
             call.onEnd(this::stopWatching);
         }
 
@@ -154,6 +154,9 @@ final class ElectionService {
             found.entries().forEach(entry -> report(entry, found.revision()));
             if (call.isEnded()) {
                 return;
+            }
+            if (slot == null) {
+                slot = queues.slot(call);
             }
             Watch changes = Watch.of(WaitQueues.keys(name)).from(found.revision() + 1);
             watch = WaitQueues.watch(changes, slot, call, this::changed, failure -> {

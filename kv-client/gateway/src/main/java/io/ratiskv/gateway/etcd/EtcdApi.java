@@ -35,7 +35,10 @@ public final class EtcdApi {
                 "watch",
                 WatchRequest.getDefaultInstance(),
                 (call, out) -> new WatchAuthentication(
-                        call, out, cluster, () -> new WatchSession(call, out, cluster, watches, watchProgress)));
+                        call,
+                        out,
+                        cluster,
+                        () -> new WatchSession(call, out, cluster, watches, ranges, watchProgress)));
         return methods;
     }
 }

@@ -5,8 +5,10 @@ import io.ratiskv.gateway.call.BusyException;
 import io.ratiskv.gateway.users.Caller;
 import io.vertx.core.Vertx;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,11 +36,13 @@ public final class WatchClients {
 
     /** The permission to have one watch open at a time, until it is closed. */
     final class Slot implements AutoCloseable {
+        private final String user;
         private final KvClient shared;
         private final Shard shard;
         private boolean closed;
 
-        private Slot(KvClient shared, Shard shard) {
+        private Slot(String user, KvClient shared, Shard shard) {
+            this.user = user;
             this.shared = shared;
             this.shard = shard;
         }
@@ -52,7 +56,7 @@ public final class WatchClients {
         public void close() {
             if (!closed) {
                 closed = true;
-                release(shared, shard);
+                release(user, shared, shard);
             }
         }
     }
@@ -63,6 +67,7 @@ public final class WatchClients {
     /** By the user's shared client, which is the first shard. */
     private final IdentityHashMap<KvClient, List<Shard>> shards = new IdentityHashMap<>();
 
+    private final Map<String, Integer> byUser = new HashMap<>();
     private int count;
 
     public WatchClients(Vertx vertx, int watchesMax) {
@@ -79,6 +84,14 @@ public final class WatchClients {
         if (count >= watchesMax) {
             throw new BusyException("the gateway has " + watchesMax + " watches (gateway.max-watches)");
         }
+        String user = caller.user();
+        if (!user.isEmpty()
+                && count >= watchesMax - watchesMax / 10
+                && byUser.getOrDefault(user, 0) >= watchesMax / 2) {
+            throw new BusyException(
+                    "the last tenth of gateway.max-watches is reserved for users who have less than half");
+        }
+        byUser.merge(user, 1, Integer::sum);
         KvClient shared = caller.client();
         List<Shard> own = shards.computeIfAbsent(
                 shared, first -> new ArrayList<>(List.of(new Shard(CompletableFuture.completedFuture(first), false))));
@@ -96,10 +109,11 @@ public final class WatchClients {
         }
         shard.watches++;
         count++;
-        return new Slot(shared, shard);
+        return new Slot(user, shared, shard);
     }
 
-    private synchronized void release(KvClient shared, Shard shard) {
+    private synchronized void release(String user, KvClient shared, Shard shard) {
+        byUser.computeIfPresent(user, (name, held) -> held == 1 ? null : held - 1);
         count--;
         shard.watches--;
         List<Shard> own = shards.getOrDefault(shared, new ArrayList<>());

@@ -7,6 +7,8 @@ import io.ratiskv.client.InvalidRequestException;
 import io.ratiskv.client.KeyRange;
 import io.ratiskv.client.LimitReachedException;
 import io.ratiskv.client.PermissionDeniedException;
+import io.ratiskv.client.Range;
+import io.ratiskv.client.RangeResult;
 import io.ratiskv.gateway.call.BusyException;
 import io.ratiskv.gateway.call.Call;
 import io.ratiskv.gateway.cluster.ClusterView;
@@ -52,6 +54,7 @@ final class WatchSession implements RequestListener<WatchRequest>, Watcher.Owner
     private final ResponseStream out;
     private final ClusterView cluster;
     private final WatchClients clients;
+    private final RangeReader ranges;
     private final Duration progressInterval;
     private final Map<Long, Watcher> watchers = new HashMap<>();
     private final Set<Watcher> suspended = new LinkedHashSet<>();
@@ -65,10 +68,18 @@ final class WatchSession implements RequestListener<WatchRequest>, Watcher.Owner
     private CompletableFuture<Boolean> answered = new CompletableFuture<>();
     private boolean resumeScheduled;
     private boolean lacksMemory;
+    private boolean lastRequestSeen;
     private long nextId;
     private long newestSent;
 
-    WatchSession(Call call, ResponseStream out, ClusterView cluster, WatchClients clients, Duration progressInterval) {
+    WatchSession(
+            Call call,
+            ResponseStream out,
+            ClusterView cluster,
+            WatchClients clients,
+            RangeReader ranges,
+            Duration progressInterval) {
+        this.ranges = ranges;
         call.admitLongLived();
         this.call = call;
         this.out = out;
@@ -266,6 +277,28 @@ final class WatchSession implements RequestListener<WatchRequest>, Watcher.Owner
                     .build());
         }
         remove(watcher);
+        endIfUseless();
+    }
+
+    @Override
+    public void onLastRequest() {
+        lastRequestSeen = true;
+        endIfUseless();
+    }
+
+    /** etcd leaves such a stream open. Patroni ignores a cancellation, and would wait on it for ever. */
+    private void endIfUseless() {
+        if (lastRequestSeen && watchers.isEmpty()) {
+            out.end();
+        }
+    }
+
+    @Override
+    public CompletableFuture<RangeResult> read(Range range) {
+        return ranges.read(range, call).thenApply(found -> {
+            call.release(Keys.size(found.entries()));
+            return found;
+        });
     }
 
     /** Returns null if the failure is not about this one watch. */

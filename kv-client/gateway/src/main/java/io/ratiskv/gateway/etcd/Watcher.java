@@ -1,8 +1,11 @@
 package io.ratiskv.gateway.etcd;
 
+import io.ratiskv.client.CompactedException;
 import io.ratiskv.client.Event;
 import io.ratiskv.client.FutureRevisionException;
 import io.ratiskv.client.KeyRange;
+import io.ratiskv.client.Range;
+import io.ratiskv.client.RangeResult;
 import io.ratiskv.client.Watch;
 import io.ratiskv.client.WatchItem;
 import io.ratiskv.gateway.call.Call;
@@ -10,6 +13,8 @@ import io.ratiskv.gateway.wire.WatchWire.WatchCreateRequest;
 import io.ratiskv.gateway.wire.WatchWire.WatchCreateRequest.FilterType;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,6 +36,8 @@ final class Watcher {
         void progressed(Watcher watcher);
 
         void failed(Watcher watcher, Throwable failure);
+
+        CompletableFuture<RangeResult> read(Range range);
     }
 
     final long id;
@@ -42,6 +49,8 @@ final class Watcher {
     private final Owner owner;
     private @Nullable MemberWatch open;
     private boolean accepted;
+    private boolean everAccepted;
+    private boolean closed;
 
     /** The revision up to which all events were passed on; -1 while a watch from now is not open yet. */
     private long position;
@@ -87,11 +96,46 @@ final class Watcher {
             if (failure instanceof FutureRevisionException && revision > 0 && position < start) {
                 // A member does not wait for a revision, so the watch starts now and drops the earlier events.
                 openFrom(0);
+            } else if (failure instanceof CompactedException compacted
+                    && compacted.oldestRevision() == start
+                    && !everAccepted) {
+                startAtCompactedRevision(compacted);
             } else {
                 open = null;
                 owner.failed(this, failure);
             }
         });
+    }
+
+    /**
+     * Patroni and others watch from the revision of a read, which must work while it is the latest, even if a restore
+     * or an operator has compacted it. Its puts can still be read; its deletions cannot.
+     */
+    private void startAtCompactedRevision(CompactedException compacted) {
+        open = null;
+        owner.read(Range.of(watch.keys()).modifiedBetween(start, start))
+                .thenAccept(found -> {
+                    if (closed) {
+                        return;
+                    }
+                    if (found.revision() != start) {
+                        throw compacted;
+                    }
+                    List<Event> puts = found.entries().stream()
+                            .filter(entry -> watch.puts())
+                            .map(entry -> new Event(Event.Type.PUT, entry, Optional.empty()))
+                            .toList();
+                    told(puts.isEmpty() ? new WatchItem.Progress(start) : new WatchItem.Changes(start, puts), start);
+                    if (position == start) {
+                        resume();
+                    }
+                })
+                .exceptionally(failure -> {
+                    if (!closed) {
+                        owner.failed(this, Call.cause(failure));
+                    }
+                    return null;
+                });
     }
 
     private void told(WatchItem item, long openedFrom) {
@@ -103,6 +147,7 @@ final class Watcher {
                 return;
             }
             accepted = true;
+            everAccepted = true;
             position = Math.max(position, item instanceof WatchItem.Progress ? item.revision() : item.revision() - 1);
             owner.opened(this);
         }
@@ -133,6 +178,7 @@ final class Watcher {
     }
 
     void close() {
+        closed = true;
         suspend();
         slot.close();
     }

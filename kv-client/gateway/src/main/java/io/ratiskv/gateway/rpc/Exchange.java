@@ -154,6 +154,10 @@ abstract class Exchange implements ResponseStream {
 
     private void deliver(RequestListener<Message> receiver, Buffer request) {
         int bytes = request.length() + MESSAGE_OVERHEAD_BYTES;
+        if (call.isInvalid()) {
+            // The caller was identified by the headers, which may be much older than this message.
+            throw EtcdError.STOPPED.because(call.whyStopped());
+        }
         busy = true;
         CompletableFuture<?> handled = receiver.onRequest(decode(request));
         boolean atOnce = handled.isDone();

@@ -40,6 +40,9 @@ final class Connections {
     /** How long a connection may have no call, while more than half of {@link #OPEN_MAX} are open. */
     private static final long IDLE_NANOS = Duration.ofSeconds(30).toNanos();
 
+    /** The calls from one address that still lack their request or an authenticated caller. */
+    private static final int UNESTABLISHED_MAX = 4096;
+
     private static final int FLUSHES_MAX = 256;
     private static final Logger LOG = LoggerFactory.getLogger(Connections.class);
 
@@ -63,6 +66,7 @@ final class Connections {
     private final MemoryBudget budget;
     private final AtomicInteger total;
     private final Map<HttpConnection, Open> open = new HashMap<>();
+    private final Map<String, Integer> unestablished = new HashMap<>();
     private int rejected;
 
     /** @param total the number of connections of all event loops */
@@ -98,6 +102,14 @@ final class Connections {
     void started(Call call) {
         Open state = open.get(call.request().connection());
         if (state != null) {
+            String address = call.request().remoteAddress().hostAddress();
+            call.onEstablished(() -> unestablished.compute(address, (key, count) -> count == 1 ? null : count - 1));
+            if (unestablished.merge(address, 1, Integer::sum) > UNESTABLISHED_MAX && state.channel.isOpen()) {
+                LOG.warn(
+                        "Closing a connection from {}, which has too many incomplete or unauthenticated calls",
+                        address);
+                state.abort();
+            }
             state.calls.add(call);
             state.usedNanos = System.nanoTime();
             call.onEnd(() -> {
