@@ -14,10 +14,12 @@ import io.ratiskv.jepsen.cluster.GatewayProcess;
 import io.ratiskv.jepsen.cluster.LocalCluster;
 import io.ratiskv.jepsen.cluster.ServerProcess;
 import java.io.IOException;
+import java.net.HttpURLConnection;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -99,7 +101,8 @@ class EtcdClientsIT {
                 alarm disarm
                 """;
         for (String command : commands.lines().toList()) {
-            for (String format : List.of("simple", "json")) {
+            // etcd 3.4 has no header in its alarm responses.
+            for (String format : command.startsWith("alarm") ? List.of("simple") : List.of("simple", "json")) {
                 String[] words = (command + " -w " + format).split(" ");
                 assertThat(printed(etcdctl(gateway.url(), "", words)))
                         .as("etcdctl %s -w %s", command, format)
@@ -146,7 +149,6 @@ class EtcdClientsIT {
                 election/resign {"leader":{"name":"ZQ==","key":"ZS80ZA==","rev":1,"lease":77}}
                 kv/deleterange {"key":"ag==","prev_kv":true}
                 lease/revoke {"ID":77}
-                maintenance/alarm {}
                 auth/authenticate {"name":"root","password":"secret"}
                 """;
         for (String request : requests.lines().toList()) {
@@ -343,13 +345,20 @@ class EtcdClientsIT {
     }
 
     private static List<Object> post(String url, String path, String body, boolean withCode) throws Exception {
-        HttpResponse<String> response = send(url, path, body);
-        JsonNode json = JSON.readTree(response.body());
+        // The JDK's newer client cannot read the trailers that etcd 3.4 sends.
+        HttpURLConnection connection =
+                (HttpURLConnection) URI.create(url + "/v3/" + path).toURL().openConnection();
+        connection.setDoOutput(true);
+        connection.setReadTimeout((int) TIMEOUT.toMillis());
+        connection.setRequestProperty("Connection", "close");
+        connection.getOutputStream().write(body.getBytes(StandardCharsets.UTF_8));
+        int code = connection.getResponseCode();
+        JsonNode json = JSON.readTree(code == 200 ? connection.getInputStream() : connection.getErrorStream());
         json.findParents("cluster_id").forEach(header -> ((ObjectNode) header).retain("revision"));
         // Builds of etcd differ in whether they repeat the message, and 3.4 has another status for a failed
         // precondition.
         ((ObjectNode) json).remove("error");
-        int status = response.statusCode() == 412 ? 400 : response.statusCode();
+        int status = code == 412 ? 400 : code;
         return withCode ? List.of(status, json) : List.of(json.get("message"));
     }
 }

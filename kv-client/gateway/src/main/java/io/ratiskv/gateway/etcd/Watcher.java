@@ -49,7 +49,7 @@ final class Watcher {
     private final Owner owner;
     private @Nullable MemberWatch open;
     private boolean accepted;
-    private boolean everAccepted;
+    private boolean everSuspended;
     private boolean closed;
 
     /** The revision up to which all events were passed on; -1 while a watch from now is not open yet. */
@@ -98,7 +98,8 @@ final class Watcher {
                 openFrom(0);
             } else if (failure instanceof CompactedException compacted
                     && compacted.oldestRevision() == start
-                    && !everAccepted) {
+                    && position < start
+                    && !everSuspended) {
                 startAtCompactedRevision(compacted);
             } else {
                 open = null;
@@ -147,7 +148,6 @@ final class Watcher {
                 return;
             }
             accepted = true;
-            everAccepted = true;
             position = Math.max(position, item instanceof WatchItem.Progress ? item.revision() : item.revision() - 1);
             owner.opened(this);
         }
@@ -156,6 +156,7 @@ final class Watcher {
                 position = changes.revision();
             } else {
                 position = changes.revision() - 1;
+                everSuspended = true;
                 suspend();
             }
         } else {

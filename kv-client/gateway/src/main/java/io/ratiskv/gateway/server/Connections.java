@@ -95,6 +95,7 @@ final class Connections {
         if (pipeline.get(IdleStateHandler.class) != null) {
             pipeline.remove(IdleStateHandler.class);
         }
+        AuthorityFilter.install(pipeline);
         // Without this, the headers, message and trailers of every response take a system call each.
         pipeline.addFirst(new FlushConsolidationHandler(FLUSHES_MAX, true));
     }
