@@ -8,7 +8,7 @@ import time
 import urllib.parse
 import uuid
 
-# Less than the 10 minutes for which the cluster remembers an idempotency key.
+# Counted from the first attempt, and less than the 10 minutes for which the cluster remembers an idempotency key.
 RETRY_SECONDS = 300
 # More than the 7 seconds after which a gateway gives up on the cluster.
 RESPONSE_SECONDS = 10

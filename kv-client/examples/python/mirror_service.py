@@ -15,9 +15,10 @@ def main():
     args = parser.parse_args()
 
     db = Gateways(args.gateways)
-    db.declare(QUEUE)
+    # If a change becomes a dead letter, the later changes of that user wait for it.
+    db.declare(QUEUE, holdGroups=True)
     while True:
-        # A response has at most one message of each group, so no key is written twice.
+        # A response has at most one message of each group, so no key is written twice, and it fits one commit.
         messages = db.receive(QUEUE, max=10, wait=20, timeout=args.timeout)
         if not messages:
             continue

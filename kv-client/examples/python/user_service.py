@@ -33,7 +33,8 @@ def main():
     args = parser.parse_args()
 
     db = Gateways(args.gateways)
-    db.declare(QUEUE)
+    # If a change becomes a dead letter, the later changes of that user wait for it.
+    db.declare(QUEUE, holdGroups=True)
     lines = [line.strip() for line in args.changes if line.strip()]
     while True:
         try:

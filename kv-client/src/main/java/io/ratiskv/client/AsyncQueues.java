@@ -88,7 +88,7 @@ public interface AsyncQueues {
      * <p>If the call fails or is cancelled, the client tries to release the messages. Registered consumers that have
      * capacity are served first.
      *
-     * @param max 1 to 100. The messages have at most 2 MiB together
+     * @param max 1 to 100. Several messages have at most 1 MiB together, and one that has failed comes alone
      * @param timeout after which an unsettled message fails; zero for the queue's handler time
      */
     default CompletableFuture<List<ReceivedMessage>> receive(String queue, int max, Duration timeout) {

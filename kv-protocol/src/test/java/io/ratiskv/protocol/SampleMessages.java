@@ -58,6 +58,7 @@ final class SampleMessages {
             "QueueStatus.dead_letters_used_thousandths",
             "QueueStatusResponse.bindings",
             "RangeRequest.progress_ms",
+            "ResolveRequest.txn",
             "SendRequest.routing_key",
             "Space.compact_revision_needed",
             "Space.queue_messages_on_disk_max",

@@ -40,7 +40,7 @@ record GatewaySettings(
 
     private static final GatewaySetting<Long> RESPONSE_BYTES = GatewaySetting.of(
             "gateway.response-bytes",
-            ValueParsers.bytes("1MiB", "64GiB"),
+            ValueParsers.bytes("16MiB", "64GiB"),
             "128MiB",
             "Memory for all requests and responses in flight. Beyond it, calls are rejected.");
 

@@ -42,6 +42,7 @@ import io.ratiskv.protocol.BackupResponse;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Executor;
 
 /**
@@ -56,6 +57,9 @@ public interface Cluster {
     Call<TxnResult> txn(Txn txn, CallOptions options);
 
     Call<TxnResult> txn(Txn txn, String idempotencyKey, CallOptions options);
+
+    /** Looks up the result that is stored for the idempotency key of a transaction. */
+    Call<Optional<TxnResult>> storedResult(Txn txn, String idempotencyKey, CallOptions options);
 
     Call<CommitResult> commit(Commit commit, CallOptions options);
 

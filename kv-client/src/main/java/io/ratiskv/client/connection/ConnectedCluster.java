@@ -67,6 +67,7 @@ import io.ratiskv.protocol.QueueListResponse;
 import io.ratiskv.protocol.QueueStatusRequest;
 import io.ratiskv.protocol.RangeRequest;
 import io.ratiskv.protocol.Request;
+import io.ratiskv.protocol.ResolveRequest;
 import io.ratiskv.protocol.Response;
 import io.ratiskv.protocol.RevisionTimesRequest;
 import io.ratiskv.protocol.SnapshotRequest;
@@ -81,6 +82,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.UUID;
 import java.util.concurrent.Executor;
@@ -175,6 +177,19 @@ final class ConnectedCluster implements Cluster {
         return calls.write(
                 builder -> builder.setTxn(Requests.txn(txn).toBuilder().setIdempotencyKey(idempotencyKey)),
                 TxnResult.class,
+                options);
+    }
+
+    @Override
+    public Call<Optional<TxnResult>> storedResult(Txn txn, String idempotencyKey, CallOptions options) {
+        return calls.ask(
+                request -> request.setResolve(ResolveRequest.newBuilder()
+                                .setTxn(Requests.txn(txn).toBuilder().setIdempotencyKey(idempotencyKey)))
+                        .addAllFences(
+                                options.fences().stream().map(Requests::fence).toList()),
+                Route.LEADER,
+                frames -> Responses.storedTxn(
+                        Calls.only(frames, Response::hasResolve).getResolve()),
                 options);
     }
 

@@ -1,6 +1,7 @@
 package io.ratiskv.client.connection;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
 import io.ratiskv.client.AccessResult;
 import io.ratiskv.client.Bytes;
 import io.ratiskv.client.CommitResult;
@@ -31,6 +32,7 @@ import io.ratiskv.protocol.MembershipResponse;
 import io.ratiskv.protocol.OperationResult;
 import io.ratiskv.protocol.PutResponse;
 import io.ratiskv.protocol.RangeResponse;
+import io.ratiskv.protocol.ResolveResponse;
 import io.ratiskv.protocol.Response;
 import io.ratiskv.protocol.RevisionTimesResponse;
 import io.ratiskv.protocol.Space;
@@ -77,6 +79,17 @@ final class Responses {
             case CONSUMER -> new QueueChangeResult(false, 0, 0);
             default -> throw unexpected(response);
         };
+    }
+
+    /** Returns nothing if the idempotency key is unused, or was used for a different transaction. */
+    static Optional<TxnResult> storedTxn(ResolveResponse response) {
+        try {
+            return Optional.of(Response.parseFrom(response.getAnswer()))
+                    .filter(Response::hasTxn)
+                    .map(answer -> txn(answer.getTxn()));
+        } catch (InvalidProtocolBufferException e) {
+            throw new ServerFaultException("a stored response cannot be read: " + e, Outcome.UNKNOWN, null);
+        }
     }
 
     static RangeResult range(List<Response> frames) {

@@ -19,6 +19,8 @@ import io.ratiskv.client.MemberFigures;
 import io.ratiskv.client.MemberStatus;
 import io.ratiskv.client.MembershipChange;
 import io.ratiskv.client.MembershipProgress;
+import io.ratiskv.client.OutOfSpaceException;
+import io.ratiskv.client.PermissionDeniedException;
 import io.ratiskv.client.ProtectResult;
 import io.ratiskv.client.ProtectedRange;
 import io.ratiskv.client.Put;
@@ -48,6 +50,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** Implements the asynchronous API. It passes results from the network thread to the callback executor. */
 final class AsyncClient implements AsyncKvClient {
@@ -129,7 +132,26 @@ final class AsyncClient implements AsyncKvClient {
 
     @Override
     public CompletableFuture<TxnResult> txn(Txn txn, String idempotencyKey) {
-        return handedOver(cluster.txn(txn, QueueBounds.name("idempotency_key", idempotencyKey), options));
+        String key = QueueBounds.name("idempotency_key", idempotencyKey);
+        CompletableFuture<TxnResult> result = new CompletableFuture<>();
+        cluster.txn(txn, key, options).handle((first, failure) -> {
+            if (failure instanceof OutOfSpaceException || failure instanceof PermissionDeniedException) {
+                // The leader refuses these before it looks at the key, even if an earlier copy was applied.
+                return cluster.storedResult(txn, key, options)
+                        .handle((stored, unread) -> (unread == null && stored.isPresent())
+                                ? result.complete(stored.get())
+                                : result.completeExceptionally(withLookup(failure, unread)));
+            }
+            return failure == null ? result.complete(first) : result.completeExceptionally(failure);
+        });
+        return handedOver(result);
+    }
+
+    private static Throwable withLookup(Throwable refusal, @Nullable Throwable failedLookup) {
+        if (failedLookup != null) {
+            refusal.addSuppressed(failedLookup);
+        }
+        return refusal;
     }
 
     @Override

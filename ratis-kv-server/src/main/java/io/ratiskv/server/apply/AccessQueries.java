@@ -71,7 +71,7 @@ public final class AccessQueries implements StateFacts {
             long lease = request.getLeaseTimeToLive().getId();
             return now.mayUse(user, underLock(() -> leases.ownerOf(lease))) ? null : Rejections.leaseNotFound(lease);
         }
-        if (request.hasResolve()) {
+        if (request.hasResolve() && !request.getResolve().hasTxn()) {
             long session = request.getResolve().getSessionId();
             return now.mayUse(user, underLock(() -> tables.sessions().ownerOf(session)))
                     ? null

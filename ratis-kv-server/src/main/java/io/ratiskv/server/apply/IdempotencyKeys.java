@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>All keys have the same retention, so they expire in the order of their numbers, and no row is found by a scan.
  *
- * <p>Thread: the writer.
+ * <p>Thread: the writer, or a holder of its lock; {@link #useBy} on any.
  */
 final class IdempotencyKeys {
     static final long RETENTION_MILLIS = TimeUnit.MINUTES.toMillis(10);
@@ -58,7 +58,6 @@ final class IdempotencyKeys {
     private static final byte USER_BYTES = 3;
 
     private final RocksStore store;
-    private final MessageDigest sha256 = sha256();
     /** An empty row stands for a deleted one. */
     private final Map<ByteString, byte[]> unsaved = new LinkedHashMap<>();
 
@@ -103,7 +102,11 @@ final class IdempotencyKeys {
                     .put(key(ANSWER, user))
                     .put(digest(command.getTxn().getIdempotencyKeyBytes()))
                     .array();
-            transaction = digest(command.getTxn().toByteString());
+            transaction = digest(Command.newBuilder()
+                    .setTxn(command.getTxn())
+                    .addAllFences(command.getFencesList())
+                    .build()
+                    .toByteString());
             untilMillis = nowMillis + RETENTION_MILLIS;
         }
 
@@ -250,7 +253,8 @@ final class IdempotencyKeys {
                 .array();
     }
 
-    private byte[] digest(ByteString bytes) {
+    private static byte[] digest(ByteString bytes) {
+        MessageDigest sha256 = sha256();
         sha256.update(bytes.asReadOnlyByteBuffer());
         return Arrays.copyOf(sha256.digest(), DIGEST_BYTES);
     }

@@ -1,5 +1,6 @@
 package io.ratiskv.server.apply;
 
+import com.google.protobuf.ByteString;
 import io.ratiskv.protocol.ResolveRequest;
 import io.ratiskv.protocol.ResolveResponse;
 import io.ratiskv.server.command.Command;
@@ -343,6 +344,23 @@ public final class ReplicatedState implements AutoCloseable {
         writer.lock();
         try {
             return tables.sessions().resolve(request);
+        } finally {
+            writer.unlock();
+        }
+    }
+
+    /** Looks up the response for a transaction's idempotency key. Waits while an entry is being applied. */
+    public ResolveResponse resolve(Command transaction) {
+        IdempotencyKeys.Use use = tables.idempotencyKeys().useBy(transaction, 0);
+        writer.lock();
+        try {
+            byte[] answer = use == null ? null : use.storedAnswer();
+            return answer == null
+                    ? ResolveResponse.getDefaultInstance()
+                    : ResolveResponse.newBuilder()
+                            .setState(ResolveResponse.State.ANSWERED)
+                            .setAnswer(ByteString.copyFrom(answer))
+                            .build();
         } finally {
             writer.unlock();
         }

@@ -103,6 +103,11 @@ public final class LiveStateReader implements StateReader {
     }
 
     @Override
+    public ResolveResponse resolve(Command transaction) {
+        return answer(() -> state().resolve(transaction));
+    }
+
+    @Override
     public ResolveResponse resolve(long sessionId, long sequence) {
         ResolveRequest request = ResolveRequest.newBuilder()
                 .setSessionId(sessionId)

@@ -588,7 +588,8 @@ final class MessageTable {
                 break;
             }
             bytes += message.bytes;
-            isolated = message.isIsolated();
+            // One that has failed comes alone, so that it cannot fail the others of its batch again.
+            isolated = message.isIsolated() || message.failures > 0;
             if (count > 0 && (isolated || bytes > QueueBounds.RECEIVED_BYTES_MAX)) {
                 break;
             }

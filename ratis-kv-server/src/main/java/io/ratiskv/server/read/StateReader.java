@@ -43,6 +43,12 @@ public interface StateReader {
     /** Looks up the outcome of a write in the newest state. */
     ResolveResponse resolve(long sessionId, long sequence);
 
+    /** Looks up the response that is stored for the idempotency key of a transaction. */
+    @SuppressWarnings("unused") // only a real store has idempotency keys
+    default ResolveResponse resolve(Command transaction) {
+        return ResolveResponse.getDefaultInstance();
+    }
+
     /**
      * Returns a lower bound on a lease's remaining time to live, in the newest state.
      *

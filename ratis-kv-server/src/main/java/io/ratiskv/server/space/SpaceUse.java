@@ -32,7 +32,9 @@ record SpaceUse(boolean grows, List<KeyInterval> deletes) {
                                 command.getDeleteRange().getRangeEnd())));
             case TXN -> {
                 List<KeyInterval> deletes = new ArrayList<>();
-                yield puts(command.getTxn(), deletes) ? GROWS : new SpaceUse(false, deletes);
+                yield puts(command.getTxn(), deletes) || onlyStoresKey(command.getTxn(), deletes)
+                        ? GROWS
+                        : new SpaceUse(false, deletes);
             }
             case COMMIT -> {
                 List<KeyInterval> deletes = new ArrayList<>();
@@ -49,6 +51,13 @@ record SpaceUse(boolean grows, List<KeyInterval> deletes) {
                     DENIED,
                     BODY_NOT_SET -> SMALL;
         };
+    }
+
+    /** The rows of an idempotency key are accepted without space only from a transaction that may free some. */
+    private static boolean onlyStoresKey(TxnRequest txn, List<KeyInterval> deletes) {
+        return !txn.getIdempotencyKey().isEmpty()
+                && deletes.isEmpty()
+                && txn.getSuccessList().stream().noneMatch(Operation::hasSettle);
     }
 
     private static boolean puts(TxnRequest txn, List<KeyInterval> deletes) {

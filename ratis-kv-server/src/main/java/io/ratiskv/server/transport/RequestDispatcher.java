@@ -286,6 +286,17 @@ final class RequestDispatcher implements Dispatcher {
     }
 
     private void resolve(Request request, PendingReply reply) {
+        if (request.getResolve().hasTxn()) {
+            Request write =
+                    request.toBuilder().setTxn(request.getResolve().getTxn()).build();
+            ask(
+                    Optional.empty(),
+                    state -> state.resolve(Commands.of(write, access.userOf(request, reply))),
+                    request,
+                    reply,
+                    Response.Builder::setResolve);
+            return;
+        }
         services.reads()
                 .resolve(
                         request.getResolve(),

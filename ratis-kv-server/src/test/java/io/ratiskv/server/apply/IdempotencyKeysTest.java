@@ -7,6 +7,7 @@ import static io.ratiskv.server.apply.QueueRequests.to;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ratiskv.protocol.ErrorCode;
+import io.ratiskv.protocol.Fence;
 import io.ratiskv.protocol.Operation;
 import io.ratiskv.protocol.RangeRequest;
 import io.ratiskv.protocol.Response;
@@ -47,6 +48,10 @@ class IdempotencyKeysTest extends QueueScenario {
                         .getError()
                         .getField())
                 .isEqualTo("txn.idempotency_key");
+        assertThat(refusalOf(txn("a", PUT).toBuilder()
+                        .addFences(Fence.newBuilder().setToken(1))
+                        .build()))
+                .isEqualTo(ErrorCode.INVALID_ARGUMENT);
         assertThat(state.revision()).isEqualTo(2);
     }
 

@@ -75,6 +75,21 @@ class ReceiveTest extends QueueScenario {
     }
 
     @Test
+    void the_messages_of_a_batch_that_timed_out_come_again_one_at_a_time() {
+        run(define(spec("jobs")), commit(send(to("jobs")), send(to("jobs"))));
+        assertThat(received("jobs", 10)).hasSize(2);
+        pass(5_000);
+        pass(1_000);
+        run(commit(send(to("jobs")), send(to("jobs"))));
+
+        assertThat(List.of(
+                        received("jobs", 10).size(),
+                        received("jobs", 10).size(),
+                        received("jobs", 10).size()))
+                .containsExactly(1, 1, 2);
+    }
+
+    @Test
     void a_token_that_is_in_use_or_could_be_a_consumers_gets_no_message() {
         run(define(spec("jobs")), commit(send(to("jobs")), send(to("jobs"))));
         long token = received("jobs", 1).get(0).getToken();
@@ -97,9 +112,9 @@ class ReceiveTest extends QueueScenario {
     }
 
     @Test
-    void one_command_receives_what_one_response_can_carry() {
+    void one_command_receives_what_one_commit_can_carry() {
         run(define(spec("jobs")));
-        run(commit(Collections.nCopies(3, send(to("jobs").setBody(ByteString.copyFrom(new byte[900_000]))))));
+        run(commit(Collections.nCopies(3, send(to("jobs").setBody(ByteString.copyFrom(new byte[400_000]))))));
 
         assertThat(received("jobs", 3)).hasSize(2);
     }

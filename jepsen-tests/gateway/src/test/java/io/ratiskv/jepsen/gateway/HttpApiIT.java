@@ -60,7 +60,7 @@ class HttpApiIT {
                 .members()
                 .get(0);
         gateway = opened(GatewayProcess.start(member));
-        small = opened(GatewayProcess.start(member, "--gateway.response-bytes=1MiB"));
+        small = opened(GatewayProcess.start(member, "--gateway.response-bytes=16MiB"));
         db = opened(
                 KvClient.builder().endpoints(member.endpoint()).deadline(WAIT).build());
         api = new RestClient(HttpClient.newBuilder(), gateway.url());
@@ -364,7 +364,7 @@ class HttpApiIT {
     @Test
     void an_abandoned_poll_counts_no_failure_and_holds_no_message() throws IOException {
         define("abandoned", "{}");
-        try (Socket waiting = poll("abandoned")) {
+        try (Socket waiting = poll(gateway, "abandoned")) {
             await("the poll to wait", () -> api.gauge(POLLS) == 1);
         }
         await("the poll to end", () -> api.gauge(POLLS) == 0);
@@ -378,8 +378,8 @@ class HttpApiIT {
     void messages_whose_caller_leaves_while_they_are_being_taken_are_released() throws IOException {
         define("left", "{}");
         // Large enough that the response cannot be written to a socket that nobody reads.
-        List.of(1, 2).forEach(i -> db.queues().send(Message.to("left").body(new byte[1_000_000])));
-        try (Socket unread = poll("left")) {
+        List.of(1, 2).forEach(i -> db.queues().send(Message.to("left").body(new byte[500_000])));
+        try (Socket unread = poll(gateway, "left")) {
             await(
                     "the messages to be taken",
                     () -> db.queues().details("left").info().held() == 2);
@@ -390,13 +390,19 @@ class HttpApiIT {
     }
 
     @Test
-    void messages_for_which_a_gateway_has_no_memory_are_released() {
+    void messages_for_which_a_gateway_has_no_memory_are_released() throws IOException {
         define("large", "{}");
-        db.queues().send(Message.to("large").body("b".repeat(1_000_000)));
+        // Each takes 6 MB as JSON, so the third does not fit.
+        List.of(1, 2, 3).forEach(i -> db.queues().send(Message.to("large").body(new byte[1_000_000])));
+        try (Socket first = poll(small, "large");
+                Socket second = poll(small, "large")) {
+            await("two responses to be held", () -> other.gauge("ratiskv_gateway_memory_used_bytes") > 12e6);
 
-        assertThat(other.call("POST /v1/queues/large/receive", "{}").problem()).isEqualTo("429 too-many-requests");
-        assertThat(receive(api, "large", "{'wait': 60}").at("/messages/0/failures"))
-                .isEqualTo("0");
+            assertThat(other.call("POST /v1/queues/large/receive", "{}").problem())
+                    .isEqualTo("429 too-many-requests");
+            assertThat(receive(api, "large", "{'wait': 60}").at("/messages/0/deliveries"))
+                    .isEqualTo("2");
+        }
     }
 
     @Test
@@ -566,19 +572,19 @@ class HttpApiIT {
     }
 
     /** Starts a long poll whose response is not read. */
-    private static Socket poll(String queue) throws IOException {
+    private static Socket poll(GatewayProcess at, String queue) throws IOException {
         String body = "{\"max\": 2, \"wait\": 60}";
-        return send("POST /v1/queues/" + queue + "/receive", "Content-Length: " + body.length() + "\r\n", body);
+        return send(at, "POST /v1/queues/" + queue + "/receive", "Content-Length: " + body.length() + "\r\n", body);
     }
 
     private static String statusOf(String line, String headers) throws IOException {
-        try (Socket socket = send(line, headers, "")) {
+        try (Socket socket = send(gateway, line, headers, "")) {
             return new String(socket.getInputStream().readNBytes(12), UTF_8).substring(9);
         }
     }
 
-    private static Socket send(String line, String headers, String body) throws IOException {
-        Socket socket = new Socket(InetAddress.getLoopbackAddress(), gateway.port());
+    private static Socket send(GatewayProcess at, String line, String headers, String body) throws IOException {
+        Socket socket = new Socket(InetAddress.getLoopbackAddress(), at.port());
         socket.setSoTimeout((int) WAIT.toMillis());
         String request =
                 line + " HTTP/1.1\r\nHost: localhost\r\nContent-Type: application/json\r\n" + headers + "\r\n" + body;

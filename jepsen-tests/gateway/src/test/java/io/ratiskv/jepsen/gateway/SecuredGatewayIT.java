@@ -24,6 +24,7 @@ import io.ratiskv.client.KvClient;
 import io.ratiskv.client.Message;
 import io.ratiskv.client.Put;
 import io.ratiskv.client.QueueSpec;
+import io.ratiskv.client.Quota;
 import io.ratiskv.jepsen.cluster.ClusterSpec;
 import io.ratiskv.jepsen.cluster.GatewayProcess;
 import io.ratiskv.jepsen.cluster.LocalCluster;
@@ -54,6 +55,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -468,6 +470,19 @@ class SecuredGatewayIT {
         assertThat(api.call("POST /v1/commit", commit.formatted("team/job"), auth, other, "Idempotency-Key", "same")
                         .problem())
                 .isEqualTo("410 delivery-gone");
+
+        // The leader refuses both of these retries before it looks at their key.
+        access.grant("worker", List.of(Grant.of(Grant.Verb.SEND, KeyRange.key("jobs"))));
+        access.setQuota(new Quota(Quota.Holder.user("wes"), Quota.Resource.MESSAGES, 1));
+        Supplier<RestClient.Response> send =
+                () -> api.call("POST /v1/queues/jobs/messages", "{'body': ''}", auth, wes, "Idempotency-Key", "send");
+        String id = send.get().at("/id");
+        CompletableFuture<RestClient.Response> beyondQuota =
+                api.start("POST /v1/queues/jobs/messages", "{'body': ''}", auth, wes, "Idempotency-Key", "new");
+        assertThat(send.get().at("/id")).isNotEmpty().isEqualTo(id);
+        assertThat(beyondQuota.join().problem()).isEqualTo("507 out-of-space");
+        access.removeRoles("wes", List.of("worker"));
+        assertThat(send.get().at("/id")).isEqualTo(id);
     }
 
     /** Ends the user's tokens by setting its password again, and waits until the gateway has noticed. */

@@ -19,6 +19,7 @@ import io.ratiskv.client.QueueNotFoundException;
 import io.ratiskv.client.RejectedException;
 import io.ratiskv.client.ServerFaultException;
 import io.ratiskv.client.TooLargeException;
+import io.ratiskv.client.UnavailableException;
 import java.time.Duration;
 
 /** An error response as RFC 9457 defines it, with the outcome of the request. */
@@ -88,6 +89,16 @@ final class Problem extends RuntimeException {
     /** A defect of the gateway, which may have happened after a write. */
     static Problem internal() {
         return new Problem(ProblemType.INTERNAL, "", "the gateway failed; see its log", Outcome.UNKNOWN, Duration.ZERO);
+    }
+
+    /** The failure of a request that takes several writes, of which the earlier ones may have been applied. */
+    static Problem partly(UnavailableException failure) {
+        return new Problem(
+                ProblemType.OUTCOME_UNKNOWN,
+                "",
+                "a part may have been applied; repeat the request: " + failure.getMessage(),
+                Outcome.UNKNOWN,
+                Duration.ZERO);
     }
 
     private static ProblemType typeOf(KvException failure) {

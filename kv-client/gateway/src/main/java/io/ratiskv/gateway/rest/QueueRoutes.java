@@ -7,6 +7,8 @@ import io.ratiskv.client.QueueInfo;
 import io.ratiskv.client.QueueSpec;
 import io.ratiskv.client.Settlement;
 import io.ratiskv.client.Txn;
+import io.ratiskv.client.UnavailableException;
+import io.ratiskv.gateway.call.Call;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -110,9 +112,17 @@ final class QueueRoutes {
     static CompletableFuture<Reply> delete(RestCall call) {
         String queue = call.text("queue");
         CompletableFuture<?> deleted = call.flag("force")
-                ? call.queues().deleteWithMessages(queue)
+                ? call.queues().deleteWithMessages(queue).exceptionallyCompose(QueueRoutes::partly)
                 : call.queues().delete(queue);
         return deleted.thenApply(any -> Reply.empty(204));
+    }
+
+    /** One write deletes at most 10,000 messages. */
+    private static CompletableFuture<Long> partly(Throwable failure) {
+        return CompletableFuture.failedFuture(
+                Call.cause(failure) instanceof UnavailableException unavailable
+                        ? Problem.partly(unavailable)
+                        : failure);
     }
 
     static CompletableFuture<Reply> bind(RestCall call) {

@@ -1,8 +1,10 @@
 package io.ratiskv.client.internal.queue;
 
 import io.ratiskv.client.DeliveryGoneException;
+import io.ratiskv.client.Outcome;
 import io.ratiskv.client.OutcomeUnknownException;
 import io.ratiskv.client.ReceivedMessage;
+import io.ratiskv.client.ServerFaultException;
 import io.ratiskv.client.Settlement;
 import io.ratiskv.client.Txn;
 import io.ratiskv.client.connection.CallOptions;
@@ -72,7 +74,12 @@ final class Receive {
                 return received.complete(taken.messages());
             }
             release(tokens);
-            return received.completeExceptionally(failure);
+            return received.completeExceptionally(new ServerFaultException(
+                    "messages of queue " + queue
+                            + " were taken and could not be read; unless they can be released, they"
+                            + " return after their timeout: " + failure.getMessage(),
+                    Outcome.UNKNOWN,
+                    null));
         });
     }
 
