@@ -115,17 +115,29 @@ class ImageFilesIT {
                     .untilAsserted(() -> assertThat(http.send(range, HttpResponse.BodyHandlers.ofString())
                                     .body())
                             .contains("\"revision\""));
-            Process second = builder.start();
-            assertThat(second.onExit().get(1, TimeUnit.MINUTES).exitValue()).isEqualTo(3);
-            assertThat(directory.resolve("gateway.log"))
-                    .content()
-                    .hasLineCount(1)
-                    .contains("Cannot listen on");
+            assertThat(refusal(builder, 3)).hasLineCount(1).contains("Cannot listen on 127.0.0.1:" + port);
+            builder.environment()
+                    .put(
+                            "RATISKV_SECURITY_CERTIFICATES",
+                            directory.resolve("none").toString());
+            assertThat(refusal(builder, 2)).contains("security.certificates: ", "none does not exist");
             gateway.destroy();
             assertThat(gateway.onExit().get(1, TimeUnit.MINUTES).exitValue()).isZero();
         } finally {
             gateway.destroyForcibly();
         }
+    }
+
+    /** Returns the output of a gateway that must exit with this code. */
+    private String refusal(ProcessBuilder builder, int exitCode) throws Exception {
+        Path output = directory.resolve("refusal.log");
+        Process gateway = builder.redirectOutput(output.toFile()).start();
+        try {
+            assertThat(gateway.onExit().get(1, TimeUnit.MINUTES).exitValue()).isEqualTo(exitCode);
+        } finally {
+            gateway.destroyForcibly();
+        }
+        return Files.readString(output);
     }
 
     /** Not a separate test, because laying out the files is slow. */

@@ -2,10 +2,12 @@ package io.ratiskv.gateway;
 
 import io.ratiskv.gateway.config.InvalidSettingsException;
 import io.ratiskv.protocol.tls.BadCertificatesException;
+import io.ratiskv.protocol.tls.LiveCertificates;
 import io.vertx.core.net.HostAndPort;
 import java.net.BindException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
+import java.nio.file.Path;
 import java.security.Security;
 import java.util.List;
 import java.util.Objects;
@@ -100,6 +102,7 @@ public final class GatewayMain {
                             + " data. Set security.certificates, or restrict the port with a firewall",
                     settings.listen());
         }
+        settings.certificates().ifPresent(GatewayMain::requireUsable);
         Gateway gateway = start(settings, log);
         gateway.clusterReplaced().thenAccept(reason -> {
             log.error("The gateway exits, and must be started again: {}", reason);
@@ -127,12 +130,16 @@ public final class GatewayMain {
                             cause.getMessage());
                     System.exit(NO_PORT);
                 }
-                // By name, because the client's jar has a relocated copy of this class.
-                if (cause.getClass().getSimpleName().equals(BadCertificatesException.class.getSimpleName())) {
-                    throw new InvalidSettingsException(List.of("security.certificates: " + cause.getMessage()));
-                }
             }
             throw e;
+        }
+    }
+
+    private static void requireUsable(Path certificates) {
+        try {
+            LiveCertificates.ofMember(certificates, certificate -> true);
+        } catch (BadCertificatesException e) {
+            throw new InvalidSettingsException(List.of("security.certificates: " + e.getMessage()));
         }
     }
 
