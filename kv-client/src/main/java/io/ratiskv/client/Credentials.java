@@ -45,7 +45,7 @@ public interface Credentials {
 
     /**
      * Identifies each of the chains as a member would, with a linearizable read. The program must have verified, in a
-     * TLS handshake, that its caller has the private key.
+     * TLS handshake, that its caller has the private key. A chain of more than 60 KiB is refused.
      */
     List<Identity> identifyCertificates(List<List<X509Certificate>> chains);
 }

@@ -32,12 +32,17 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.ToIntFunction;
 
 /** Implements {@link Credentials} with requests to the cluster. */
 final class ClusterCredentials implements Credentials {
     /** The members' limit for one request. */
     private static final int BATCH_MAX = 100;
 
+    /** Leaves room for the rest of a request within 64 KiB, the lowest value of {@code limits.max-request-bytes}. */
+    private static final int BATCH_BYTES_MAX = 60 * 1024;
+
+    private static final Identity REFUSED = new Identity(Optional.empty(), true, Duration.ZERO);
     private static final int NAME_BYTES_MAX = 255;
     private static final int REMEMBERED_MAX = 1_024;
     private static final int SECRET_BYTES = 32;
@@ -129,12 +134,11 @@ final class ClusterCredentials implements Credentials {
 
     @Override
     public void renewTokens(List<String> tokens) {
-        for (List<String> batch : batches(tokens)) {
+        List<ByteString> digests =
+                tokens.stream().map(ClusterCredentials::digest).toList();
+        for (List<ByteString> batch : batches(digests, ByteString::size)) {
             change(AccessRequest.newBuilder()
-                    .setRenewTokens(TokenDigests.newBuilder()
-                            .addAllDigests(batch.stream()
-                                    .map(ClusterCredentials::digest)
-                                    .toList())));
+                    .setRenewTokens(TokenDigests.newBuilder().addAllDigests(batch)));
         }
     }
 
@@ -158,7 +162,11 @@ final class ClusterCredentials implements Credentials {
 
     private List<Identity> identify(List<Credential> credentials) {
         List<Identity> identities = new ArrayList<>();
-        for (List<Credential> batch : batches(credentials)) {
+        for (List<Credential> batch : batches(credentials, Credential::getSerializedSize)) {
+            if (batch.get(0).getSerializedSize() > BATCH_BYTES_MAX) {
+                identities.add(REFUSED);
+                continue;
+            }
             for (CredentialIdentity one : ask(AccessQueryRequest.newBuilder()
                             .setIdentities(IdentityQuestion.newBuilder().addAllCredentials(batch)))
                     .getIdentitiesList()) {
@@ -179,10 +187,20 @@ final class ClusterCredentials implements Credentials {
         waiting.await(cluster.changeTokens(change.build(), options));
     }
 
-    private static <T> List<List<T>> batches(List<T> all) {
+    /** An item that exceeds {@link #BATCH_BYTES_MAX} is alone in its batch. */
+    private static <T> List<List<T>> batches(List<T> all, ToIntFunction<T> size) {
         List<List<T>> batches = new ArrayList<>();
-        for (int from = 0; from < all.size(); from += BATCH_MAX) {
-            batches.add(all.subList(from, Math.min(all.size(), from + BATCH_MAX)));
+        List<T> batch = new ArrayList<>();
+        long bytes = 0;
+        for (T item : all) {
+            int itemBytes = size.applyAsInt(item);
+            if (batches.isEmpty() || batch.size() == BATCH_MAX || bytes + itemBytes > BATCH_BYTES_MAX) {
+                batch = new ArrayList<>();
+                batches.add(batch);
+                bytes = 0;
+            }
+            batch.add(item);
+            bytes += itemBytes;
         }
         return batches;
     }

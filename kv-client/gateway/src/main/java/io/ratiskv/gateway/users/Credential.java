@@ -17,5 +17,9 @@ sealed interface Credential {
         }
     }
 
-    record Chain(List<X509Certificate> certificates) implements Credential {}
+    record Chain(List<X509Certificate> certificates) implements Credential {
+        X509Certificate leaf() {
+            return certificates.get(0);
+        }
+    }
 }

@@ -3,16 +3,14 @@ package io.ratiskv.gateway.users;
 import io.ratiskv.client.AccessStatus;
 import io.ratiskv.client.Credentials;
 import io.ratiskv.client.Credentials.Identity;
-import java.security.cert.X509Certificate;
+import io.ratiskv.client.UnavailableException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -24,14 +22,20 @@ import java.util.function.Supplier;
  * Caches what the members have said about credentials. An unknown credential is looked up with a linearizable read,
  * together with all others that wait. {@link #recheck} asks again about those in use when access control has changed,
  * and also regularly, because certificates expire and tokens must be renewed. While the members cannot be asked, the
- * cached results remain, as the permissions of a member's local reads do. Thread-safe.
+ * cached results remain, as the permissions of a member's local reads do. Any other failure affects only its batch,
+ * whose credentials are forgotten and whose calls end. Thread-safe.
  */
 final class Identities {
     static final int CACHED_MAX = 20_000;
+
+    /** The holder of one certificate can append anything to its chain, and so make any number of large credentials. */
+    static final int CHAINS_PER_CERTIFICATE_MAX = 4;
+
+    static final int BATCH_MAX = 100;
     static final Duration RECHECK_AFTER = Duration.ofSeconds(10);
 
     /** A token that is used lasts at least this much longer, as in etcd. */
-    private static final Duration RENEW_BELOW = Duration.ofMinutes(5);
+    static final Duration RENEW_BELOW = Duration.ofMinutes(5);
 
     private static final long NEVER_READ = -1;
 
@@ -94,10 +98,13 @@ final class Identities {
         this.nanoTime = nanoTime;
     }
 
-    /** @throws io.ratiskv.client.OverloadedException if the credential is new and all cached ones are in use */
+    /** @throws io.ratiskv.client.OverloadedException if the credential is new and those that it could replace are in use */
     synchronized Use use(Credential credential) {
         Cached cached = cache.get(credential);
         if (cached == null) {
+            if (credential instanceof Credential.Chain chain) {
+                makeRoomFor(chain);
+            }
             makeRoom();
             cached = new Cached(credential);
             cache.put(credential, cached);
@@ -110,6 +117,21 @@ final class Identities {
         cached.uses.add(use);
         cached.usedSinceCheck = true;
         return use;
+    }
+
+    private void makeRoomFor(Credential.Chain chain) {
+        List<Cached> variants = cache.values().stream()
+                .filter(cached -> cached.credential instanceof Credential.Chain other
+                        && other.leaf().equals(chain.leaf()))
+                .toList();
+        if (variants.size() >= CHAINS_PER_CERTIFICATE_MAX) {
+            cache.remove(variants.stream()
+                    .filter(cached -> cached.uses.isEmpty())
+                    .findFirst()
+                    .orElseThrow(() -> AuthenticationException.overloaded(
+                            "this certificate has open calls with " + CHAINS_PER_CERTIFICATE_MAX + " different chains"))
+                    .credential);
+        }
     }
 
     private void makeRoom() {
@@ -126,24 +148,36 @@ final class Identities {
     }
 
     private void lookUp() {
-        List<Cached> batch;
+        List<Cached> waiting;
         synchronized (this) {
-            batch = List.copyOf(unknown);
+            waiting = List.copyOf(unknown);
             unknown.clear();
         }
-        long before = revision;
-        Map<Credential, Identity> found;
-        try {
-            found = identify(batch);
-        } catch (RuntimeException e) {
-            synchronized (this) {
-                batch.forEach(cached -> cache.remove(cached.credential, cached));
+        for (List<Cached> batch : batches(waiting)) {
+            try {
+                lookUp(batch);
+            } catch (UnavailableException e) {
+                // Each further batch would wait for its own deadline.
+                failLookups(waiting, e);
+                return;
+            } catch (RuntimeException e) {
+                failLookups(batch, e);
             }
-            batch.forEach(cached -> cached.identity.completeExceptionally(e));
-            return;
         }
+    }
+
+    private void failLookups(List<Cached> batch, RuntimeException failure) {
+        List<Cached> open =
+                batch.stream().filter(cached -> !cached.identity.isDone()).toList();
+        forget(open);
+        open.forEach(cached -> cached.identity.completeExceptionally(failure));
+    }
+
+    private void lookUp(List<Cached> batch) {
+        long before = revision;
+        Iterator<Identity> found = identify(batch).iterator();
         for (Cached cached : batch) {
-            Identity identity = Objects.requireNonNull(found.get(cached.credential));
+            Identity identity = found.next();
             synchronized (this) {
                 cached.revision = before;
                 cached.dueNanos = nanoTime.getAsLong() + (needsRenewal(cached, identity) ? 0 : RECHECK_AFTER.toNanos());
@@ -159,7 +193,7 @@ final class Identities {
     /**
      * Checks the credentials that are due, ends the calls of those that have changed, and renews tokens. Blocks.
      *
-     * @throws io.ratiskv.client.KvException if the members cannot be asked
+     * @throws io.ratiskv.client.KvException if the members cannot be asked, or after all batches if one has failed
      */
     void recheck() {
         synchronized (this) {
@@ -169,17 +203,39 @@ final class Identities {
         }
         long current = status.get().revision();
         revision = current;
-        List<Cached> due = takeDue(current);
-        Map<Credential, Identity> found = identify(due);
         List<String> expiring = new ArrayList<>();
-        for (Cached cached : due) {
-            Identity identity = Objects.requireNonNull(found.get(cached.credential));
+        RuntimeException failure = null;
+        for (List<Cached> batch : batches(takeDue(current))) {
+            try {
+                recheck(batch, current, expiring);
+            } catch (RuntimeException e) {
+                // This throws if the members cannot be asked at all, and the cached results then remain.
+                revision = status.get().revision();
+                forget(batch).forEach(use -> use.invalid.complete(true));
+                failure = e;
+            }
+        }
+        members.renewTokens(expiring);
+        if (failure != null) {
+            throw failure;
+        }
+    }
+
+    private void recheck(List<Cached> batch, long current, List<String> expiring) {
+        Iterator<Identity> found = identify(batch).iterator();
+        for (Cached cached : batch) {
+            Identity identity = found.next();
             checked(cached, identity, current).forEach(use -> use.invalid.complete(true));
             if (needsRenewal(cached, identity)) {
                 expiring.add(((Credential.Token) cached.credential).text());
             }
         }
-        members.renewTokens(expiring);
+    }
+
+    /** Returns the uses of the credentials. */
+    private synchronized List<Use> forget(List<Cached> batch) {
+        batch.forEach(cached -> cache.remove(cached.credential, cached));
+        return batch.stream().flatMap(cached -> cached.uses.stream()).toList();
     }
 
     /** Those that have not been used since their last check are dropped instead. */
@@ -203,8 +259,7 @@ final class Identities {
     private synchronized List<Use> checked(Cached cached, Identity identity, long current) {
         Identity before = cached.identity.join();
         if (before.refused() != identity.refused() || !before.user().equals(identity.user())) {
-            cache.remove(cached.credential, cached);
-            return List.copyOf(cached.uses);
+            return forget(List.of(cached));
         }
         cached.revision = current;
         cached.dueNanos = nanoTime.getAsLong() + RECHECK_AFTER.toNanos();
@@ -218,25 +273,32 @@ final class Identities {
                 && identity.remaining().compareTo(RENEW_BELOW) < 0;
     }
 
-    private Map<Credential, Identity> identify(List<Cached> batch) {
-        Map<Credential, Identity> found = new HashMap<>();
-        List<String> tokens = new ArrayList<>();
-        List<List<X509Certificate>> chains = new ArrayList<>();
-        for (Cached cached : batch) {
-            if (cached.credential instanceof Credential.Token token) {
-                tokens.add(token.text());
-            } else if (cached.credential instanceof Credential.Chain chain) {
-                chains.add(chain.certificates());
-            } else {
-                found.put(
-                        cached.credential,
-                        new Identity(Optional.empty(), status.get().required(), Duration.ZERO));
+    /** Each batch has credentials of one kind. */
+    private static List<List<Cached>> batches(List<Cached> all) {
+        List<List<Cached>> batches = new ArrayList<>();
+        for (Class<?> kind : List.of(Credential.Token.class, Credential.None.class, Credential.Chain.class)) {
+            List<Cached> same = all.stream()
+                    .filter(cached -> kind.isInstance(cached.credential))
+                    .toList();
+            for (int from = 0; from < same.size(); from += BATCH_MAX) {
+                batches.add(same.subList(from, Math.min(same.size(), from + BATCH_MAX)));
             }
         }
-        Iterator<Identity> ofTokens = members.identifyTokens(tokens).iterator();
-        tokens.forEach(token -> found.put(new Credential.Token(token), ofTokens.next()));
-        Iterator<Identity> ofChains = members.identifyCertificates(chains).iterator();
-        chains.forEach(chain -> found.put(new Credential.Chain(chain), ofChains.next()));
-        return found;
+        return batches;
+    }
+
+    private List<Identity> identify(List<Cached> batch) {
+        Credential first = batch.get(0).credential;
+        if (first instanceof Credential.Token) {
+            return members.identifyTokens(batch.stream()
+                    .map(cached -> ((Credential.Token) cached.credential).text())
+                    .toList());
+        }
+        if (first instanceof Credential.Chain) {
+            return members.identifyCertificates(batch.stream()
+                    .map(cached -> ((Credential.Chain) cached.credential).certificates())
+                    .toList());
+        }
+        return List.of(new Identity(Optional.empty(), status.get().required(), Duration.ZERO));
     }
 }

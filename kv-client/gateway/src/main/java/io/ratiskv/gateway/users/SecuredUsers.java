@@ -35,6 +35,13 @@ final class SecuredUsers implements Users {
     /** Longer ones were not issued by a gateway. */
     private static final int TOKEN_LENGTH_MAX = 128;
 
+    /** Leaves half of the processors to the member. */
+    private static final int HASHING_THREADS =
+            Math.max(1, Math.min(4, Runtime.getRuntime().availableProcessors() / 2));
+
+    /** These only wait for the leader. */
+    private static final int ISSUING_THREADS = 8;
+
     private static final int CLIENT_THREADS = 8;
     private static final Logger LOG = LoggerFactory.getLogger(SecuredUsers.class);
 
@@ -45,6 +52,10 @@ final class SecuredUsers implements Users {
             Executors.newSingleThreadScheduledExecutor(Threads.named("recheck"));
     private final ExecutorService clientThreads =
             Executors.newFixedThreadPool(CLIENT_THREADS, Threads.named("user-clients"));
+    private final ExecutorService hashingThreads =
+            Executors.newFixedThreadPool(HASHING_THREADS, Threads.named("password-hash"));
+    private final ExecutorService issuingThreads =
+            Executors.newFixedThreadPool(ISSUING_THREADS, Threads.named("login"));
     private final Identities identities;
     private final Logins logins;
     private final UserClients clients;
@@ -55,7 +66,7 @@ final class SecuredUsers implements Users {
         this.certificates = certificates;
         Credentials members = own.credentials();
         identities = new Identities(members, own::status, lookups, System::nanoTime);
-        logins = new Logins(members, own::status);
+        logins = new Logins(members, own::status, hashingThreads, issuingThreads, System::nanoTime);
         clients = new UserClients(this::build, clientThreads, System::nanoTime);
         rechecks.scheduleWithFixedDelay(this::recheck, RECHECK_MILLIS, RECHECK_MILLIS, TimeUnit.MILLISECONDS);
     }
@@ -79,7 +90,7 @@ final class SecuredUsers implements Users {
             recheckFails = false;
         } catch (RuntimeException e) {
             if (!recheckFails && !rechecks.isShutdown()) {
-                LOG.warn("Credentials in use cannot be checked, and stay valid meanwhile: {}", e.toString());
+                LOG.warn("Credentials in use cannot be checked or renewed: {}", e.toString());
             }
             recheckFails = true;
         }
@@ -92,7 +103,11 @@ final class SecuredUsers implements Users {
 
     @Override
     public CompletableFuture<String> login(String user, String password, HttpServerRequest request) {
-        return logins.login(user, password, RequestCredentials.address(request));
+        return logins.login(attempt(user, password, request));
+    }
+
+    private static Logins.Attempt attempt(String user, String password, HttpServerRequest request) {
+        return new Logins.Attempt(user, password, RequestCredentials.address(request), request.response()::closed);
     }
 
     @Override
@@ -101,7 +116,8 @@ final class SecuredUsers implements Users {
         String header = RequestCredentials.header(request);
         return CompletableFuture.completedFuture(RequestCredentials.certificate(request))
                 .thenCompose(caller::ofCertificate)
-                .thenCompose(certified -> header.isEmpty() ? caller.withoutHeader(certified) : caller.ofHeader(header))
+                .thenCompose(certified ->
+                        header.isEmpty() ? caller.withoutHeader(certified) : caller.ofHeader(header, request))
                 .thenCompose(caller::actAs)
                 .whenComplete((found, failure) -> {
                     if (failure != null) {
@@ -114,7 +130,8 @@ final class SecuredUsers implements Users {
     public void close() {
         rechecks.shutdownNow();
         lookups.shutdownNow();
-        logins.close();
+        hashingThreads.shutdownNow();
+        issuingThreads.shutdownNow();
         clients.close();
         clientThreads.shutdownNow();
     }
@@ -169,9 +186,9 @@ final class SecuredUsers implements Users {
                     }));
         }
 
-        CompletableFuture<String> ofHeader(String header) {
+        CompletableFuture<String> ofHeader(String header, HttpServerRequest request) {
             return RequestCredentials.password(header)
-                    .map(this::ofPassword)
+                    .map(basic -> ofPassword(attempt(basic.user(), basic.password(), request)))
                     .orElseGet(() -> ofToken(header))
                     .thenApply(found -> found.orElseThrow(() -> new AuthenticationException(
                             Reason.INVALID_TOKEN,
@@ -184,12 +201,12 @@ final class SecuredUsers implements Users {
                     : identify(new Credential.Token(token)).thenApply(Identity::user);
         }
 
-        private CompletableFuture<Optional<String>> ofPassword(RequestCredentials.Password basic) {
-            return logins.reusedToken(basic, address, "")
+        private CompletableFuture<Optional<String>> ofPassword(Logins.Attempt attempt) {
+            return logins.unconfirmedToken(attempt)
                     .thenCompose(token -> ofToken(token)
                             .thenCompose(found -> found.isPresent()
                                     ? CompletableFuture.completedFuture(found)
-                                    : logins.reusedToken(basic, address, token).thenCompose(this::ofToken)));
+                                    : logins.login(attempt).thenCompose(this::ofToken)));
         }
 
         CompletableFuture<Caller> actAs(String name) {

@@ -118,8 +118,8 @@ final class UserClients {
         return remove(clients.values().stream()
                 .filter(shared -> shared.calls == 0)
                 .findFirst()
-                .orElseThrow(() -> AuthenticationException.overloaded(
-                        "this gateway has calls of " + CLIENTS_MAX + " users open; use another gateway")));
+                .orElseThrow(() -> AuthenticationException.overloaded("all " + CLIENTS_MAX
+                        + " clients that this gateway keeps for users have open calls; use another gateway")));
     }
 
     synchronized void closeIdle() {

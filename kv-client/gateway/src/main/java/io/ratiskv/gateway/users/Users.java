@@ -31,7 +31,7 @@ public interface Users extends AutoCloseable {
      */
     CompletableFuture<Caller> authenticate(HttpServerRequest request);
 
-    /** Returns a new token for a password that came with the request. Fails as {@link #authenticate} does. */
+    /** Returns a token for a password that came with the request. Fails as {@link #authenticate} does. */
     CompletableFuture<String> login(String user, String password, HttpServerRequest request);
 
     @Override

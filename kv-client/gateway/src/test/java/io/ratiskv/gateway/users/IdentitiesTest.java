@@ -5,7 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ratiskv.client.AccessStatus;
 import io.ratiskv.client.Credentials;
+import io.ratiskv.client.InvalidArgumentException;
+import io.ratiskv.client.OverloadedException;
 import io.ratiskv.client.UnavailableException;
+import io.ratiskv.protocol.tls.TestCertificates;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -22,6 +25,8 @@ class IdentitiesTest {
     private final Map<String, Long> expiries = new HashMap<>(Map.of("a", LIFETIME_NANOS, "b", LIFETIME_NANOS));
     private final List<List<String>> asked = new ArrayList<>();
     private final List<Runnable> lookups = new ArrayList<>();
+    private final TestCertificates authority = TestCertificates.authority("users");
+    private Runnable whenAskedForChains = () -> {};
     private long nanos;
     private long revision = 1;
     private int renewals;
@@ -85,8 +90,72 @@ class IdentitiesTest {
         assertThat(use("b").identity().join().user()).contains("ann");
     }
 
+    @Test
+    void certificates_that_cannot_be_checked_lose_their_calls_and_tokens_are_still_checked_and_renewed() {
+        List<String> ended = new ArrayList<>();
+        use(chain(authority.user("ann"))).onInvalid(() -> ended.add("certificate"));
+        use("a").onInvalid(() -> ended.add("a"));
+        use("b").onInvalid(() -> ended.add("b"));
+        whenAskedForChains = IdentitiesTest::reject;
+        expiries.remove("a");
+        nanos += Duration.ofMinutes(3).toNanos();
+
+        assertThatThrownBy(identities::recheck).isInstanceOf(InvalidArgumentException.class);
+
+        assertThat(ended).containsExactlyInAnyOrder("certificate", "a");
+        assertThat(renewals).isEqualTo(1);
+    }
+
+    @Test
+    void a_cluster_that_fails_during_a_check_ends_no_call() {
+        AtomicBoolean ended = new AtomicBoolean();
+        use(chain(authority.user("ann"))).onInvalid(() -> ended.set(true));
+        whenAskedForChains = () -> reachable = false;
+
+        assertThatThrownBy(identities::recheck).isInstanceOf(UnavailableException.class);
+
+        assertThat(ended).isFalse();
+    }
+
+    @Test
+    void a_failed_lookup_of_a_certificate_does_not_fail_the_tokens_that_waited_with_it() {
+        whenAskedForChains = IdentitiesTest::reject;
+        Identities.Use certificate = identities.use(chain(authority.user("ann")));
+
+        assertThat(use("a").identity().join().user()).contains("ann");
+        assertThat(certificate.identity()).isCompletedExceptionally();
+    }
+
+    @Test
+    void one_certificate_has_only_a_few_chains_in_the_cache() {
+        TestCertificates ann = authority.user("ann");
+        List<Identities.Use> open = new ArrayList<>();
+        for (int i = 0; i < Identities.CHAINS_PER_CERTIFICATE_MAX; i++) {
+            open.add(use(chain(ann, authority.user("padding"))));
+        }
+
+        assertThatThrownBy(() -> use(chain(ann))).isInstanceOf(OverloadedException.class);
+        assertThat(use(chain(authority.user("bob"))).identity()).isCompleted();
+
+        open.get(0).close();
+        assertThat(use(chain(ann)).identity()).isCompleted();
+        assertThatThrownBy(() -> use(chain(ann, authority))).isInstanceOf(OverloadedException.class);
+    }
+
+    private static void reject() {
+        throw new InvalidArgumentException("chains", "cannot be read");
+    }
+
+    private static Credential chain(TestCertificates leaf, TestCertificates... more) {
+        return new Credential.Chain(List.of(leaf.chain(more)));
+    }
+
     private Identities.Use use(String token) {
-        Identities.Use use = identities.use(new Credential.Token(token));
+        return use(new Credential.Token(token));
+    }
+
+    private Identities.Use use(Credential credential) {
+        Identities.Use use = identities.use(credential);
         lookups.forEach(Runnable::run);
         lookups.clear();
         return use;
@@ -120,7 +189,13 @@ class IdentitiesTest {
 
         @Override
         public List<Identity> identifyCertificates(List<List<X509Certificate>> chains) {
-            return List.of();
+            if (!chains.isEmpty()) {
+                whenAskedForChains.run();
+                status();
+            }
+            return chains.stream()
+                    .map(chain -> new Identity(Optional.of("ann"), false, Duration.ZERO))
+                    .toList();
         }
 
         @Override

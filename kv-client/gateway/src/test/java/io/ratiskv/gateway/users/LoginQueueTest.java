@@ -13,14 +13,16 @@ class LoginQueueTest {
     private final List<Runnable> tasks = new ArrayList<>();
     private final List<String> hashed = new ArrayList<>();
     private long nanos;
+    private boolean cancelled;
     private final LoginQueue queue = new LoginQueue(tasks::add, () -> nanos);
 
     @Test
     void a_flood_of_wrong_passwords_is_refused_and_delays_others_by_one_turn() {
+        CompletableFuture<String> oldest = submit("a", "ann");
         for (int i = 0; i < LoginQueue.WAITING_PER_USER_MAX; i++) {
             submit("a", "ann");
         }
-        assertThat(submit("a", "ann"))
+        assertThat(oldest)
                 .failsWithin(Duration.ZERO)
                 .withThrowableThat()
                 .withCauseInstanceOf(OverloadedException.class);
@@ -43,8 +45,45 @@ class LoginQueueTest {
         assertThat(hashed).isEmpty();
     }
 
+    @Test
+    void a_full_address_makes_room_for_another_user() {
+        for (int i = 0; i < LoginQueue.WAITING_PER_ADDRESS_MAX; i++) {
+            submit("a", "guess " + i % 4);
+        }
+        submit("a", "bob");
+
+        tasks.forEach(Runnable::run);
+
+        assertThat(hashed).hasSize(LoginQueue.WAITING_PER_ADDRESS_MAX);
+        assertThat(hashed.indexOf("bob at a")).isEqualTo(4);
+    }
+
+    @Test
+    void a_full_queue_makes_room_for_another_address() {
+        for (int i = 0; i < LoginQueue.WAITING_MAX; i++) {
+            submit("flood " + i % 32, "ann");
+        }
+        submit("b", "ann");
+
+        tasks.forEach(Runnable::run);
+
+        assertThat(hashed).hasSize(LoginQueue.WAITING_MAX);
+        assertThat(hashed.indexOf("ann at b")).isEqualTo(32);
+    }
+
+    @Test
+    void a_cancelled_login_is_not_hashed() {
+        CompletableFuture<String> login = submit("a", "ann");
+        cancelled = true;
+
+        tasks.forEach(Runnable::run);
+
+        assertThat(login).isCompletedExceptionally();
+        assertThat(hashed).isEmpty();
+    }
+
     private CompletableFuture<String> submit(String address, String user) {
-        return queue.submit(address, user, () -> {
+        return queue.submit(address, user, () -> cancelled, () -> {
             hashed.add(user + " at " + address);
             return "token";
         });
