@@ -18,6 +18,7 @@ import io.etcd.jetcd.api.WatchGrpc;
 import io.etcd.jetcd.api.lock.LockGrpc;
 import io.etcd.jetcd.options.WatchOption;
 import io.ratiskv.client.AccessControl;
+import io.ratiskv.client.Credentials;
 import io.ratiskv.client.Grant;
 import io.ratiskv.client.KeyRange;
 import io.ratiskv.client.KvClient;
@@ -52,6 +53,7 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
@@ -114,8 +116,11 @@ class SecuredGatewayIT {
 
     @BeforeAll
     static void start() throws IOException {
-        cluster = opened(LocalCluster.prepare(
-                ClusterSpec.named("secured-gateway").members(1).secured().setting("security.audit", "writes")));
+        cluster = opened(LocalCluster.prepare(ClusterSpec.named("secured-gateway")
+                .members(1)
+                .secured()
+                .setting("security.audit", "writes")
+                .setting("limits.max-request-bytes", "65536")));
         member = cluster.members().get(0);
         memberFiles = cluster.directory().resolve("certificates").resolve(member.id());
         Files.writeString(memberFiles.resolve("clients-ca.crt"), USERS_CA.certificatePem(), StandardOpenOption.APPEND);
@@ -263,6 +268,62 @@ class SecuredGatewayIT {
                 .contains(INVALID_TOKEN);
         assertThat(anonymous.call(transport, AUTHENTICATE, login(user, PASSWORD)))
                 .contains(WRONG_PASSWORD);
+    }
+
+    @Test
+    void a_request_that_arrives_after_the_token_of_its_headers_has_ended_writes_nothing() {
+        addUser("slow");
+        String token = token("slow");
+
+        assertLateRequestFails(anonymous, () -> setPassword("slow", "another one"), "token", token);
+    }
+
+    @Test
+    void a_request_that_arrives_after_the_certificate_of_its_call_was_revoked_writes_nothing() throws IOException {
+        X509Certificate certificate =
+                USERS_CA.user("ann").writeOwn(files("slow")).certificate();
+        TlsCaller caller = opened(new TlsCaller(gateway.endpoint(), files("slow")));
+
+        assertLateRequestFails(caller, () -> access.revokeCertificate(certificate));
+    }
+
+    private static void assertLateRequestFails(TlsCaller caller, Runnable endCredential, String... header) {
+        String key = "team/late-" + header.length;
+        assertThat(caller.call(GRPC, RANGE, OWN_KEY, header)).contains(SUCCESS);
+        Supplier<String> timely = caller.sendHeaders(PUT, OWN_KEY, header);
+        Supplier<String> late = caller.sendHeaders(PUT, "key: '" + key + "'", header);
+        // On the same connection, so the gateway has authenticated both calls before this one.
+        Responses witness = caller.start(GRPC, WATCH, OWN_WATCH, header);
+        assertThat(witness.next()).contains("created");
+        assertThat(timely.get()).contains(SUCCESS);
+
+        endCredential.run();
+        assertThat(witness.next()).contains(STOPPED);
+        // Waits for a later check, because the one that ended the witness may not have reached every call yet.
+        endTokens("ann");
+
+        assertThat(late.get()).contains(STOPPED);
+        assertThat(admin.get(key)).isEmpty();
+    }
+
+    @Test
+    void long_chains_are_identified_within_the_lowest_limit_for_a_request() {
+        X509Certificate leaf = USERS_CA.user("ann").certificate();
+        X509Certificate padding =
+                USERS_CA.member("padding", "test://" + "x".repeat(30_000)).certificate();
+        List<List<X509Certificate>> chains =
+                new ArrayList<>(Collections.nCopies(5, List.of(leaf, USERS_CA.certificate(), padding)));
+        chains.add(List.of(leaf, USERS_CA.certificate(), padding, padding, padding));
+        chains.add(List.of(leaf));
+
+        try (KvClient asMember = KvClient.builder()
+                .endpoints(member.endpoint())
+                .certificates(memberFiles)
+                .build()) {
+            assertThat(asMember.accessControl().credentials().identifyCertificates(chains))
+                    .extracting(Credentials.Identity::refused)
+                    .containsExactly(false, false, false, false, false, true, false);
+        }
     }
 
     @Test

@@ -35,6 +35,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.function.Supplier;
 
 /** Calls a secured gateway over one connection for gRPC and one for JSON. Responses and errors are returned as JSON. */
 final class TlsCaller implements AutoCloseable {
@@ -99,7 +100,7 @@ final class TlsCaller implements AutoCloseable {
         Responses responses = new Responses(new LinkedBlockingQueue<>());
         Message message = parse(rpc, request);
         if (transport == Transport.GRPC) {
-            startGrpc(rpc.method(), message, header, responses);
+            startGrpc(rpc.method(), message, header, responses).run();
         } else {
             HttpRequest.Builder post = HttpRequest.newBuilder(URI.create("https://" + endpoint + "/v3/" + rpc.path()))
                     .POST(HttpRequest.BodyPublishers.ofString(json(message)));
@@ -116,6 +117,20 @@ final class TlsCaller implements AutoCloseable {
         return responses;
     }
 
+    /** Sends the headers of a gRPC call. The result sends its request, and returns the first response. */
+    Supplier<String> sendHeaders(Rpc rpc, String request, String... header) {
+        Responses responses = new Responses(new LinkedBlockingQueue<>());
+        // grpc-java holds back the headers of a unary call until it has the message.
+        MethodDescriptor<?, ?> streaming = rpc.method().toBuilder()
+                .setType(MethodDescriptor.MethodType.CLIENT_STREAMING)
+                .build();
+        Runnable send = startGrpc(streaming, parse(rpc, request), header, responses);
+        return () -> {
+            send.run();
+            return responses.next();
+        };
+    }
+
     String call(Transport transport, Rpc rpc, String request, String... header) {
         return start(transport, rpc, request, header).next();
     }
@@ -129,8 +144,9 @@ final class TlsCaller implements AutoCloseable {
         return response.statusCode() + " " + response.body();
     }
 
+    /** Returns the action that sends the request. */
     @SuppressWarnings("unchecked") // the request was parsed for this method
-    private <Q, R> void startGrpc(
+    private <Q, R> Runnable startGrpc(
             MethodDescriptor<Q, R> method, Message request, String[] header, Responses responses) {
         Metadata metadata = new Metadata();
         if (header.length > 0) {
@@ -151,10 +167,12 @@ final class TlsCaller implements AutoCloseable {
                 },
                 metadata);
         call.request(Integer.MAX_VALUE);
-        call.sendMessage((Q) request);
-        if (method.getType().clientSendsOneMessage()) {
-            call.halfClose();
-        }
+        return () -> {
+            call.sendMessage((Q) request);
+            if (method.getType() != MethodDescriptor.MethodType.BIDI_STREAMING) {
+                call.halfClose();
+            }
+        };
     }
 
     private static Message parse(Rpc rpc, String text) {
