@@ -98,7 +98,7 @@ final class Identities {
         this.nanoTime = nanoTime;
     }
 
-    /** @throws io.ratiskv.client.OverloadedException if the credential is new and those that it could replace are in use */
+    /** @throws io.ratiskv.client.OverloadedException if a new credential could only replace ones in use */
     synchronized Use use(Credential credential) {
         Cached cached = cache.get(credential);
         if (cached == null) {
