@@ -43,8 +43,6 @@
         <dependency><groupId>io.micrometer</groupId><artifactId>micrometer-registry-prometheus</artifactId></dependency>
         <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
         <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><scope>runtime</scope></dependency>
-        <dependency><groupId>io.ratiskv</groupId><artifactId>kv-protocol</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
-        <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId><scope>test</scope></dependency>
     </dependencies>
 
     <build>
@@ -109,11 +107,9 @@
             <id>test-libraries</id>
             <activation><property><name>quick</name><value>!true</value></property></activation>
             <dependencies>
-                <!-- The in-memory store. -->
-                <dependency>
-                    <groupId>io.ratiskv</groupId><artifactId>kv-client</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope>
-                    <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
-                </dependency>
+                <!-- Certificates for tests. -->
+                <dependency><groupId>io.ratiskv</groupId><artifactId>kv-protocol</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
+                <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId><scope>test</scope></dependency>
             </dependencies>
         </profile>
     </profiles>
