@@ -37,6 +37,7 @@ public final class Call implements Executor {
     private final List<Runnable> whenEnded = new ArrayList<>(2);
     private @Nullable Runnable whenStopping;
     private @Nullable Runnable whenEstablished;
+    private Runnable whenReleased = () -> {};
     private @Nullable Caller caller;
     private boolean admitted;
     private boolean ended;
@@ -187,6 +188,17 @@ public final class Call implements Executor {
         whenEstablished = action;
     }
 
+    /** Sets the action for when the call has ended and its whole response has been sent or dropped. */
+    public void onReleased(Runnable action) {
+        whenReleased = action;
+    }
+
+    private void checkReleased() {
+        if (ended && unsentBytes == 0) {
+            whenReleased.run();
+        }
+    }
+
     private void checkEstablished() {
         Runnable action = whenEstablished;
         if (action != null && (ended || (caller != null && !awaitsRequest))) {
@@ -224,6 +236,7 @@ public final class Call implements Executor {
                 if (caller != null) {
                     caller.close();
                 }
+                checkReleased();
             }
         });
     }
@@ -405,6 +418,7 @@ public final class Call implements Executor {
             unsentBytes -= bytes;
             budget.release(bytes);
             progressNanos = System.nanoTime();
+            checkReleased();
         });
     }
 

@@ -2,6 +2,7 @@ package io.ratiskv.gateway.server;
 
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelPipeline;
+import io.netty.handler.codec.http2.Http2ConnectionHandler;
 import io.netty.handler.flush.FlushConsolidationHandler;
 import io.netty.handler.timeout.IdleStateHandler;
 import io.ratiskv.gateway.call.Call;
@@ -97,7 +98,13 @@ final class Connections {
         }
         AuthorityFilter.install(pipeline);
         // Without this, the headers, message and trailers of every response take a system call each.
-        pipeline.addFirst(new FlushConsolidationHandler(FLUSHES_MAX, true));
+        FlushConsolidationHandler flushes = new FlushConsolidationHandler(FLUSHES_MAX, true);
+        if (pipeline.get(Http2ConnectionHandler.class) != null) {
+            // Before the codec sees them, because it runs its flow control for each flush.
+            pipeline.addLast(flushes);
+        } else {
+            pipeline.addFirst(flushes);
+        }
     }
 
     void started(Call call) {
@@ -113,11 +120,7 @@ final class Connections {
             }
             state.calls.add(call);
             state.usedNanos = System.nanoTime();
-            call.onEnd(() -> {
-                if (call.unsentBytes() == 0) {
-                    state.calls.remove(call);
-                }
-            });
+            call.onReleased(() -> state.calls.remove(call));
         }
     }
 
@@ -125,7 +128,6 @@ final class Connections {
     void sweep() {
         long now = System.nanoTime();
         for (Open state : List.copyOf(open.values())) {
-            state.calls.removeIf(call -> call.isEnded() && call.unsentBytes() == 0);
             if (!state.calls.isEmpty()) {
                 state.usedNanos = now;
             }
