@@ -3,7 +3,9 @@
 import http.client
 import json
 import logging
+import os
 import random
+import ssl
 import time
 import urllib.parse
 import uuid
@@ -30,6 +32,7 @@ class Gateways:
     def __init__(self, urls):
         self._urls = [urllib.parse.urlsplit(url) for url in urls]
         random.shuffle(self._urls)
+        self._tls = _tls_context(os.environ.get("RATISKV_CERTIFICATES"))
         self._connection = None
 
     def declare(self, queue, **settings):
@@ -81,8 +84,10 @@ class Gateways:
     def _send(self, method, path, body, headers, timeout):
         if self._connection is None:
             url = self._urls[0]
-            kind = http.client.HTTPSConnection if url.scheme == "https" else http.client.HTTPConnection
-            self._connection = kind(url.netloc, timeout=RESPONSE_SECONDS)
+            if url.scheme == "https":
+                self._connection = http.client.HTTPSConnection(url.netloc, timeout=RESPONSE_SECONDS, context=self._tls)
+            else:
+                self._connection = http.client.HTTPConnection(url.netloc, timeout=RESPONSE_SECONDS)
         if self._connection.sock is None:
             self._connection.connect()
         self._connection.sock.settimeout(timeout)
@@ -93,6 +98,15 @@ class Gateways:
         self._connection.close()
         self._connection = None
         self._urls.append(self._urls.pop(0))
+
+
+def _tls_context(directory):
+    """Uses a directory that `kvctl cert issue user` has written. Without one, Python's defaults apply."""
+    if not directory:
+        return None
+    context = ssl.create_default_context(cafile=os.path.join(directory, "ca.crt"))
+    context.load_cert_chain(os.path.join(directory, "tls.crt"), os.path.join(directory, "tls.key"))
+    return context
 
 
 def _quote(name):

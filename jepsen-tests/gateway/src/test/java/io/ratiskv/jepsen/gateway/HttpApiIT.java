@@ -164,10 +164,28 @@ class HttpApiIT {
                 .isEqualTo(412);
         assertThat(api.call("DELETE /v1/keys/tagged", "", "If-Match", first).status())
                 .isEqualTo(412);
-        assertThat(api.call(put, "{'value': '3'}", "If-Match", "W/" + second).problem())
+        assertThat(api.call(put, "{'value': '3'}", "If-Match", second + ", " + first)
+                        .problem())
                 .isEqualTo("400 invalid-request If-Match");
         assertThat(api.ok("DELETE /v1/keys/tagged", "", "If-Match", second).at("/deleted"))
                 .isEqualTo("1");
+    }
+
+    @Test
+    void an_entity_tag_that_a_compressing_proxy_has_changed_names_the_same_revision() {
+        String put = "PUT /v1/keys/compressed";
+        for (String form : List.of("W/\"%s\"", "\"%s-gzip\"", "W/\"%s-br\"", "\"%s--gzip\"")) {
+            String tag = form.formatted(api.ok(put, "{'value': '1'}").at("/revision"));
+
+            assertThat(api.call("GET /v1/keys/compressed", "", "If-None-Match", tag)
+                            .status())
+                    .as(tag)
+                    .isEqualTo(304);
+            api.ok(put, "{'value': '2'}", "If-Match", tag);
+            assertThat(api.call(put, "{'value': '3'}", "If-Match", tag).status())
+                    .as(tag)
+                    .isEqualTo(412);
+        }
     }
 
     @Test

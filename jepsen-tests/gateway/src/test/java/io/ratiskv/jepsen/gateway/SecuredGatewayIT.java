@@ -406,6 +406,68 @@ class SecuredGatewayIT {
         assertThat(anonymous.get("/health")).startsWith("200");
     }
 
+    /** Java's client does not notice if a server promises a session ticket and sends none. */
+    @Test
+    void openssl_connects_with_tls_1_2_and_its_resumed_session_ends_with_the_certificate() throws IOException {
+        Programs.require("openssl", "version");
+        admin.put("team/resumed", "1");
+        Path files = files("resumed");
+        X509Certificate certificate = USERS_CA.user("ann").writeOwn(files).certificate();
+        String session = files.resolve("session.pem").toString();
+        String crt = files.resolve("tls.crt").toString();
+        String key = files.resolve("tls.key").toString();
+
+        assertThat(getWithOpenssl()).contains("New, TLSv1.2", "HTTP/1.1 401");
+        assertThat(getWithOpenssl("-cert", crt, "-key", key, "-sess_out", session))
+                .contains("New, TLSv1.2", "HTTP/1.1 200");
+        assertThat(getWithOpenssl("-sess_in", session)).contains("Reused, TLSv1.2", "HTTP/1.1 200");
+
+        access.revokeCertificate(certificate);
+
+        await("HTTP/1.1 403", () -> getWithOpenssl("-sess_in", session));
+        assertThat(getWithOpenssl("-sess_in", session)).contains("Reused, TLSv1.2", "HTTP/1.1 403");
+    }
+
+    private static String getWithOpenssl(String... options) {
+        List<String> command =
+                new ArrayList<>(List.of("openssl", "s_client", "-tls1_2", "-ign_eof", "-connect", gateway.endpoint()));
+        command.addAll(List.of(options));
+        Programs.Result result = Programs.run(
+                "GET /v1/keys/team/resumed HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n",
+                command.toArray(String[]::new));
+        return result.out() + result.err();
+    }
+
+    @Test
+    void the_python_example_works_with_a_certificate_and_the_grants_of_its_readme() throws IOException {
+        Programs.require(Programs.PYTHON, "--version");
+        KeyRange queue = KeyRange.key("data_sync_queue");
+        access.grant(
+                "user-service",
+                List.of(
+                        Grant.of(Grant.Verb.READ, KeyRange.prefix("user_service/")),
+                        Grant.of(Grant.Verb.WRITE, KeyRange.prefix("user_service/")),
+                        Grant.of(Grant.Verb.WRITE, KeyRange.prefix("users/")),
+                        Grant.of(Grant.Verb.SEND, queue),
+                        Grant.of(Grant.Verb.MANAGE, queue)));
+        access.addUser("python", List.of("user-service"));
+        USERS_CA.user("python").writeOwn(files("python"));
+
+        Programs.Result result = Programs.run(
+                "7 Ann\n",
+                "env",
+                "RATISKV_CERTIFICATES=" + files("python"),
+                Programs.PYTHON,
+                "-S",
+                "-B",
+                "../../kv-client/examples/python/user_service.py",
+                "-",
+                "https://" + gateway.endpoint());
+
+        assertThat(result.status()).as(result.err()).isZero();
+        assertThat(admin.get("users/7").orElseThrow().valueText()).isEqualTo("Ann");
+    }
+
     @Test
     void basic_credentials_stand_for_a_token_and_outlast_it() {
         addUser("script");

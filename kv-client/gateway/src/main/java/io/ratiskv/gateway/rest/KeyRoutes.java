@@ -27,7 +27,11 @@ final class KeyRoutes {
     /** A page ends after the key with which it exceeds this size. */
     private static final int PAGE_BYTES = 2 << 20;
 
-    private static final Pattern ENTITY_TAG = Pattern.compile("\"([1-9][0-9]*)\"");
+    /**
+     * A proxy that compresses a response makes its tag weak (nginx) or appends the encoding (Apache). The revision is
+     * still exact, so {@code If-Match} accepts a weak tag too, contrary to RFC 9110.
+     */
+    private static final Pattern ENTITY_TAG = Pattern.compile("(?:W/)?\"([1-9][0-9]*)(?:-[a-z-]+)?\"");
 
     /** The revision of the first page, and the next key. */
     private static final Pattern CURSOR = Pattern.compile("([1-9][0-9]*)\\.((?:[0-9a-f][0-9a-f])++)");

@@ -10,20 +10,25 @@ import io.ratiskv.protocol.tls.BadCertificatesException;
 import io.ratiskv.protocol.tls.LiveCertificates;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServerOptions;
+import io.vertx.core.http.HttpVersion;
 import io.vertx.core.net.JdkSSLEngineOptions;
 import io.vertx.core.net.KeyCertOptions;
 import io.vertx.core.spi.tls.SslContextFactory;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLSession;
+import javax.net.ssl.SSLSessionContext;
 import javax.net.ssl.X509KeyManager;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Serves TLS with the certificates of the gateway's member, and reloads them when their files change. A caller may
- * present a certificate. Thread-safe.
+ * present a certificate. A TLS 1.2 session can be resumed by its id until the next reload; it keeps the caller's chain,
+ * which is checked for each request as on any other connection. Thread-safe.
  */
 public final class ListenerTls {
     /** Unlike a member, the gateway accepts TLS 1.2, which is the newest that etcd's clients offer before 3.4.25. */
@@ -45,6 +50,9 @@ public final class ListenerTls {
     public static ListenerTls open(Path directory) {
         // A connection keeps the identity of its first handshake, and further ones would only cost time.
         System.setProperty("jdk.tls.rejectClientInitiatedRenegotiation", "true");
+        // The contexts of LiveCertificates issue no session tickets. Under TLS 1.2, Java would still promise one, and
+        // OpenSSL fails the handshake when it does not arrive. Java reads this property when it creates a context.
+        System.setProperty("jdk.tls.server.enableSessionTicketExtension", "false");
         try {
             // The names of members do not matter here: no certificate from their CA identifies a caller.
             return new ListenerTls(LiveCertificates.ofMember(directory, certificate -> true));
@@ -57,6 +65,8 @@ public final class ListenerTls {
     public void secure(HttpServerOptions options, Vertx vertx) {
         options.setSsl(true)
                 .setUseAlpn(true)
+                // Vert.x answers other versions with 501. Proxies and their health checks use HTTP/1.0 by default.
+                .setAlpnVersions(List.of(HttpVersion.HTTP_2, HttpVersion.HTTP_1_1, HttpVersion.HTTP_1_0))
                 .setKeyCertOptions(KeyCertOptions.wrap((X509KeyManager) certificates.keyManager()))
                 .setSslEngineOptions(new Engine(context()));
         vertx.setPeriodic(
@@ -89,10 +99,25 @@ public final class ListenerTls {
 
     synchronized boolean reload() {
         certificates.look(
-                now -> LOG.info("Replaced certificate files are in use; the certificates expire at {}", now.ends()),
+                now -> {
+                    forgetSessions();
+                    LOG.info("Replaced certificate files are in use; the certificates expire at {}", now.ends());
+                },
                 problem -> LOG.error(
                         "The replaced certificate files cannot be used; the previous ones remain in use: {}", problem));
         return true;
+    }
+
+    /** A resumed session would neither present the new certificate nor be checked against the new CAs. */
+    private void forgetSessions() {
+        SSLSessionContext sessions =
+                certificates.context(LiveCertificates.Callers.ANYBODY).getServerSessionContext();
+        for (byte[] id : Collections.list(sessions.getIds())) {
+            SSLSession session = sessions.getSession(id);
+            if (session != null) {
+                session.invalidate();
+            }
+        }
     }
 
     /** Gives Vert.x a finished context, and keeps the signatures of handshakes off the event loops. */

@@ -1,5 +1,6 @@
 package io.ratiskv.gateway.tls;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -11,6 +12,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.security.cert.Certificate;
 import java.util.concurrent.TimeoutException;
+import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.AfterEach;
@@ -74,17 +76,41 @@ class ListenerTlsTest {
     }
 
     @Test
+    void http_1_0_is_served_as_it_is_without_tls() throws IOException {
+        SSLContext client = users.user("ann").ordinaryContext(members);
+        try (SSLSocket socket = (SSLSocket) client.getSocketFactory().createSocket("127.0.0.1", port)) {
+            socket.setSoTimeout(30_000);
+            socket.getOutputStream().write("GET /readyz HTTP/1.0\r\n\r\n".getBytes(UTF_8));
+
+            assertThat(new String(socket.getInputStream().readAllBytes(), UTF_8))
+                    .startsWith("HTTP/1.0 200");
+        }
+    }
+
+    @Test
+    void no_session_is_resumed_after_the_files_were_replaced() throws IOException {
+        SSLContext client = users.user("ann").ordinaryContext(members);
+        connect(client, "TLSv1.2", "h2");
+        TestCertificates renewed = members.localMember("n1").writeOwn(files);
+
+        tls.reload();
+        tls.reload();
+
+        assertThat(connect(client, "TLSv1.2", "h2").certificate()).isEqualTo(renewed.certificate());
+    }
+
+    @Test
     void missing_files_are_reported_with_the_setting() {
         assertThatThrownBy(() -> ListenerTls.open(files.resolve("absent")))
                 .hasMessageContainingAll("security.certificates", "absent");
     }
 
     private Handshake connect(TestCertificates authority, String version, String protocol) throws IOException {
-        try (SSLSocket socket = (SSLSocket) authority
-                .user("ann")
-                .ordinaryContext(members)
-                .getSocketFactory()
-                .createSocket("127.0.0.1", port)) {
+        return connect(authority.user("ann").ordinaryContext(members), version, protocol);
+    }
+
+    private Handshake connect(SSLContext client, String version, String protocol) throws IOException {
+        try (SSLSocket socket = (SSLSocket) client.getSocketFactory().createSocket("127.0.0.1", port)) {
             SSLParameters parameters = new SSLParameters(null, new String[] {version});
             parameters.setApplicationProtocols(new String[] {protocol});
             socket.setSSLParameters(parameters);
