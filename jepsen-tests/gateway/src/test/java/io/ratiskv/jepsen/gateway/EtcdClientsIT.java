@@ -200,6 +200,27 @@ class EtcdClientsIT {
     }
 
     @Test
+    void the_text_of_a_grpc_error_is_encoded_exactly_as_by_etcd() throws IOException {
+        Programs.require("curl", "--version");
+        Path emptyRequest = Files.write(cluster.directory().resolve("empty-request"), new byte[5]);
+
+        for (String url : List.of(etcd.url(), gateway.url())) {
+            Programs.Result result = Programs.run(
+                    "",
+                    "curl",
+                    "-sSi",
+                    "--http2-prior-knowledge",
+                    "--header",
+                    "content-type: application/grpc",
+                    "--data-binary",
+                    "@" + emptyRequest,
+                    url + "/etcdserverpb.KV/Put");
+
+            assertThat(result.out()).as(result.err()).contains("grpc-message: etcdserver: key is not provided");
+        }
+    }
+
+    @Test
     void etcdctl_shows_the_member_and_its_health() {
         assertThat(succeeds("member", "list")).contains("started, n1, ", gateway.url());
         assertThat(succeeds("endpoint", "status")).contains(", 3.5.16, ", ", true, false, ");

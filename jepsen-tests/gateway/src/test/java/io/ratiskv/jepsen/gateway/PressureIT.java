@@ -247,6 +247,9 @@ class PressureIT {
     void a_progress_response_follows_all_events_up_to_its_revision_and_precedes_all_later_ones() {
         try (var stream = stubs.open(Rpcs.WATCH)) {
             create(stream, "busy", 20);
+            // Its progress has to be asked for, while the others go on.
+            stream.send(watch("idle"));
+            assertThat(stream.next().getCreated()).isTrue();
             CompletableFuture<Void> writer = CompletableFuture.runAsync(
                     () -> IntStream.range(0, 300).forEach(i -> stubs.put("busy", ByteString.EMPTY)));
             WatchRequest ask = WatchRequest.newBuilder()

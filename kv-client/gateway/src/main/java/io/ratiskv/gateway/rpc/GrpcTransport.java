@@ -24,6 +24,8 @@ import io.vertx.grpc.server.GrpcServer;
 import io.vertx.grpc.server.GrpcServerOptions;
 import io.vertx.grpc.server.GrpcServerRequest;
 import io.vertx.grpc.server.GrpcServerResponse;
+import java.nio.charset.StandardCharsets;
+import java.util.HexFormat;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -92,12 +94,25 @@ public final class GrpcTransport implements RequestHandler {
 
     private static void finish(GrpcServerResponse<Buffer, Buffer> response, @Nullable RpcException error) {
         if (error != null) {
-            response.status(error.status()).statusMessage(error.text());
+            response.status(error.status()).trailers().set("grpc-message", percentEncoded(error.text()));
             if (!error.detail().isEmpty()) {
                 response.trailers().set(RpcException.DETAIL_HEADER, error.detail());
             }
         }
         response.end();
+    }
+
+    /** Encodes no more than gRPC requires. The library also encodes colons, which Node's client does not decode. */
+    private static String percentEncoded(String text) {
+        StringBuilder encoded = new StringBuilder();
+        for (byte b : text.strip().getBytes(StandardCharsets.UTF_8)) {
+            if (b >= ' ' && b <= '~' && b != '%') {
+                encoded.append((char) b);
+            } else {
+                encoded.append('%').append(HexFormat.of().withUpperCase().toHexDigits(b));
+            }
+        }
+        return encoded.toString();
     }
 
     /** Charges incoming bytes to the call before the library buffers them, and drops those of an ended call. */
