@@ -263,11 +263,14 @@ class SecuredGatewayIT {
 
         setPassword(user, "another one");
 
-        assertThat(watch.next()).contains(STOPPED);
-        assertThat(atOtherGateway.call(transport, RANGE, OWN_KEY, "token", token))
-                .contains(INVALID_TOKEN);
+        await(INVALID_TOKEN, () -> atOtherGateway.call(transport, RANGE, OWN_KEY, "token", token));
         assertThat(anonymous.call(transport, AUTHENTICATE, login(user, PASSWORD)))
                 .contains(WRONG_PASSWORD);
+
+        admin.put("team/watched", "1");
+        assertThat(watch.next()).as("an open watch continues").contains("events");
+        access.disableUser(user);
+        assertThat(watch.next()).as("until its user is disabled").contains(DENIED);
     }
 
     @Test
@@ -293,13 +296,12 @@ class SecuredGatewayIT {
         Supplier<String> timely = caller.sendHeaders(PUT, OWN_KEY, header);
         Supplier<String> late = caller.sendHeaders(PUT, "key: '" + key + "'", header);
         // On the same connection, so the gateway has authenticated both calls before this one.
-        Responses witness = caller.start(GRPC, WATCH, OWN_WATCH, header);
-        assertThat(witness.next()).contains("created");
+        assertThat(caller.call(GRPC, RANGE, OWN_KEY, header)).contains(SUCCESS);
         assertThat(timely.get()).contains(SUCCESS);
 
         endCredential.run();
-        assertThat(witness.next()).contains(STOPPED);
-        // Waits for a later check, because the one that ended the witness may not have reached every call yet.
+        await("etcdserver: ", () -> caller.call(GRPC, RANGE, OWN_KEY, header));
+        // Waits for a later check, because that one may not have reached every call yet.
         endTokens("ann");
 
         assertThat(late.get()).contains(STOPPED);
@@ -610,10 +612,10 @@ class SecuredGatewayIT {
 
     /** Ends the user's tokens by setting its password again, and waits until the gateway has noticed. */
     private static void endTokens(String user) {
-        Responses witness = anonymous.start(GRPC, WATCH, OWN_WATCH, "token", token(user));
-        assertThat(witness.next()).contains("created");
+        String token = token(user);
+        assertThat(anonymous.call(GRPC, RANGE, OWN_KEY, "token", token)).contains(SUCCESS);
         setPassword(user, PASSWORD);
-        assertThat(witness.next()).contains(STOPPED);
+        await(INVALID_TOKEN, () -> anonymous.call(GRPC, RANGE, OWN_KEY, "token", token));
     }
 
     private static void addUser(String user) {

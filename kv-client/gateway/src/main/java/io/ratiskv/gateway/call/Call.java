@@ -42,6 +42,8 @@ public final class Call implements Executor {
     private boolean admitted;
     private boolean ended;
     private boolean invalid;
+    private boolean outlivesToken;
+    private boolean tokenEnded;
     private boolean awaitsRequest;
     private boolean paused;
     private long reservedBytes;
@@ -84,7 +86,7 @@ public final class Call implements Executor {
             } else {
                 caller = found;
                 checkEstablished();
-                found.onInvalid(() -> context.runOnContext(later -> invalidate()));
+                found.onInvalid(what -> context.runOnContext(later -> invalidate(what)));
                 result.complete(found);
             }
         });
@@ -173,9 +175,26 @@ public final class Call implements Executor {
         }
     }
 
-    private void invalidate() {
-        invalid = true;
-        stop();
+    private void invalidate(Caller.Invalid what) {
+        tokenEnded |= what == Caller.Invalid.TOKEN;
+        if (what != Caller.Invalid.TOKEN || !outlivesToken) {
+            invalid = true;
+            stop();
+        }
+    }
+
+    /**
+     * Lets the call continue after its token has ended, as a member's connections do after a change of the password.
+     * Most clients do not replace the token of a stream, and would lose their watches and leases. Members still deny
+     * the requests of a user who is disabled or removed.
+     */
+    public void outliveToken() {
+        outlivesToken = true;
+    }
+
+    /** Returns whether the caller's token has ended, so that it must start nothing new on this call. */
+    public boolean hasTokenEnded() {
+        return tokenEnded;
     }
 
     /** Returns whether the caller's credential has ended since it was checked. */
@@ -209,7 +228,9 @@ public final class Call implements Executor {
 
     /** Returns why the call was stopped, for an error's detail. */
     public String whyStopped() {
-        return invalid ? "the credential of this call is no longer valid" : "the gateway is shutting down";
+        return invalid || tokenEnded
+                ? "the credential of this call is no longer valid"
+                : "the gateway is shutting down";
     }
 
     /** Tells the call that the gateway is shutting down. */

@@ -149,6 +149,7 @@ final class LeaseService {
 
         @Override
         public CompletableFuture<?> onRequest(LeaseKeepAliveRequest request) {
+            call.outliveToken();
             long id = request.getID();
             // As in etcd, the lease was alive at the revision in the header.
             LeaseKeepAliveResponse.Builder response = LeaseKeepAliveResponse.newBuilder()

@@ -93,6 +93,7 @@ final class WaitQueues {
     /** Returns the slot for the one watch of a call. */
     WatchClients.Slot slot(Call call) {
         call.admitLongLived();
+        call.outliveToken();
         WatchClients.Slot slot = watches.acquire(call.caller());
         call.onEnd(slot::close);
         return slot;

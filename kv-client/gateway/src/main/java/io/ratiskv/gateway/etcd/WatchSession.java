@@ -81,6 +81,7 @@ final class WatchSession implements RequestListener<WatchRequest>, Watcher.Owner
             Duration progressInterval) {
         this.ranges = ranges;
         call.admitLongLived();
+        call.outliveToken();
         this.call = call;
         this.out = out;
         this.cluster = cluster;
@@ -105,6 +106,10 @@ final class WatchSession implements RequestListener<WatchRequest>, Watcher.Owner
     }
 
     private CompletableFuture<?> create(WatchCreateRequest request) {
+        if (call.hasTokenEnded()) {
+            // The client opens another stream, with a new token, and resumes its watches there.
+            throw EtcdError.STOPPED.because(call.whyStopped());
+        }
         Bytes key = request.getKey().isEmpty() ? KeyRange.all().start() : Keys.bytes(request.getKey());
         KeyRange keys = new KeyRange(key, Keys.bytes(request.getRangeEnd()));
         if (request.getStartRevision() < 0) {

@@ -4,6 +4,7 @@ import io.ratiskv.client.KvClient;
 import io.ratiskv.client.KvClientBuilder;
 import io.vertx.core.http.HttpServerRequest;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** Serves a gateway without TLS. All callers are anonymous and, as in etcd, their tokens are ignored. */
@@ -20,7 +21,7 @@ final class AnonymousUsers implements Users {
         }
 
         @Override
-        public void onInvalid(Runnable action) {}
+        public void onInvalid(Consumer<Invalid> action) {}
 
         @Override
         public void close() {}

@@ -68,6 +68,10 @@ final class Identities {
             return cached.identity;
         }
 
+        boolean isToken() {
+            return cached.credential instanceof Credential.Token;
+        }
+
         /** Runs the action when the members no longer give that identity. */
         void onInvalid(Runnable action) {
             invalid.thenRun(action);

@@ -18,6 +18,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -231,8 +232,9 @@ final class SecuredUsers implements Users {
         }
 
         @Override
-        public void onInvalid(Runnable action) {
-            uses.forEach(use -> use.onInvalid(action));
+        public void onInvalid(Consumer<Invalid> action) {
+            uses.forEach(use -> use.onInvalid(
+                    () -> action.accept(use.isToken() ? Invalid.TOKEN : Invalid.CERTIFICATE_OR_ANONYMOUS_ACCESS)));
         }
 
         @Override
