@@ -54,8 +54,8 @@ final class UpGatewayIT {
         assertThat(kvctl.here("kill", "n1", "--gateway").expect(0).out()).startsWith("killed the gateway of n1");
         assertThat(kvctl.run("up", "--set=gateway.thread=1").err())
                 .contains("the gateway of n1 has exited", "did you mean gateway.threads?");
-        assertThat(kvctl.run("up").expect(0).err())
-                .contains("starting the gateway of n1")
+        assertThat(kvctl.run("up", "--set=misspelled.for-members=1").expect(0).err())
+                .contains("starting the gateway of n1", "were not applied")
                 .doesNotContain("starting n1");
         assertThat(get("/health")).contains("true");
 

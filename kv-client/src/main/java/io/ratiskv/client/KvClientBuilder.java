@@ -48,8 +48,8 @@ public final class KvClientBuilder {
     KvClientBuilder() {}
 
     /**
-     * Sets the members to contact first, each as {@code host:port}. At least one is required. The client also learns the
-     * address of the leader from them; list all members, so that it survives the loss of any.
+     * Sets the members to contact first, each as {@code host:port}. At least one is required. The client also learns
+     * the address of the leader from them; list all members, so that it survives the loss of any.
      */
     public KvClientBuilder endpoints(String... hostsAndPorts) {
         return endpoints(List.of(hostsAndPorts));
@@ -76,9 +76,9 @@ public final class KvClientBuilder {
 
     /**
      * Sets the member, as {@code host:port}, that serves this client's watches and its reads of keys, of every
-     * consistency. Other members serve them while it is unusable. A read then never returns an older state than an earlier
-     * read of this client did, unless it names a revision. By default the leader serves linearizable reads, and the
-     * rest is spread over all members.
+     * consistency. Other members serve them while it is unusable. A read then never returns an older state than an
+     * earlier read of this client did, unless it names a revision. By default the leader serves linearizable reads, and
+     * the rest is spread over all members.
      */
     public KvClientBuilder nearest(String hostAndPort) {
         nearest = requireNonNull(hostAndPort);

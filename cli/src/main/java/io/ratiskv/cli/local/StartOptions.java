@@ -93,6 +93,13 @@ public record StartOptions(String heap, Map<String, String> settings, OptionalIn
         return new StartOptions(heap, changed, gatewayPort);
     }
 
+    /** With the gateways' settings of {@code other} instead of these. */
+    public StartOptions withGatewaySettingsOf(StartOptions other) {
+        Map<String, String> changed = new LinkedHashMap<>(settings);
+        changed.keySet().removeIf(key -> key.startsWith(OF_GATEWAYS));
+        return new StartOptions(heap, changed, gatewayPort).with(other.gatewaySettingLines(), List.of());
+    }
+
     /** The members' settings as {@code KEY=VALUE}, in the order of their names. */
     public List<String> settingLines() {
         return lines(false);

@@ -184,7 +184,9 @@ final class ImageRoot {
                 .toList();
     }
 
-    /** Writes {@code /app/gateway}, an argument file that starts a gateway, and adds the jars that are still missing. */
+    /**
+     * Writes {@code /app/gateway}, an argument file that starts a gateway, and adds the jars that are still missing.
+     */
     private void gateway(List<Path> jars, Path options) throws IOException {
         List<String> classPath = new ArrayList<>();
         for (Path jar : jars) {

@@ -119,8 +119,8 @@ final class Members implements Connection.Observer {
     }
 
     /**
-     * Returns the nearest member, or else a random endpoint that was not tried yet, which spreads watches over the members; null if none is known
-     * to be healthy.
+     * Returns the nearest member, or else a random endpoint that was not tried yet, which spreads watches over the
+     * members; null if none is known to be healthy.
      */
     @Nullable
     Endpoint draw(Set<Endpoint> asked) {

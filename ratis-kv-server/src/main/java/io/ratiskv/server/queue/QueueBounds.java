@@ -27,7 +27,9 @@ public final class QueueBounds {
     /** Messages that are held without a consumer, over all queues. They are always on the heap. */
     static final int RECEIVED_MAX = 100_000;
 
-    /** The bytes of the messages that one command receives, unless the first is larger. One commit can carry them on. */
+    /**
+     * The bytes of the messages that one command receives, unless the first is larger. One commit can carry them on.
+     */
     static final int RECEIVED_BYTES_MAX = 1024 * 1024;
 
     /**

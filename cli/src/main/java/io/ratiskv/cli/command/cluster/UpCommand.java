@@ -133,11 +133,12 @@ public final class UpCommand implements Callable<Integer> {
             Runtime.getRuntime().addShutdownHook(new Thread(stop, "stop-members"));
         }
         boolean startsNothing = cluster.notRunning().isEmpty() && ourGateways.isEmpty();
-        cluster.directory()
-                .tryOut(
-                        startsNothing
-                                ? cluster.directory().startOptions().withGatewayPort(options.gatewayPort())
-                                : options);
+        // Only what a starting process tries is saved.
+        StartOptions saved = cluster.directory().startOptions();
+        StartOptions tried = (cluster.notRunning().isEmpty() ? saved : options)
+                .withGatewaySettingsOf(ourGateways.isEmpty() ? saved : options)
+                .withGatewayPort(options.gatewayPort());
+        cluster.directory().tryOut(tried);
         List<LocalMember> started = cluster.startAll(command, archive(command));
         started.forEach(member -> console.note(
                 "starting " + member.id() + " at " + member.place().endpoint() + ", log in " + member.log()));
@@ -152,6 +153,10 @@ public final class UpCommand implements Callable<Integer> {
                             ? "; --heap, --set and --unset apply only at startup: run 'kvctl down', then repeat this"
                                     + " command"
                             : ""));
+        } else if (!tried.equals(options)) {
+            console.note(
+                    "some of --heap, --set and --unset were not applied, because their processes did not start: run"
+                            + " 'kvctl down', then repeat this command");
         }
         show(cluster, gateways);
         if (foreground) {

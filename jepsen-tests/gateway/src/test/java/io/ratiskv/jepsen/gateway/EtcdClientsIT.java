@@ -180,7 +180,7 @@ class EtcdClientsIT {
         try (KvClient db = KvClient.builder().endpoints(cluster.endpoints()).build();
                 Stubs stubs = new Stubs(gateway.port());
                 var stream = stubs.open(Rpcs.WATCH)) {
-            long revision = db.put("w", "1").revision();
+            long revision = stubs.put("w", Stubs.bytes("1"));
             db.admin().compact(revision);
 
             stream.send(WatchRequest.newBuilder()

@@ -2,6 +2,7 @@ package io.ratiskv.jepsen.gateway;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ratiskv.client.KvClient;
 import io.ratiskv.gateway.wire.WatchWire.WatchCreateRequest;
 import io.ratiskv.gateway.wire.WatchWire.WatchRequest;
 import io.ratiskv.jepsen.cluster.ClusterSpec;
@@ -48,6 +49,33 @@ class OwnMemberIT {
 
             assertThat(gateway.process().awaitExit(TIMEOUT)).hasValue(1);
             assertThat(gateway.process().log()).contains("revision went back from 2 to 1");
+        }
+    }
+
+    @Test
+    void an_open_watch_whose_first_revision_is_compacted_unseen_is_cancelled() {
+        try (LocalCluster cluster =
+                        LocalCluster.start(ClusterSpec.named("gateway-unseen").members(1));
+                GatewayProcess gateway = GatewayProcess.start(cluster.members().get(0));
+                KvClient db = KvClient.builder().endpoints(cluster.endpoints()).build();
+                Stubs stubs = new Stubs(gateway.port());
+                var watch = stubs.open(Rpcs.WATCH)) {
+            long start = stubs.put("key", Stubs.bytes("1")) + 1;
+            watch.send(WatchRequest.newBuilder()
+                    .setCreateRequest(WatchCreateRequest.newBuilder()
+                            .setKey(Stubs.bytes("key"))
+                            .setStartRevision(start))
+                    .build());
+            assertThat(watch.next().getCreated()).isTrue();
+
+            gateway.process().pause();
+            cluster.members().get(0).kill();
+            cluster.members().get(0).start();
+            cluster.awaitServing(TIMEOUT);
+            db.admin().compact(db.delete("key").revision());
+            gateway.process().resume();
+
+            assertThat(watch.next().getCompactRevision()).isEqualTo(start + 1);
         }
     }
 }

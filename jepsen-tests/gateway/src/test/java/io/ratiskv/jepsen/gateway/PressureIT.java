@@ -334,19 +334,22 @@ class PressureIT {
     }
 
     @Test
-    void a_client_that_opens_thousands_of_calls_without_sending_their_requests_is_disconnected() {
+    void an_address_cannot_keep_more_than_4096_calls_open_without_sending_their_requests() {
+        // The headers of a streaming call are sent at once.
+        var put = Rpcs.PUT.toBuilder()
+                .setType(MethodDescriptor.MethodType.BIDI_STREAMING)
+                .build();
         try (Stubs flood = new Stubs(gateway.port())) {
-            var first = flood.open(Rpcs.LEASE_KEEP_ALIVE);
-            for (int i = 0; i < 4200; i++) {
-                // The headers of a streaming call are sent at once.
-                flood.open(Rpcs.PUT.toBuilder()
-                        .setType(MethodDescriptor.MethodType.BIDI_STREAMING)
-                        .build());
+            var first = flood.open(put);
+            for (int i = 0; i < 4096; i++) {
+                flood.open(put);
             }
 
-            assertThat(first.status().getCode()).isEqualTo(Status.Code.UNAVAILABLE);
-            assertThat(gateway.process().log()).contains("too many incomplete or unauthenticated calls");
+            assertThat(flood.open(put).status().getCode()).isEqualTo(Status.Code.UNAVAILABLE);
+            first.send(PutRequest.newBuilder().setKey(Stubs.bytes("late")).build());
+            assertThat(first.next().hasHeader()).isTrue();
         }
+        await().atMost(TIMEOUT).ignoreExceptions().until(() -> Metrics.value(gateway, USED) == 0);
     }
 
     private static void create(Stubs.Stream<WatchRequest, WatchResponse> stream, String key, int count) {

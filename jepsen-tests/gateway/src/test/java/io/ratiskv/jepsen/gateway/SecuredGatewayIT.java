@@ -60,6 +60,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -288,6 +289,26 @@ class SecuredGatewayIT {
         TlsCaller caller = opened(new TlsCaller(gateway.endpoint(), files("slow")));
 
         assertLateRequestFails(caller, () -> access.revokeCertificate(certificate));
+    }
+
+    @Test
+    void a_stream_whose_token_has_ended_keeps_its_lease_and_watch_but_gets_no_others() {
+        addUser("rotated");
+        String[] token = {"token", token("rotated")};
+        assertThat(anonymous.call(GRPC, GRANT, "TTL: 600 ID: 20", token)).contains(SUCCESS);
+        assertThat(anonymous.call(GRPC, GRANT, "TTL: 600 ID: 21", token)).contains(SUCCESS);
+        UnaryOperator<String> renewals = anonymous.stream(KEEP_ALIVE, token);
+        UnaryOperator<String> watches = anonymous.stream(WATCH, token);
+        assertThat(renewals.apply("ID: 20")).contains("600");
+        assertThat(watches.apply(OWN_WATCH)).contains("created");
+
+        endTokens("rotated");
+        // Waits for a later check, because that one may not have reached every call yet.
+        endTokens("ann");
+
+        assertThat(renewals.apply("ID: 20")).contains("600");
+        assertThat(renewals.apply("ID: 21")).contains(STOPPED);
+        assertThat(watches.apply(OWN_WATCH)).contains(STOPPED);
     }
 
     private static void assertLateRequestFails(TlsCaller caller, Runnable endCredential, String... header) {

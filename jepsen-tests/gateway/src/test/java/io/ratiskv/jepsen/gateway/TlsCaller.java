@@ -35,7 +35,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 
 /** Calls a secured gateway over one connection for gRPC and one for JSON. Responses and errors are returned as JSON. */
 final class TlsCaller implements AutoCloseable {
@@ -100,7 +102,7 @@ final class TlsCaller implements AutoCloseable {
         Responses responses = new Responses(new LinkedBlockingQueue<>());
         Message message = parse(rpc, request);
         if (transport == Transport.GRPC) {
-            startGrpc(rpc.method(), message, header, responses).run();
+            startGrpc(rpc.method(), header, responses).accept(message);
         } else {
             HttpRequest.Builder post = HttpRequest.newBuilder(URI.create("https://" + endpoint + "/v3/" + rpc.path()))
                     .POST(HttpRequest.BodyPublishers.ofString(json(message)));
@@ -124,9 +126,19 @@ final class TlsCaller implements AutoCloseable {
         MethodDescriptor<?, ?> streaming = rpc.method().toBuilder()
                 .setType(MethodDescriptor.MethodType.CLIENT_STREAMING)
                 .build();
-        Runnable send = startGrpc(streaming, parse(rpc, request), header, responses);
+        Consumer<Message> send = startGrpc(streaming, header, responses);
         return () -> {
-            send.run();
+            send.accept(parse(rpc, request));
+            return responses.next();
+        };
+    }
+
+    /** Opens a gRPC stream, and returns a function that sends a request and waits for the next response. */
+    UnaryOperator<String> stream(Rpc rpc, String... header) {
+        Responses responses = new Responses(new LinkedBlockingQueue<>());
+        Consumer<Message> send = startGrpc(rpc.method(), header, responses);
+        return request -> {
+            send.accept(parse(rpc, request));
             return responses.next();
         };
     }
@@ -146,8 +158,7 @@ final class TlsCaller implements AutoCloseable {
 
     /** Returns the action that sends the request. */
     @SuppressWarnings("unchecked") // the request was parsed for this method
-    private <Q, R> Runnable startGrpc(
-            MethodDescriptor<Q, R> method, Message request, String[] header, Responses responses) {
+    private <Q, R> Consumer<Message> startGrpc(MethodDescriptor<Q, R> method, String[] header, Responses responses) {
         Metadata metadata = new Metadata();
         if (header.length > 0) {
             metadata.put(Metadata.Key.of(header[0], Metadata.ASCII_STRING_MARSHALLER), header[1]);
@@ -167,7 +178,7 @@ final class TlsCaller implements AutoCloseable {
                 },
                 metadata);
         call.request(Integer.MAX_VALUE);
-        return () -> {
+        return request -> {
             call.sendMessage((Q) request);
             if (method.getType() != MethodDescriptor.MethodType.BIDI_STREAMING) {
                 call.halfClose();

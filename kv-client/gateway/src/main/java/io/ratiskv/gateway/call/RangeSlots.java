@@ -14,7 +14,8 @@ import java.util.function.Supplier;
 
 /**
  * Limits the reads of several keys that are in flight. The client assembles such a result before the gateway learns
- * its size, so the {@link MemoryBudget} cannot. Further reads wait, and the user with the fewest slots is next. Thread-safe.
+ * its size, so the {@link MemoryBudget} cannot. Further reads wait, and the user with the fewest slots is next.
+ * Thread-safe.
  */
 public final class RangeSlots {
     /** The limit of the gateway's clients for one result. A member sorts at most 16 MiB by default. */

@@ -29,8 +29,8 @@ import java.util.stream.IntStream;
 /**
  * Holds the value of every declared setting. The order of precedence is flag, environment, file, default.
  *
- * <p>A gateway may share its environment with a member, so it ignores {@code RATISKV_} variables that neither start with
- * {@code RATISKV_GATEWAY_} nor resemble one of its settings.
+ * <p>A gateway may share its environment with a member, so it ignores {@code RATISKV_} variables that neither start
+ * with {@code RATISKV_GATEWAY_} nor resemble one of its settings.
  */
 public final class SettingValues {
     private static final String CONFIG_FLAG = "config";

@@ -22,7 +22,9 @@ import io.ratiskv.gateway.wire.LeaseWire.LeaseTimeToLiveRequest;
 import io.ratiskv.gateway.wire.LeaseWire.LeaseTimeToLiveResponse;
 import io.vertx.grpc.common.GrpcStatus;
 import java.time.Duration;
+import java.util.LinkedHashSet;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
@@ -142,6 +144,9 @@ final class LeaseService {
         private CompletableFuture<?> allAnswered = NEXT;
         private int inFlight;
 
+        /** The leases that the stream may go on renewing after its token has ended, the latest last. */
+        private final Set<Long> renewedIds = new LinkedHashSet<>();
+
         Renewals(Call call, ResponseStream out) {
             this.call = call;
             this.out = out;
@@ -151,6 +156,9 @@ final class LeaseService {
         public CompletableFuture<?> onRequest(LeaseKeepAliveRequest request) {
             call.outliveToken();
             long id = request.getID();
+            if (call.hasTokenEnded() && !renewedIds.contains(id)) {
+                throw EtcdError.STOPPED.because(call.whyStopped());
+            }
             // As in etcd, the lease was alive at the revision in the header.
             LeaseKeepAliveResponse.Builder response = LeaseKeepAliveResponse.newBuilder()
                     .setHeader(cluster.header())
@@ -161,6 +169,7 @@ final class LeaseService {
             allAnswered = allAnswered.thenCompose(earlier -> renewed).whenComplete((ttl, failure) -> {
                 inFlight--;
                 if (failure == null) {
+                    ttl.ifPresent(alive -> remember(id));
                     out.send(response.setTTL(ttl.map(LeaseService::seconds).orElse(0L))
                             .build());
                 } else {
@@ -168,6 +177,14 @@ final class LeaseService {
                 }
             });
             return inFlight < RENEWALS_MAX ? NEXT : allAnswered;
+        }
+
+        private void remember(long id) {
+            renewedIds.remove(id);
+            renewedIds.add(id);
+            if (renewedIds.size() > RENEWALS_MAX) {
+                renewedIds.remove(renewedIds.iterator().next());
+            }
         }
 
         @Override

@@ -62,7 +62,9 @@ final class MemberWatch {
         });
     }
 
-    /** Always queues the task: the client calls from any event loop, and running some tasks directly would reorder them. */
+    /**
+     * Always queues the task: the client calls from any event loop, and running some tasks directly would reorder them.
+     */
     private void later(Runnable task) {
         call.context().runOnContext(ignored -> {
             try {

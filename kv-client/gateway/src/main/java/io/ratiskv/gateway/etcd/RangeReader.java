@@ -30,7 +30,9 @@ final class RangeReader {
         this.slots = slots;
     }
 
-    /** Returns the range as a serializable read, which sees this gateway's earlier responses while there is a leader. */
+    /**
+     * Returns the range as a serializable read, which sees this gateway's earlier responses while there is a leader.
+     */
     Range serializable(Range range) {
         return range.consistency(Consistency.LOCAL).minRevision(cluster.isLeaderless() ? 0 : cluster.revision());
     }

@@ -306,6 +306,11 @@ final class WatchSession implements RequestListener<WatchRequest>, Watcher.Owner
         });
     }
 
+    @Override
+    public long revision() {
+        return cluster.revision();
+    }
+
     /** Returns null if the failure is not about this one watch. */
     private static @Nullable String cancelReason(Throwable failure) {
         if (failure instanceof PermissionDeniedException) {
@@ -332,6 +337,11 @@ final class WatchSession implements RequestListener<WatchRequest>, Watcher.Owner
     }
 
     private void resumeSuspended() {
+        if (!suspended.isEmpty() && call.hasTokenEnded()) {
+            // No member had these watches, so none could end them when their user was disabled.
+            out.fail(EtcdError.STOPPED.because(call.whyStopped()));
+            return;
+        }
         while (!suspended.isEmpty()
                 && !lacksMemory
                 && resuming.size() < RESUMING_MAX

@@ -38,6 +38,9 @@ final class Watcher {
         void failed(Watcher watcher, Throwable failure);
 
         CompletableFuture<RangeResult> read(Range range);
+
+        /** Returns the newest revision that the gateway has seen. */
+        long revision();
     }
 
     final long id;
@@ -49,7 +52,10 @@ final class Watcher {
     private final Owner owner;
     private @Nullable MemberWatch open;
     private boolean accepted;
-    private boolean everSuspended;
+
+    /** False if the start had not been written when the watch was created, or its events were refused once. */
+    private boolean mayStartCompacted;
+
     private boolean closed;
 
     /** The revision up to which all events were passed on; -1 while a watch from now is not open yet. */
@@ -79,6 +85,7 @@ final class Watcher {
         watch = request.getPrevKv() ? base.withPrevious() : base;
         start = request.getStartRevision();
         position = start - 1;
+        mayStartCompacted = start <= owner.revision();
     }
 
     long position() {
@@ -99,7 +106,7 @@ final class Watcher {
             } else if (failure instanceof CompactedException compacted
                     && compacted.oldestRevision() == start
                     && position < start
-                    && !everSuspended) {
+                    && mayStartCompacted) {
                 startAtCompactedRevision(compacted);
             } else {
                 open = null;
@@ -156,7 +163,7 @@ final class Watcher {
                 position = changes.revision();
             } else {
                 position = changes.revision() - 1;
-                everSuspended = true;
+                mayStartCompacted = false;
                 suspend();
             }
         } else {

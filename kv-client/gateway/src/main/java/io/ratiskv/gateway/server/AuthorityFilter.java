@@ -10,8 +10,8 @@ import io.netty.handler.codec.http2.Http2Headers;
 import io.vertx.core.net.HostAndPort;
 
 /**
- * Replaces an invalid {@code :authority} of an HTTP/2 request, for which Vert.x would reset the stream. Some releases of
- * etcd's Go client send a whole URL or a list of endpoints there.
+ * Replaces an invalid {@code :authority} of an HTTP/2 request, for which Vert.x would reset the stream. Some releases
+ * of etcd's Go client send a whole URL or a list of endpoints there.
  */
 final class AuthorityFilter extends Http2FrameListenerDecorator {
     private AuthorityFilter(Http2FrameListener next) {

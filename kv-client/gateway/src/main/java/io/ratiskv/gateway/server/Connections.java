@@ -69,6 +69,7 @@ final class Connections {
     private final Map<HttpConnection, Open> open = new HashMap<>();
     private final Map<String, Integer> unestablished = new HashMap<>();
     private int rejected;
+    private int refusedCalls;
 
     /** @param total the number of connections of all event loops */
     Connections(MemoryBudget budget, AtomicInteger total) {
@@ -107,21 +108,23 @@ final class Connections {
         }
     }
 
-    void started(Call call) {
+    /** Returns false if the call must be refused, because its address has too many like it. */
+    boolean started(Call call) {
         Open state = open.get(call.request().connection());
-        if (state != null) {
-            String address = call.request().remoteAddress().hostAddress();
-            call.onEstablished(() -> unestablished.compute(address, (key, count) -> count == 1 ? null : count - 1));
-            if (unestablished.merge(address, 1, Integer::sum) > UNESTABLISHED_MAX && state.channel.isOpen()) {
-                LOG.warn(
-                        "Closing a connection from {}, which has too many incomplete or unauthenticated calls",
-                        address);
-                state.abort();
-            }
-            state.calls.add(call);
-            state.usedNanos = System.nanoTime();
-            call.onReleased(() -> state.calls.remove(call));
+        if (state == null) {
+            return true;
         }
+        String address = call.request().remoteAddress().hostAddress();
+        if (unestablished.getOrDefault(address, 0) >= UNESTABLISHED_MAX) {
+            refusedCalls++;
+            return false;
+        }
+        unestablished.merge(address, 1, Integer::sum);
+        call.onEstablished(() -> unestablished.compute(address, (key, count) -> count == 1 ? null : count - 1));
+        state.calls.add(call);
+        state.usedNanos = System.nanoTime();
+        call.onReleased(() -> state.calls.remove(call));
+        return true;
     }
 
     /** Closes the connections that have exceeded a time limit. */
@@ -140,6 +143,10 @@ final class Connections {
             } else if (total.get() > OPEN_MAX / 2 && now - state.usedNanos > IDLE_NANOS) {
                 state.abort();
             }
+        }
+        if (refusedCalls > 0) {
+            LOG.warn("Refused {} calls from addresses with too many incomplete or unauthenticated calls", refusedCalls);
+            refusedCalls = 0;
         }
         if (rejected > 0) {
             LOG.warn("Rejected {} connections, because {} are open", rejected, OPEN_MAX);

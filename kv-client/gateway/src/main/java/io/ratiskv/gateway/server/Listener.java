@@ -1,5 +1,6 @@
 package io.ratiskv.gateway.server;
 
+import io.netty.handler.codec.http2.Http2Error;
 import io.ratiskv.gateway.call.Call;
 import io.ratiskv.gateway.call.MemoryBudget;
 import io.ratiskv.gateway.rpc.GrpcTransport;
@@ -107,7 +108,11 @@ public final class Listener extends VerticleBase {
             return;
         }
         Call call = new Call(request, context, budget, users);
-        connections.started(call);
+        if (!connections.started(call)) {
+            // On HTTP/1.1, this closes the connection.
+            request.response().reset(Http2Error.REFUSED_STREAM.code());
+            return;
+        }
         try {
             routes.of(request).handle(call);
         } catch (RuntimeException e) {

@@ -212,6 +212,9 @@ final class Identities {
         for (List<Cached> batch : batches(takeDue(current))) {
             try {
                 recheck(batch, current, expiring);
+            } catch (UnavailableException outage) {
+                // Even if the members respond again by now, this says nothing about the batch.
+                throw outage;
             } catch (RuntimeException e) {
                 // This throws if the members cannot be asked at all, and the cached results then remain.
                 revision = status.get().revision();
