@@ -164,6 +164,9 @@ class DivisionWatchdogIT {
     @Test
     void a_member_that_cannot_write_its_log_any_more_ends_with_a_sentence() throws Exception {
         assertThat(members.get(0).stopped()).isFalse();
+        // An interrupt during a write is reported as a failure of the disk, so the log must be idle.
+        long last = leader().division().getRaftLog().getNextIndex() - 1;
+        eventually().until(() -> members.get(0).division().getRaftLog().getFlushIndex() >= last);
         end(members.get(0), "SegmentedRaftLogWorker");
 
         eventually().until(() -> !faults.isEmpty());
