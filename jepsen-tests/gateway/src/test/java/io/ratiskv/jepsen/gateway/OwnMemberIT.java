@@ -2,6 +2,9 @@ package io.ratiskv.jepsen.gateway;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.etcd.jetcd.ByteSequence;
+import io.etcd.jetcd.Client;
+import io.etcd.jetcd.options.WatchOption;
 import io.ratiskv.client.KvClient;
 import io.ratiskv.gateway.wire.WatchWire.WatchCreateRequest;
 import io.ratiskv.gateway.wire.WatchWire.WatchRequest;
@@ -10,6 +13,7 @@ import io.ratiskv.jepsen.cluster.GatewayProcess;
 import io.ratiskv.jepsen.cluster.LocalCluster;
 import io.ratiskv.jepsen.cluster.Member;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 class OwnMemberIT {
@@ -76,6 +80,31 @@ class OwnMemberIT {
             gateway.process().resume();
 
             assertThat(watch.next().getCompactRevision()).isEqualTo(start + 1);
+        }
+    }
+
+    @Test
+    void a_jetcd_watch_outlasts_a_gateway_that_starts_before_its_member() {
+        try (LocalCluster cluster =
+                        LocalCluster.prepare(ClusterSpec.named("gateway-early").members(1));
+                GatewayProcess gateway = GatewayProcess.start(cluster.members().get(0));
+                Client jetcd = Client.builder().endpoints(gateway.url()).build();
+                Stubs stubs = new Stubs(gateway.port())) {
+            CompletableFuture<Throwable> refused = new CompletableFuture<>();
+            CompletableFuture<Long> seen = new CompletableFuture<>();
+            jetcd.getWatchClient()
+                    .watch(
+                            ByteSequence.from(Stubs.bytes("key").toByteArray()),
+                            WatchOption.builder().withRevision(1).build(),
+                            response -> seen.complete(response.getHeader().getRevision()),
+                            refused::complete);
+            assertThat(refused).succeedsWithin(TIMEOUT);
+
+            cluster.members().get(0).start();
+            cluster.awaitServing(TIMEOUT);
+            long revision = stubs.put("key", Stubs.bytes("1"));
+
+            assertThat(seen).succeedsWithin(TIMEOUT).isEqualTo(revision);
         }
     }
 }

@@ -155,6 +155,9 @@ class PatroniIT {
     }
 
     private void awaitReplication(PatroniNode primary, PatroniNode replica) throws SQLException {
+        // A replica that does not stream yet can have the row from its base backup, but is too far behind to take over.
+        String streams = "select count(*) = 1 from pg_stat_wal_receiver where status = 'streaming'";
+        await().atMost(TIMEOUT).pollInterval(POLL).until(() -> replica.holds(streams));
         primary.execute("insert into orders values (" + ++rows + ")");
         String caughtUp = "select pg_is_in_recovery() and count(*) = " + rows + " from orders";
         await().atMost(TIMEOUT).pollInterval(POLL).until(() -> replica.holds(caughtUp));

@@ -251,7 +251,8 @@ class RestartsIT {
                         response -> response.getEvents().stream()
                                 .map(event -> event.getKeyValue())
                                 .forEach(put -> events.add(new Write(
-                                        put.getModRevision(), put.getValue().toString(UTF_8)))));
+                                        put.getModRevision(), put.getValue().toString(UTF_8)))),
+                        failure -> System.out.println("a watch was interrupted: " + failure));
         return events;
     }
 

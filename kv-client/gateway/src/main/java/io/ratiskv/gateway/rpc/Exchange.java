@@ -35,6 +35,7 @@ abstract class Exchange implements ResponseStream {
     private final Queue<Buffer> requests = new ArrayDeque<>(2);
     private @Nullable RequestListener<Message> listener;
     private Runnable whenSent = () -> {};
+    private boolean requiresLeader;
     private boolean anyRequest;
     private boolean lastRequestArrived;
     private boolean lastRequestDelivered;
@@ -63,6 +64,7 @@ abstract class Exchange implements ResponseStream {
 
     /** @param requiresLeader whether the client wants an error, instead of waiting, if the cluster has no leader */
     final void start(boolean requiresLeader) {
+        this.requiresLeader = requiresLeader;
         call.onEnd(() -> {
             requests.clear();
             record(GrpcStatus.CANCELLED);
@@ -215,6 +217,10 @@ abstract class Exchange implements ResponseStream {
     public final void fail(Throwable failure) {
         if (!finished) {
             RpcException error = RpcException.of(failure);
+            if (method.streaming() && !requiresLeader && error.text().equals(EtcdError.NO_LEADER.text())) {
+                // jetcd gives up a watch for good on "no leader", which etcd says only to streams that ask for it.
+                error = EtcdError.STOPPED.because(error.detail());
+            }
             record(error.status());
             finish(error);
         }
