@@ -10,6 +10,7 @@ import io.ratiskv.gateway.wire.KvWire.RangeRequest;
 import io.ratiskv.gateway.wire.KvWire.RequestOp;
 import io.ratiskv.gateway.wire.KvWire.TxnRequest;
 import io.ratiskv.gateway.wire.WatchWire.WatchCreateRequest;
+import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.Stream;
@@ -113,7 +114,20 @@ final class RandomRequests {
     }
 
     TxnRequest txn() {
-        return txn(0, true);
+        TxnRequest txn = txn(0, true);
+        // With a second fault, either error would be correct.
+        return oneIn(100) ? manyCompares() : txn;
+    }
+
+    /** Returns a nested transaction that is near the limit of 128 operations, on either side. */
+    private TxnRequest manyCompares() {
+        Compare compare = Compare.newBuilder().setKey(KEYS.get(1)).build();
+        TxnRequest.Builder inner =
+                TxnRequest.newBuilder().addAllCompare(Collections.nCopies(random.nextInt(124, 130), compare));
+        return TxnRequest.newBuilder()
+                .addAllCompare(Collections.nCopies(random.nextInt(3), compare))
+                .addSuccess(RequestOp.newBuilder().setRequestTxn(inner))
+                .build();
     }
 
     private TxnRequest txn(int depth, boolean mayDelete) {
@@ -122,11 +136,6 @@ final class RandomRequests {
             txn.addCompare(compare());
         }
         txn.addAllSuccess(branch(depth, mayDelete)).addAllFailure(branch(depth, mayDelete));
-        if (oneIn(300)) {
-            for (int i = random.nextInt(120, 130); i > 0; i--) {
-                txn.addCompare(Compare.newBuilder().setKey(KEYS.get(1)).setResult(Compare.CompareResult.NOT_EQUAL));
-            }
-        }
         return txn.build();
     }
 
