@@ -16,7 +16,7 @@ final class ReadFloor {
     /**
      * Records a result before the caller receives it.
      *
-     * @param expected the revision that the read must have reached. If it has not, the cluster was created anew under
+     * @param expected the revision that the read must have reached. If it has not, the cluster was recreated under
      *     the same name, and local reads would wait for the old floor forever
      */
     void read(long found, long expected) {

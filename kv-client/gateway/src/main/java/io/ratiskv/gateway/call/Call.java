@@ -411,7 +411,7 @@ public final class Call implements Executor {
             request.handler(null);
             result.complete(body);
         });
-        // A request fails only with its connection or stream, so there is nobody to respond to.
+        // A request fails only with its connection or stream, so no response can be sent.
         request.exceptionHandler(broken -> end());
         if (!tryAdmit()) {
             result.completeExceptionally(busy());
