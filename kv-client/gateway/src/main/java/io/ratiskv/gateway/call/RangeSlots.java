@@ -13,16 +13,18 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * Limits the reads of several keys that are in flight. The client assembles such a result before the gateway learns
- * its size, so the {@link MemoryBudget} cannot. Further reads wait, and the user with the fewest slots is next.
- * Thread-safe.
+ * Limits the reads of several keys, or of messages, that are in flight. The client assembles such a result before the
+ * gateway learns its size, so the {@link MemoryBudget} cannot. Further reads wait, and the oldest read of the user with
+ * the fewest slots is next. Thread-safe.
  */
 public final class RangeSlots {
     /** The limit of the gateway's clients for one result. A member sorts at most 16 MiB by default. */
     public static final long RESULT_BYTES_MAX = 16 << 20;
 
     private static final int SLOTS = 8;
-    private static final Duration WAIT_MAX = Duration.ofSeconds(7);
+
+    /** As long as a request to the cluster may take. */
+    public static final Duration WAIT_MAX = Duration.ofSeconds(7);
 
     private static final class Reader {
         final Set<CompletableFuture<Boolean>> waiting = new LinkedHashSet<>();
@@ -32,14 +34,31 @@ public final class RangeSlots {
     /** The users who hold or await a slot. */
     private final Map<String, Reader> readers = new LinkedHashMap<>();
 
-    private int free = SLOTS;
+    private final String reads;
+    private int free;
+
+    /** Creates the slots for range reads. */
+    public RangeSlots() {
+        this("range reads", SLOTS);
+    }
+
+    /** @param reads names them in the error of a read that has waited too long */
+    public RangeSlots(String reads, int slots) {
+        this.reads = reads;
+        this.free = slots;
+    }
 
     /** Starts the read when a slot is free. Completes on the call's event loop, or fails with {@link BusyException}. */
     public <T> CompletableFuture<T> read(Call call, Supplier<CompletableFuture<T>> read) {
+        return read(call, WAIT_MAX, read);
+    }
+
+    /** Like {@link #read(Call, Supplier)}, with another limit for the wait. */
+    public <T> CompletableFuture<T> read(Call call, Duration waitMax, Supplier<CompletableFuture<T>> read) {
         String user = call.caller().user();
-        return call.resume(acquire(user)).thenCompose(granted -> {
+        return call.resume(acquire(user, waitMax)).thenCompose(granted -> {
             if (!granted) {
-                throw new BusyException("too many range reads are waiting in the gateway");
+                throw new BusyException("too many " + reads + " are waiting in the gateway");
             }
             try {
                 if (call.isEnded()) {
@@ -53,7 +72,7 @@ public final class RangeSlots {
         });
     }
 
-    private synchronized CompletableFuture<Boolean> acquire(String user) {
+    private synchronized CompletableFuture<Boolean> acquire(String user, Duration waitMax) {
         Reader reader = readers.computeIfAbsent(user, name -> new Reader());
         if (free > 0) {
             free--;
@@ -62,7 +81,7 @@ public final class RangeSlots {
         }
         CompletableFuture<Boolean> turn = new CompletableFuture<>();
         reader.waiting.add(turn);
-        turn.completeOnTimeout(false, WAIT_MAX.toMillis(), TimeUnit.MILLISECONDS)
+        turn.completeOnTimeout(false, waitMax.toMillis(), TimeUnit.MILLISECONDS)
                 .thenAccept(granted -> forget(user, reader, turn));
         return turn;
     }

@@ -6,6 +6,7 @@ import io.ratiskv.client.ReceivedMessage;
 import io.ratiskv.client.Settlement;
 import io.ratiskv.client.Txn;
 import io.ratiskv.gateway.call.Call;
+import io.ratiskv.gateway.call.RangeSlots;
 import io.vertx.core.Vertx;
 import java.time.Duration;
 import java.util.List;
@@ -18,11 +19,17 @@ import org.slf4j.LoggerFactory;
  * Serves {@code POST /v1/queues/NAME/receive}. A poll takes messages only when the queue has some, so it holds nothing
  * while it waits. Messages that cannot be written to the caller's connection are released without a failure.
  *
+ * <p>A poll needs a slot to take messages, which bounds the bodies that the memory budget does not count yet. It takes
+ * nothing until it has the slot, so a poll that gets none affects no message.
+ *
  * <p>Thread-safe; each poll runs on the event loop of its connection.
  */
 final class LongPolls {
     /** Half of the connections of a gateway, so that polls cannot keep their callers from settling. */
     private static final int WAITING_MAX = 5_000;
+
+    /** Each fetches up to 1 MiB. With the slots of range reads, they fit the heap beyond the memory budget. */
+    private static final int RECEIVING_MAX = 32;
 
     private static final int MESSAGES_MAX = 100;
     private static final Duration WAIT_MAX = Duration.ofSeconds(60);
@@ -30,6 +37,16 @@ final class LongPolls {
 
     private final WaitingLines lines = new WaitingLines();
     private final AtomicInteger waiting = new AtomicInteger();
+    private final RangeSlots slots;
+
+    LongPolls() {
+        // Not the slots of range reads, which must not wait for writes when there is no leader.
+        this(new RangeSlots("polls", RECEIVING_MAX));
+    }
+
+    LongPolls(RangeSlots slots) {
+        this.slots = slots;
+    }
 
     /** Returns the number of polls that wait for messages. */
     int waiting() {
@@ -55,6 +72,9 @@ final class LongPolls {
         /** Completes when the poll must not wait any longer. */
         private final CompletableFuture<Void> over = new CompletableFuture<>();
 
+        private final long startNanos = System.nanoTime();
+        private boolean stopped;
+
         Poll(RestCall request) {
             Fields json = request.body().allow("max", "wait", "timeout");
             call = request.transport();
@@ -66,12 +86,15 @@ final class LongPolls {
         }
 
         CompletableFuture<Reply> start() {
+            call.onStop(() -> {
+                stopped = true;
+                over.complete(null);
+            });
             if (wait.isZero()) {
                 over.complete(null);
             } else {
                 Vertx vertx = call.context().owner();
                 long timer = vertx.setTimer(wait.toMillis(), id -> call.execute(() -> over.complete(null)));
-                call.onStop(() -> over.complete(null));
                 call.onEnd(() -> {
                     vertx.cancelTimer(timer);
                     over.complete(null);
@@ -85,7 +108,15 @@ final class LongPolls {
         }
 
         private CompletableFuture<List<ReceivedMessage>> receive() {
-            return call.isEnded() ? nothing() : call.resume(db.queues().receive(queue, max, timeout));
+            if (call.isEnded()) {
+                return nothing();
+            }
+            // A refused poll would lose its place, so it keeps it for as long as its caller is willing to wait.
+            Duration left = wait.minusNanos(System.nanoTime() - startNanos);
+            return slots.read(
+                    call,
+                    left.compareTo(RangeSlots.WAIT_MAX) > 0 ? left : RangeSlots.WAIT_MAX,
+                    () -> stopped ? nothing() : db.queues().receive(queue, max, timeout));
         }
 
         private CompletableFuture<List<ReceivedMessage>> orWait(List<ReceivedMessage> messages) {

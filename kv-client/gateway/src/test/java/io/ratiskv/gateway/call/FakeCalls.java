@@ -1,0 +1,85 @@
+package io.ratiskv.gateway.call;
+
+import io.ratiskv.client.AsyncKvClient;
+import io.ratiskv.client.AsyncQueues;
+import io.ratiskv.client.KvClient;
+import io.ratiskv.gateway.users.Caller;
+import io.ratiskv.gateway.users.Users;
+import io.vertx.core.Context;
+import io.vertx.core.Handler;
+import io.vertx.core.MultiMap;
+import io.vertx.core.Vertx;
+import io.vertx.core.http.HttpServerRequest;
+import io.vertx.core.http.HttpServerResponse;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
+import java.util.IdentityHashMap;
+import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+
+/** Authenticated calls without connections. The test's thread is their event loop, and their timers never expire. */
+public final class FakeCalls {
+    private final Queue<Handler<?>> tasks = new ConcurrentLinkedQueue<>();
+    private final IdentityHashMap<HttpServerResponse, Handler<?>> closeHandlers = new IdentityHashMap<>();
+    private final Vertx vertx = returning(Vertx.class, Map.of("setTimer", 1L, "cancelTimer", true));
+    private final Context context = fake(
+            Context.class,
+            (self, method, arguments) ->
+                    method.getName().equals("owner") ? vertx : tasks.add((Handler<?>) arguments[0]));
+    private final KvClient client;
+
+    public FakeCalls() {
+        this(returning(AsyncQueues.class, Map.of()));
+    }
+
+    /** @param queues of the client that all callers share */
+    public FakeCalls(AsyncQueues queues) {
+        client = returning(KvClient.class, Map.of("async", returning(AsyncKvClient.class, Map.of("queues", queues))));
+    }
+
+    public Call of(String user) {
+        HttpServerResponse response = fake(HttpServerResponse.class, (self, method, arguments) -> {
+            if (method.getName().equals("closeHandler")) {
+                closeHandlers.put((HttpServerResponse) self, (Handler<?>) arguments[0]);
+            }
+            return self;
+        });
+        Caller caller = returning(Caller.class, Map.of("user", user, "client", client));
+        Call call = new Call(
+                returning(
+                        HttpServerRequest.class,
+                        Map.of("response", response, "headers", MultiMap.caseInsensitiveMultiMap())),
+                context,
+                new MemoryBudget(16 << 20),
+                returning(Users.class, Map.of("authenticate", CompletableFuture.completedFuture(caller))));
+        call.authenticate().join();
+        return call;
+    }
+
+    public void disconnect(Call call) {
+        closeHandlers.get(call.request().response()).handle(null);
+    }
+
+    /** Runs the tasks of the event loop until there are none. */
+    public void runTasks() {
+        while (!tasks.isEmpty()) {
+            tasks.remove().handle(null);
+        }
+    }
+
+    /** Methods that are not in the map return null. */
+    private static <T> T returning(Class<T> type, Map<String, Object> byMethod) {
+        return fake(type, (self, method, arguments) -> byMethod.get(method.getName()));
+    }
+
+    public static <T> T fake(Class<T> type, InvocationHandler methods) {
+        return type.cast(Proxy.newProxyInstance(
+                type.getClassLoader(),
+                new Class<?>[] {type},
+                (self, method, arguments) -> method.getDeclaringClass() == Object.class
+                        ? method.invoke(methods, arguments)
+                        : methods.invoke(self, method, arguments)));
+    }
+}
