@@ -9,6 +9,7 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
@@ -51,6 +52,11 @@ final class UpGatewayIT {
         assertThat(first.err()).contains("etcdctl --endpoints http://127.0.0.1:" + port + " put");
         assertThat(get("/metrics")).contains("ratiskv_gateway_memory_limit_bytes 1.6777216E7");
 
+        aRefusalLeavesTheGatewayRunning();
+        port++;
+        assertThat(kvctl.run("up", "--gateway-port=" + port).expect(0).err()).contains("stopped the gateway of n1");
+        assertThat(get("/health")).contains("true");
+
         assertThat(kvctl.here("kill", "n1", "--gateway").expect(0).out()).startsWith("killed the gateway of n1");
         assertThat(kvctl.run("up", "--set=gateway.thread=1").err())
                 .contains("the gateway of n1 has exited", "did you mean gateway.threads?");
@@ -63,6 +69,28 @@ final class UpGatewayIT {
         assertThat(kvctl.cluster().resolve("n1/gateway.log")).content().contains("The gateway has stopped");
         kvctl.here("up", "--no-gateway").expect(0);
         assertThat(kvctl.here("up").expect(0).err()).doesNotContain("gateway");
+    }
+
+    private void aRefusalLeavesTheGatewayRunning() throws IOException, InterruptedException {
+        Path pidFile = kvctl.cluster().resolve("n1/gateway.pid");
+        String pid = Files.readString(pidFile);
+        String move = "--gateway-port=" + (port + 1);
+        try (ServerSocket other = new ServerSocket(port + 1, 1, InetAddress.getLoopbackAddress())) {
+            assertThat(kvctl.here("up", "--gateway", move).expect(6).err())
+                    .contains("port " + (port + 1) + " (for the gateway of n1) is in use")
+                    .doesNotContain("stopped");
+        }
+        assertThat(kvctl.here("up", move).expect(6).err()).contains("cannot start gateways");
+        assertThat(kvctl.run("up", move, "--foreground", "--set=gateway.thread=1")
+                        .expect(6)
+                        .err())
+                .contains("did you mean gateway.threads?", "the running gateways were not stopped");
+
+        kvctl.here("kill", "n1").expect(0);
+        try (ServerSocket other = new ServerSocket(kvctl.basePort(), 1, InetAddress.getLoopbackAddress())) {
+            assertThat(kvctl.here("up", "--no-gateway").expect(6).err()).contains("(client port of n1) is in use");
+        }
+        assertThat(pidFile).hasContent(pid);
     }
 
     @Test

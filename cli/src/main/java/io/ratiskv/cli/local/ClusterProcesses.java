@@ -105,6 +105,11 @@ public final class ClusterProcesses {
         stop(members.stream().filter(LocalMember::isStartedHere).toList(), grace);
     }
 
+    /** Stops the gateways that this run of kvctl has started. */
+    public void stopStartedGateways(Duration grace) {
+        stop(gateways.stream().filter(LocalGateway::isStartedHere).toList(), grace);
+    }
+
     /** As {@link #stopAll}, for some of the members or gateways. */
     public <P extends LocalProcess> Map<P, Boolean> stop(List<P> some, Duration grace) {
         if (!Files.isDirectory(directory.path())) {

@@ -4,8 +4,12 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 
 /** Starts the gateways of a local cluster on consecutive ports. Not thread-safe. */
 public final class LocalGateways {
@@ -14,6 +18,9 @@ public final class LocalGateways {
 
     private static final Duration PAUSE = Duration.ofMillis(50);
     private static final int CONNECT_MILLIS = 1000;
+
+    /** The exit code of a gateway that cannot bind its port. */
+    private static final int PORT_IN_USE = 3;
 
     private final ClusterProcesses cluster;
     private final int firstPort;
@@ -40,23 +47,67 @@ public final class LocalGateways {
         return firstPort + cluster.gateways().indexOf(gateway);
     }
 
-    public List<LocalGateway> notRunning() {
+    /** Returns the gateways that are not running, or that are running on another port. */
+    public List<LocalGateway> toStart() {
         return cluster.gateways().stream()
-                .filter(gateway -> gateway.process().isEmpty())
+                .filter(gateway -> !gateway.runsOn(port(gateway)))
                 .toList();
     }
 
-    /** Fails unless the ports of the gateways that are not running are free. */
+    /** Fails unless each port is free or belongs to one of these gateways, which releases it if it has to move. */
     public void requireFreePorts() {
-        notRunning().forEach(gateway -> PortCheck.requireFreeForGateway(port(gateway), gateway.name()));
+        for (LocalGateway gateway : cluster.gateways()) {
+            if (cluster.gateways().stream().noneMatch(any -> any.runsOn(port(gateway)))) {
+                PortCheck.requireFreeForGateway(port(gateway), gateway.name());
+            }
+        }
+    }
+
+    /**
+     * Fails if a gateway would reject its JVM options, settings or certificates. A gateway checks these before it binds
+     * its port, so a trial on a port of its member, which must be running, always exits and serves nothing.
+     */
+    public void requireStartable(GatewayJvm command, Duration timeout) throws InterruptedException {
+        ClusterLayout.Place member = cluster.layout().places().get(0);
+        Path log = cluster.directory().member(member.id()).resolve("gateway-trial.log");
+        ProcessBuilder builder = new ProcessBuilder(
+                        command.line(cluster.directory(), cluster.layout(), member, member.clientPort()))
+                .directory(cluster.directory().member(member.id()).toFile())
+                .redirectErrorStream(true)
+                .redirectOutput(log.toFile());
+        builder.environment().remove(GatewayJvm.OPTIONS_VARIABLE);
+        String unharmed = "the running gateways were not stopped";
+        try {
+            Process trial = builder.start();
+            try {
+                if (!trial.waitFor(timeout.toMillis(), TimeUnit.MILLISECONDS)) {
+                    throw new LocalClusterException("a gateway does not start within " + timeout.toSeconds() + " s; "
+                            + unharmed + "; try a longer --wait");
+                }
+            } finally {
+                trial.destroyForcibly();
+            }
+            String output = new String(Files.readAllBytes(log), StandardCharsets.UTF_8).strip();
+            Files.delete(log);
+            if (trial.exitValue() != PORT_IN_USE) {
+                throw new LocalClusterException("a gateway does not start with these options:\n" + output.indent(2)
+                        + unharmed + "; see docs/gateway-operations.md for the gateway's settings");
+            }
+        } catch (IOException e) {
+            throw new LocalClusterException("cannot start a gateway: " + e.getMessage() + "; " + unharmed, e);
+        }
     }
 
     /** Starts the gateways that are not running, and returns them. */
     public List<LocalGateway> startAll(GatewayJvm command) {
         try (ClusterLock lock = ClusterLock.acquire(cluster.directory().path())) {
-            List<LocalGateway> stopped = notRunning();
+            List<LocalGateway> stopped = cluster.gateways().stream()
+                    .filter(gateway -> gateway.process().isEmpty())
+                    .toList();
             for (LocalGateway gateway : stopped) {
-                gateway.start(command.line(cluster.directory(), cluster.layout(), gateway.member(), port(gateway)));
+                gateway.start(
+                        command.line(cluster.directory(), cluster.layout(), gateway.member(), port(gateway)),
+                        port(gateway));
             }
             return stopped;
         }

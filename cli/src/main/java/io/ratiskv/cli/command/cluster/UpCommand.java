@@ -122,12 +122,12 @@ public final class UpCommand implements Callable<Integer> {
         ServerJvm command = ServerJvm.ofProcess(options.heap(), options.settingLines());
         Console console = session.console();
         Optional<LocalGateways> gateways = prepareGateways(cluster, options);
-        List<LocalGateway> ourGateways = gateways.map(LocalGateways::notRunning).orElse(List.of());
+        List<LocalGateway> ourGateways = gateways.map(LocalGateways::toStart).orElse(List.of());
         if (foreground) {
             // Processes that are already running were started by another command and must be left running.
             List<LocalMember> ours = cluster.notRunning();
             Runnable stop = () -> {
-                cluster.stop(ourGateways, DownCommand.GRACE);
+                cluster.stopStartedGateways(DownCommand.GRACE);
                 cluster.stop(ours, DownCommand.GRACE);
             };
             Runtime.getRuntime().addShutdownHook(new Thread(stop, "stop-members"));
@@ -143,8 +143,11 @@ public final class UpCommand implements Callable<Integer> {
         started.forEach(member -> console.note(
                 "starting " + member.id() + " at " + member.place().endpoint() + ", log in " + member.log()));
         new ReadinessCheck(session, cluster).await(wait);
+        // Running gateways are stopped only now, so that a refusal leaves them running.
         if (gateways.isPresent()) {
             startGateways(cluster, gateways.get(), options);
+        } else {
+            stopGateways(cluster, cluster.gateways());
         }
         cluster.directory().keepTried();
         if (startsNothing) {
@@ -165,30 +168,43 @@ public final class UpCommand implements Callable<Integer> {
         return ExitCode.OK;
     }
 
-    /** Stops the gateways that are no longer wanted on their ports, and checks the ports of those to start. */
-    private Optional<LocalGateways> prepareGateways(ClusterProcesses cluster, StartOptions options) {
+    /** Returns the gateways that the options ask for, if their ports are available. */
+    private static Optional<LocalGateways> prepareGateways(ClusterProcesses cluster, StartOptions options) {
         OptionalInt port = options.gatewayPort();
         Optional<LocalGateways> gateways =
                 port.isPresent() ? Optional.of(new LocalGateways(cluster, port.getAsInt())) : Optional.empty();
-        if (port.isEmpty() || !port.equals(cluster.directory().startOptions().gatewayPort())) {
-            cluster.stop(cluster.gateways(), DownCommand.GRACE)
-                    .keySet()
-                    .forEach(gateway -> session.console().note("stopped " + gateway.name()));
-        }
         gateways.ifPresent(LocalGateways::requireFreePorts);
         return gateways;
     }
 
+    private void stopGateways(ClusterProcesses cluster, List<LocalGateway> gateways) {
+        cluster.stop(gateways, DownCommand.GRACE)
+                .keySet()
+                .forEach(gateway -> session.console().note("stopped " + gateway.name()));
+    }
+
     private void startGateways(ClusterProcesses cluster, LocalGateways gateways, StartOptions options)
             throws InterruptedException {
-        List<LocalGateway> started = gateways.startAll(GatewayJvm.ofProcess(options.gatewaySettingLines()));
-        started.forEach(gateway -> session.console()
-                .note("starting " + gateway.name() + " at " + gateways.url(gateway) + ", log in " + gateway.log()));
+        GatewayJvm command = GatewayJvm.ofProcess(options.gatewaySettingLines());
+        List<LocalGateway> moving = gateways.toStart().stream()
+                .filter(gateway -> gateway.process().isPresent())
+                .toList();
+        if (!moving.isEmpty()) {
+            gateways.requireStartable(command, wait);
+            stopGateways(cluster, moving);
+        }
+        gateways.startAll(command)
+                .forEach(gateway -> session.console()
+                        .note("starting " + gateway.name() + " at " + gateways.url(gateway) + ", log in "
+                                + gateway.log()));
         try {
             gateways.awaitListening(wait);
         } catch (LocalClusterException e) {
             // Their port and settings will not be saved.
-            cluster.stop(started, DownCommand.GRACE);
+            cluster.stopStartedGateways(DownCommand.GRACE);
+            if (!moving.isEmpty()) {
+                session.console().note("the gateways are stopped; 'kvctl up' starts them with their saved options");
+            }
             throw e;
         }
     }
