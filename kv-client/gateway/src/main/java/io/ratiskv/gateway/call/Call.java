@@ -164,6 +164,13 @@ public final class Call implements Executor {
         }
     }
 
+    /** Removes an action of {@link #onEnd}, so that a long stream does not accumulate them. */
+    void removeOnEnd(Runnable action) {
+        if (!ended) {
+            whenEnded.remove(action);
+        }
+    }
+
     /**
      * Sets how a call that could last long ends early, when the gateway shuts down or the caller's credential stops
      * being valid. In both cases the client should call again.

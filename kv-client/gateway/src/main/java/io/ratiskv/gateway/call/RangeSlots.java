@@ -56,7 +56,12 @@ public final class RangeSlots {
     /** Like {@link #read(Call, Supplier)}, with another limit for the wait. */
     public <T> CompletableFuture<T> read(Call call, Duration waitMax, Supplier<CompletableFuture<T>> read) {
         String user = call.caller().user();
-        return call.resume(acquire(user, waitMax)).thenCompose(granted -> {
+        CompletableFuture<Boolean> turn = acquire(user, waitMax);
+        // A call that has ended must not stay in memory, because the budget no longer counts it.
+        Runnable leave = () -> turn.complete(false);
+        call.onEnd(leave);
+        return call.resume(turn).thenCompose(granted -> {
+            call.removeOnEnd(leave);
             if (!granted) {
                 throw new BusyException("too many " + reads + " are waiting in the gateway");
             }
