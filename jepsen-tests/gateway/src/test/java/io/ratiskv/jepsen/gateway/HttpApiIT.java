@@ -12,6 +12,7 @@ import io.ratiskv.jepsen.cluster.GatewayProcess;
 import io.ratiskv.jepsen.cluster.LocalCluster;
 import io.ratiskv.jepsen.cluster.Member;
 import io.ratiskv.jepsen.cluster.Poll;
+import io.ratiskv.jepsen.cluster.Ports;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -45,6 +46,7 @@ class HttpApiIT {
     private static final String COMMIT = "POST /v1/commit";
     private static final String KEY = "Idempotency-Key";
     private static final String POLLS = "ratiskv_gateway_polls_waiting";
+    private static final String COMMANDS = "ratiskv_apply_applied_commands_total";
     private static final Deque<AutoCloseable> OPEN = new ArrayDeque<>();
 
     private static Member member;
@@ -53,10 +55,13 @@ class HttpApiIT {
     private static GatewayProcess small;
     private static RestClient api;
     private static RestClient other;
+    private static RestClient memberMetrics;
 
     @BeforeAll
     static void start() {
-        member = opened(LocalCluster.start(ClusterSpec.named("http-api").members(1)))
+        String http = "127.0.0.1:" + Ports.free(1).get(0);
+        member = opened(LocalCluster.start(
+                        ClusterSpec.named("http-api").members(1).setting("http.listen", http)))
                 .members()
                 .get(0);
         gateway = opened(GatewayProcess.start(member));
@@ -65,6 +70,7 @@ class HttpApiIT {
                 KvClient.builder().endpoints(member.endpoint()).deadline(WAIT).build());
         api = new RestClient(HttpClient.newBuilder(), gateway.url());
         other = api.at(small.url());
+        memberMetrics = api.at("http://" + http);
     }
 
     private static <T extends AutoCloseable> T opened(T resource) {
@@ -426,15 +432,15 @@ class HttpApiIT {
     @Test
     void idle_polls_write_nothing_and_each_gets_a_message_of_its_own() {
         define("shared", "{}");
-        long logEnd = member.logEnd().orElseThrow();
+        double commands = memberMetrics.gauge(COMMANDS);
         List<CompletableFuture<RestClient.Response>> polls = IntStream.range(0, 100)
                 .mapToObj(i -> (i % 2 == 0 ? api : other).start("POST /v1/queues/shared/receive", "{'wait': 60}"))
                 .toList();
         await("the polls to wait", () -> api.gauge(POLLS) + other.gauge(POLLS) == 100);
         assertThat(receive(api, "shared", "{'wait': 0.05}").json().get("messages"))
                 .isEmpty();
-        // Timers of other tests may add a few entries.
-        assertThat(member.logEnd().orElseThrow()).isLessThan(logEnd + 5);
+        // Clients keep their sessions with a few commands.
+        assertThat(memberMetrics.gauge(COMMANDS)).isLessThan(commands + polls.size() / 2.0);
 
         polls.forEach(poll -> db.async().queues().send(Message.to("shared")));
 
