@@ -1,6 +1,7 @@
 package io.ratiskv.cli.command.common;
 
 import io.ratiskv.cli.session.ExitCode;
+import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
@@ -10,9 +11,10 @@ import java.util.concurrent.TimeUnit;
  * line.
  */
 public final class ShutdownSignal implements AutoCloseable {
-    private static final long GRACE_SECONDS = 10;
+    private static final Duration GRACE = Duration.ofSeconds(10);
 
     private final Ending ending;
+    private final Duration grace;
     private final CountDownLatch done = new CountDownLatch(1);
     private final Thread hook;
     private volatile boolean asked;
@@ -55,11 +57,12 @@ public final class ShutdownSignal implements AutoCloseable {
      * @param stop stops the work in progress, which may already have finished
      */
     public ShutdownSignal(Runnable stop) {
-        this(stop, new OfThisProcess());
+        this(stop, new OfThisProcess(), GRACE);
     }
 
-    ShutdownSignal(Runnable stop, Ending ending) {
+    ShutdownSignal(Runnable stop, Ending ending, Duration grace) {
         this.ending = ending;
+        this.grace = grace;
         hook = new Thread(
                 () -> {
                     asked = true;
@@ -74,7 +77,10 @@ public final class ShutdownSignal implements AutoCloseable {
         return asked;
     }
 
-    /** Sets the exit code to use after a signal, and returns it. If it is not set in time, the process exits with 1. */
+    /**
+     * Sets the exit code to use after a signal, and returns it. It applies even if the command has not closed its
+     * resources when the grace period ends. If it is not set by then, the process exits with 1.
+     */
     public int endsWith(int code) {
         exitCode = code;
         return code;
@@ -82,9 +88,9 @@ public final class ShutdownSignal implements AutoCloseable {
 
     private void awaitDone() {
         try {
-            boolean ended = done.await(GRACE_SECONDS, TimeUnit.SECONDS);
+            done.await(grace.toMillis(), TimeUnit.MILLISECONDS);
             // Only halt() lets a shutdown hook choose the exit code. No other hook matters here.
-            ending.halt(ended ? exitCode : ExitCode.NO);
+            ending.halt(exitCode);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

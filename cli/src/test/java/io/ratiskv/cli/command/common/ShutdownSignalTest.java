@@ -4,12 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.ratiskv.cli.session.ExitCode;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 class ShutdownSignalTest {
+    private static final Duration LONG = Duration.ofMinutes(1);
+
     private final FakeProcess process = new FakeProcess();
 
     /** A fake process whose shutdown the test controls. */
@@ -48,7 +51,7 @@ class ShutdownSignalTest {
 
     @Test
     void what_ends_by_itself_leaves_the_process_alone() {
-        try (ShutdownSignal interruption = new ShutdownSignal(() -> {}, process)) {
+        try (ShutdownSignal interruption = new ShutdownSignal(() -> {}, process, LONG)) {
             assertThat(interruption.endsWith(ExitCode.OK)).isEqualTo(ExitCode.OK);
             assertThat(process.hooks).hasSize(1);
         }
@@ -58,7 +61,7 @@ class ShutdownSignalTest {
     @Test
     void the_process_ends_with_the_exit_code_of_what_was_stopped() {
         CompletableFuture<Boolean> stopped = new CompletableFuture<>();
-        try (ShutdownSignal interruption = new ShutdownSignal(() -> stopped.complete(true), process)) {
+        try (ShutdownSignal interruption = new ShutdownSignal(() -> stopped.complete(true), process, LONG)) {
             process.ends();
             process.runHooks();
             await().until(stopped::isDone);
@@ -71,11 +74,28 @@ class ShutdownSignalTest {
 
     @Test
     void a_process_that_is_asked_to_end_just_as_it_ends_by_itself_ends_as_it_would_have() {
-        try (ShutdownSignal interruption = new ShutdownSignal(() -> {}, process)) {
+        try (ShutdownSignal interruption = new ShutdownSignal(() -> {}, process, LONG)) {
             interruption.endsWith(ExitCode.OK);
             process.ends();
         }
         process.runHooks();
         assertThat(process.halted.join()).isEqualTo(ExitCode.OK);
+    }
+
+    @Test
+    void an_exit_code_that_is_set_stands_even_if_closing_resources_takes_too_long() {
+        try (ShutdownSignal interruption = new ShutdownSignal(() -> {}, process, Duration.ZERO)) {
+            interruption.endsWith(ExitCode.OK);
+            process.runHooks();
+            assertThat(process.halted).succeedsWithin(LONG).isEqualTo(ExitCode.OK);
+        }
+    }
+
+    @Test
+    void a_command_that_does_not_reach_its_result_in_time_exits_with_1() {
+        try (ShutdownSignal interruption = new ShutdownSignal(() -> {}, process, Duration.ZERO)) {
+            process.runHooks();
+            assertThat(process.halted).succeedsWithin(LONG).isEqualTo(ExitCode.NO);
+        }
     }
 }
