@@ -15,8 +15,11 @@ import io.ratiskv.protocol.WatchResponse;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -46,6 +49,51 @@ class WatchResumptionTest extends TwoMembers {
             }
             assertThat(frames).hasValueGreaterThan(cutAt);
         }
+    }
+
+    @Test
+    void watches_receive_a_large_revision_in_turn_if_it_does_not_fit_into_memory_for_all_of_them()
+            throws InterruptedException {
+        int watches = 6;
+        int parts = 10;
+        String value = "v".repeat(500_000);
+        long large = db.txn(Txn.when()
+                        .then(IntStream.range(0, parts)
+                                .mapToObj(i -> Put.of("k" + i, value))
+                                .toArray(Op[]::new)))
+                .revision();
+        db.put("k", "small");
+        AtomicInteger opened = new AtomicInteger();
+        CompletableFuture<Boolean> lastParts = new CompletableFuture<Boolean>().orTimeout(1, TimeUnit.MINUTES);
+        for (FakeMember member : List.of(one, two)) {
+            member.watches().frames(1, 1).script(frame -> {
+                if (frame.getKind() == WatchResponse.Kind.CREATED) {
+                    opened.incrementAndGet();
+                }
+                if (frame.getEventsCount() > 0 && !frame.getMore()) {
+                    lastParts.join();
+                }
+                return Fate.SEND;
+            });
+        }
+        List<WatchStream> streams = IntStream.range(0, watches)
+                .mapToObj(i -> db.watch(Watch.prefix("k").from(large)))
+                .toList();
+
+        await("a watch to discard its parts")
+                .atMost(Duration.ofSeconds(30))
+                .until(() -> opened.get() >= watches
+                        && one.watches().open() + two.watches().open() < watches);
+        lastParts.complete(true);
+
+        for (WatchStream stream : streams) {
+            try (stream) {
+                List<WatchItem> items = next(stream, 2);
+                assertThat(items).map(WatchItem::revision).containsExactly(large, large + 1);
+                assertThat(((WatchItem.Changes) items.get(0)).events()).hasSize(parts);
+            }
+        }
+        assertThat(opened).hasValueGreaterThan(watches);
     }
 
     @Test

@@ -47,6 +47,7 @@ final class ResumingWatch implements WatchAttempt.Observer, WatchCall.Source {
     private final WatchCall call;
     private final Consumer<ResumingWatch> gone;
     private final WatchAssembler assembler;
+    private final IncompleteRevisions incomplete;
     private final long progressNanos;
     private final long creditBytes;
     private final Set<Endpoint> askedThisRound = new HashSet<>();
@@ -62,12 +63,20 @@ final class ResumingWatch implements WatchAttempt.Observer, WatchCall.Source {
     private boolean advanced;
     // Whether the watch is starting, or resuming after it was open.
     private boolean starting = true;
+    private boolean needsTurn;
     private boolean progressWanted;
     private int silences;
     private int rounds;
     private boolean over;
 
-    ResumingWatch(Network network, Watch watch, SharedEvents events, WatchCall call, Consumer<ResumingWatch> gone) {
+    ResumingWatch(
+            Network network,
+            Watch watch,
+            SharedEvents events,
+            IncompleteRevisions incomplete,
+            WatchCall call,
+            Consumer<ResumingWatch> gone) {
+        this.incomplete = incomplete;
         this.network = network;
         this.call = call;
         this.gone = gone;
@@ -102,11 +111,18 @@ final class ResumingWatch implements WatchAttempt.Observer, WatchCall.Source {
                 current.abandon();
                 current = null;
             }
+            cut();
             gone.accept(this);
         }
     }
 
     private void open() {
+        // A watch that cannot be opened must not keep the others waiting.
+        incomplete.remove(this);
+        attempt();
+    }
+
+    private void attempt() {
         if (over) {
             return;
         }
@@ -213,6 +229,21 @@ final class ResumingWatch implements WatchAttempt.Observer, WatchCall.Source {
         if (frame.getKind() == WatchResponse.Kind.PROGRESS) {
             progressWanted = false;
         }
+        if (frame.getKind() != WatchResponse.Kind.CREATED && !incomplete.update(this, assembler.fragmentBytes())) {
+            attempt.abandon();
+            needsTurn = true;
+            resumeLater();
+        }
+    }
+
+    private void cut() {
+        assembler.cut();
+        incomplete.remove(this);
+    }
+
+    /** Resumes a watch that had to discard an incomplete revision. */
+    void takeTurn() {
+        wakeIn(0, this::attempt);
     }
 
     private void opened(WatchAttempt attempt) {
@@ -274,7 +305,7 @@ final class ResumingWatch implements WatchAttempt.Observer, WatchCall.Source {
             broken(attempt);
         } else if (error.getRetryAfterMs() > 0) {
             current = null;
-            assembler.cut();
+            cut();
             backOff(error.getRetryAfterMs());
         } else {
             current = null;
@@ -308,13 +339,17 @@ final class ResumingWatch implements WatchAttempt.Observer, WatchCall.Source {
      * Resumes on another member after a short delay, so that the watches of a lost member do not all arrive together.
      */
     private void broken(WatchAttempt attempt) {
-        current = null;
-        cancelTimer();
-        assembler.cut();
         askedThisRound.clear();
         askedThisRound.add(attempt.endpoint());
-        starting = true;
         rounds = advanced ? 0 : rounds + 1;
+        resumeLater();
+    }
+
+    private void resumeLater() {
+        current = null;
+        cancelTimer();
+        cut();
+        starting = true;
         waitsForConsumer = true;
         resumeIfTaken();
     }
@@ -322,7 +357,12 @@ final class ResumingWatch implements WatchAttempt.Observer, WatchCall.Source {
     private void resumeIfTaken() {
         if (!over && waitsForConsumer && call.isDrained()) {
             waitsForConsumer = false;
-            wakeIn(network.policy().backOffNanos(rounds, 0), this::open);
+            if (needsTurn) {
+                needsTurn = false;
+                incomplete.await(this);
+            } else {
+                wakeIn(network.policy().backOffNanos(rounds, 0), this::open);
+            }
         }
     }
 

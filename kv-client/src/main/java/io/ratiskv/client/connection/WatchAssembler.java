@@ -23,6 +23,9 @@ import org.jspecify.annotations.Nullable;
 final class WatchAssembler {
     private static final long NONE = -1;
 
+    /** An estimate of the objects of a decoded event. */
+    private static final int EVENT_OVERHEAD_BYTES = 200;
+
     private final Watch watch;
     private final DeliveredKeys tracking;
     private final SharedEvents events;
@@ -30,6 +33,7 @@ final class WatchAssembler {
     private long delivered = NONE;
     private List<Event> fragment = new ArrayList<>();
     private long fragmentRevision = NONE;
+    private long fragmentBytes;
     // The revision of the snapshot or reset that is in progress, or was when the stream broke.
     private long stateRevision = NONE;
     private @Nullable Bytes stateKey;
@@ -66,6 +70,12 @@ final class WatchAssembler {
     private void dropFragment() {
         fragment = new ArrayList<>();
         fragmentRevision = NONE;
+        fragmentBytes = 0;
+    }
+
+    /** Returns about the memory of the incomplete revision; 0 if there is none. */
+    long fragmentBytes() {
+        return fragmentBytes;
     }
 
     /**
@@ -136,6 +146,8 @@ final class WatchAssembler {
         }
         if (!frame.getMore()) {
             delivered = frame.getRevision();
+        } else if (!fragment.isEmpty()) {
+            fragmentBytes += frame.getSerializedSize() + (long) frame.getEventsCount() * EVENT_OVERHEAD_BYTES;
         }
         return items;
     }
@@ -145,7 +157,7 @@ final class WatchAssembler {
             items.add(new WatchItem.Changes(fragmentRevision, List.copyOf(fragment)));
             track(() -> tracking.changed(fragment));
             delivered = fragmentRevision;
-            fragment = new ArrayList<>();
+            dropFragment();
         }
         fragmentRevision = NONE;
     }

@@ -16,6 +16,7 @@ final class Watches {
     private final Network network;
     private final Set<ResumingWatch> live = ConcurrentHashMap.newKeySet();
     private final SharedEvents events = new SharedEvents();
+    private final IncompleteRevisions incomplete = new IncompleteRevisions();
     private @Nullable KvException over;
 
     Watches(Network network) {
@@ -31,7 +32,7 @@ final class Watches {
         Watch watch = asked.minRevision(Math.max(asked.minRevision(), minRevision));
         WatchMessages.check(watch);
         WatchCall call = new WatchCall(ready);
-        ResumingWatch resuming = new ResumingWatch(network, watch, events, call, live::remove);
+        ResumingWatch resuming = new ResumingWatch(network, watch, events, incomplete, call, live::remove);
         call.start(resuming);
         try {
             network.loop().execute(() -> begin(resuming));
