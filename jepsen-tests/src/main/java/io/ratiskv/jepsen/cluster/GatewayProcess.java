@@ -19,9 +19,16 @@ public final class GatewayProcess implements AutoCloseable {
     private static final String MAIN = "io.ratiskv.gateway.GatewayMain";
     private static final Duration START_TIMEOUT = Duration.ofMinutes(2);
 
-    /** Short-lived processes on few cores do not profit from the optimizing compiler. */
-    private static final List<String> TEST_FLAGS =
-            List.of("-Xmx512m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-XX:+ExitOnOutOfMemoryError");
+    /**
+     * Short-lived processes on few cores do not profit from the optimizing compiler. With four processors, the gateway
+     * has two event loops on any machine.
+     */
+    private static final List<String> TEST_FLAGS = List.of(
+            "-Xmx512m",
+            "-XX:TieredStopAtLevel=1",
+            "-XX:+UseSerialGC",
+            "-XX:+ExitOnOutOfMemoryError",
+            "-XX:ActiveProcessorCount=4");
 
     private final int port;
     private final ServerProcess process;
