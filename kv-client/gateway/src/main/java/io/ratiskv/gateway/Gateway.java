@@ -30,7 +30,6 @@ import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
 import io.vertx.core.file.FileSystemOptions;
 import io.vertx.core.http.HttpServerOptions;
-import io.vertx.core.internal.VertxInternal;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
@@ -95,7 +94,7 @@ final class Gateway implements AutoCloseable {
         return cluster.replaced();
     }
 
-    /** Callbacks run on the event loops, so they must not block. */
+    /** Callbacks run in the client's own pool, so that a busy event loop leaves no events buffered in the client. */
     private KvClientBuilder clientBuilder() {
         KvClientBuilder builder = KvClient.builder()
                 .name("gateway")
@@ -104,8 +103,7 @@ final class Gateway implements AutoCloseable {
                 .discovery(memberAddresses::get)
                 .rangeBytesMax(RangeSlots.RESULT_BYTES_MAX)
                 .deadline(DEADLINE)
-                .inFlightMax(IN_FLIGHT_MAX)
-                .executor(((VertxInternal) vertx).nettyEventLoopGroup());
+                .inFlightMax(IN_FLIGHT_MAX);
         settings.certificates().ifPresent(builder::certificates);
         return builder;
     }
@@ -135,13 +133,14 @@ final class Gateway implements AutoCloseable {
         settings.certificates().map(ListenerTls::open).ifPresent(tls -> tls.secure(options, vertx));
         BrowserGuard browsers = browserGuard();
 
-        cluster.start();
         listeners = await(vertx.deployVerticle(
                 () -> {
                     Routes routes = new Routes(new GrpcTransport(vertx, methods, cluster, metrics), json, rest, probes);
                     return new Listener(options, routes, browsers, budget, users, connections);
                 },
                 new DeploymentOptions().setInstances(settings.threads())));
+        // Afterwards, because a timer takes the next event loop in turn, and two listeners could then share one.
+        cluster.start();
         LOG.info("The gateway listens on {} for the member at {}", settings.listen(), settings.member());
     }
 

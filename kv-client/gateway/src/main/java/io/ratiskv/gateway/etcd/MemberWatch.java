@@ -5,13 +5,15 @@ import io.ratiskv.client.Watch;
 import io.ratiskv.client.WatchHandle;
 import io.ratiskv.client.WatchItem;
 import io.ratiskv.client.WatchListener;
+import io.ratiskv.gateway.call.BusyException;
 import io.ratiskv.gateway.call.Call;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A watch at a member whose items arrive on the event loop of a call, and no longer once it is closed.
+ * A watch at a member whose items arrive on the event loop of a call, and no longer once it is closed. If the
+ * {@link WatchBacklog} is full, it pauses and later continues without a gap.
  *
  * <p>Thread: the event loop of the call.
  */
@@ -19,13 +21,25 @@ final class MemberWatch {
     /** Small, because thousands of watches may each have this much on the way. */
     private static final int WINDOW_BYTES = 16 << 10;
 
+    /** An estimate of the objects of a decoded event and its task, beyond the size of its response. */
+    private static final int EVENT_OVERHEAD_BYTES = 256;
+
+    private final WatchClients.Slot slot;
+    private final WatchBacklog backlog;
     private final Call call;
     private final Consumer<WatchItem> items;
     private final Consumer<Throwable> failures;
+    private final Runnable whenDue = this::due;
+    private Watch watch;
     private @Nullable WatchHandle handle;
+    private boolean hasTurn;
     private boolean closed;
 
-    private MemberWatch(Call call, Consumer<WatchItem> items, Consumer<Throwable> failures) {
+    private MemberWatch(
+            WatchClients.Slot slot, Watch watch, Call call, Consumer<WatchItem> items, Consumer<Throwable> failures) {
+        this.slot = slot;
+        this.backlog = slot.backlog();
+        this.watch = watch.failingWhenCompacted().window(WINDOW_BYTES);
         this.call = call;
         this.items = items;
         this.failures = failures;
@@ -34,47 +48,97 @@ final class MemberWatch {
     /** Neither callback runs before this method returns. A compaction of the watch's next revision is a failure. */
     static MemberWatch open(
             WatchClients.Slot slot, Watch watch, Call call, Consumer<WatchItem> items, Consumer<Throwable> failures) {
-        MemberWatch opened = new MemberWatch(call, items, failures);
-        call.resume(slot.client())
-                .thenAccept(client ->
-                        opened.start(client, watch.failingWhenCompacted().window(WINDOW_BYTES)))
-                .exceptionally(failure -> {
-                    opened.later(() -> opened.fail(Call.cause(failure)));
-                    return null;
-                });
+        MemberWatch opened = new MemberWatch(slot, watch, call, items, failures);
+        opened.start();
         return opened;
     }
 
-    private void start(KvClient client, Watch watch) {
-        if (closed) {
-            return;
-        }
-        handle = client.watch(watch, new WatchListener() {
-            @Override
-            public void told(WatchItem item) {
-                later(() -> items.accept(item));
-            }
+    private void start() {
+        call.resume(slot.client()).thenAccept(this::start).exceptionally(failure -> {
+            later(() -> fail(Call.cause(failure)));
+            return null;
+        });
+    }
 
-            @Override
-            public void ended(Optional<Throwable> reason) {
-                reason.ifPresent(failure -> later(() -> fail(failure)));
+    private void start(KvClient client) {
+        if (!closed) {
+            handle = client.watch(watch, new Listener());
+        }
+    }
+
+    /** Thread: the client's, one call at a time. */
+    private final class Listener implements WatchListener {
+        /** The revision that did not fit into the backlog, or 0. */
+        private long refused;
+
+        @Override
+        public void told(WatchItem item) {
+            if (!(item instanceof WatchItem.Changes changes)) {
+                later(() -> deliver(item));
+                return;
+            }
+            long bytes = WatchResponses.size(changes.events())
+                    + (long) changes.events().size() * EVENT_OVERHEAD_BYTES;
+            if (!backlog.tryAdd(bytes)) {
+                refused = changes.revision();
+                // This closes the watch at once, without waiting for the busy event loop.
+                throw new BusyException("the backlog of watch events is full");
+            }
+            call.context().runOnContext(ignored -> {
+                runUnlessClosed(() -> deliver(item));
+                backlog.remove(bytes);
+            });
+        }
+
+        @Override
+        public void ended(Optional<Throwable> reason) {
+            long next = refused;
+            reason.ifPresent(failure -> later(next > 0 ? () -> pause(next) : () -> fail(failure)));
+        }
+    }
+
+    private void deliver(WatchItem item) {
+        endTurn();
+        items.accept(item);
+    }
+
+    private void pause(long nextRevision) {
+        closeAtMember();
+        watch = watch.from(nextRevision);
+        backlog.await(whenDue);
+    }
+
+    /** Thread: any. */
+    private void due() {
+        call.context().runOnContext(ignored -> {
+            hasTurn = true;
+            if (closed) {
+                endTurn();
+            } else {
+                start();
             }
         });
     }
 
-    /**
-     * Always queues the task: the client calls from any event loop, and running some tasks directly would reorder them.
-     */
+    private void endTurn() {
+        if (hasTurn) {
+            hasTurn = false;
+            backlog.reopened();
+        }
+    }
+
     private void later(Runnable task) {
-        call.context().runOnContext(ignored -> {
-            try {
-                if (!closed) {
-                    task.run();
-                }
-            } catch (RuntimeException e) {
-                fail(e);
+        call.context().runOnContext(ignored -> runUnlessClosed(task));
+    }
+
+    private void runUnlessClosed(Runnable task) {
+        try {
+            if (!closed) {
+                task.run();
             }
-        });
+        } catch (RuntimeException e) {
+            fail(e);
+        }
     }
 
     private void fail(Throwable failure) {
@@ -90,8 +154,15 @@ final class MemberWatch {
 
     void close() {
         closed = true;
+        backlog.cancel(whenDue);
+        closeAtMember();
+    }
+
+    private void closeAtMember() {
+        endTurn();
         if (handle != null) {
             handle.close();
+            handle = null;
         }
     }
 }

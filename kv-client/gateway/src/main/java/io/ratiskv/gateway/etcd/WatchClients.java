@@ -21,6 +21,9 @@ public final class WatchClients {
     /** Leaves room for watches that were closed and that the member still counts. */
     private static final int WATCHES_PER_CLIENT = 900;
 
+    /** Enough for one small event for each of 20,000 watches, twice over. */
+    private static final long BACKLOG_BYTES = 16 << 20;
+
     private static final Logger LOG = LoggerFactory.getLogger(WatchClients.class);
 
     private static final class Shard {
@@ -52,6 +55,10 @@ public final class WatchClients {
             return shard.client;
         }
 
+        WatchBacklog backlog() {
+            return backlog;
+        }
+
         @Override
         public void close() {
             if (!closed) {
@@ -63,6 +70,7 @@ public final class WatchClients {
 
     private final Vertx vertx;
     private final int watchesMax;
+    private final WatchBacklog backlog = new WatchBacklog(BACKLOG_BYTES);
 
     /** By the user's shared client, which is the first shard. */
     private final IdentityHashMap<KvClient, List<Shard>> shards = new IdentityHashMap<>();
