@@ -47,6 +47,10 @@ public final class Call implements Executor {
     private boolean awaitsRequest;
     private boolean paused;
     private long reservedBytes;
+
+    /** The part of the reserved memory that the next writes take over. */
+    private long responseBytes;
+
     private long partialRequestBytes;
     private long unsentBytes;
     private long progressNanos = System.nanoTime();
@@ -332,16 +336,30 @@ public final class Call implements Executor {
     }
 
     /**
-     * Releases all reserved memory, and returns whether the budget has room for a response of this size. A small
-     * response always has room, so that the result of a write is not lost.
+     * Exchanges all reserved memory for that of a response of this size, which {@link #sending} takes over. Returns
+     * whether the budget has room. A small response always has, so that the result of a write is not lost.
      */
-    public boolean hasRoomForResponse(long bytes) {
-        release(reservedBytes);
-        if (bytes > MemoryBudget.SMALL_BYTES && !tryReserve(bytes)) {
+    public boolean reserveResponse(long bytes) {
+        // Only the difference, because calls on other event loops would take what is released for a moment.
+        if (bytes <= reservedBytes) {
+            release(reservedBytes - bytes);
+        } else if (bytes > MemoryBudget.SMALL_BYTES && !tryReserve(bytes - reservedBytes)) {
+            release(reservedBytes);
             return false;
         }
-        release(bytes);
+        responseBytes = reservedBytes;
         return true;
+    }
+
+    /** Runs writes that take over this much reserved memory, and releases what they leave of it. */
+    public void sendReserved(long bytes, Runnable writes) {
+        responseBytes = bytes;
+        try {
+            writes.run();
+        } finally {
+            release(responseBytes);
+            responseBytes = 0;
+        }
     }
 
     private BusyException busy() {
@@ -440,8 +458,11 @@ public final class Call implements Executor {
         if (unsentBytes == 0) {
             progressNanos = System.nanoTime();
         }
+        long takenOver = Math.min(bytes, Math.min(responseBytes, reservedBytes));
+        responseBytes -= takenOver;
+        reservedBytes -= takenOver;
         unsentBytes += bytes;
-        budget.reserveAnyway(bytes);
+        budget.reserveAnyway(bytes - takenOver);
         return write.andThen(written -> {
             unsentBytes -= bytes;
             budget.release(bytes);

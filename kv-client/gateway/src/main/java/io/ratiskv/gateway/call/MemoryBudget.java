@@ -35,11 +35,9 @@ public final class MemoryBudget {
     }
 
     boolean tryReserve(long bytes, boolean small) {
-        if (used.addAndGet(bytes) <= (small ? limit : largeLimit())) {
-            return true;
-        }
-        used.addAndGet(-bytes);
-        return false;
+        long max = small ? limit : largeLimit();
+        // A refused amount must never be visible, or other threads would be refused too.
+        return used.getAndUpdate(now -> now + bytes <= max ? now + bytes : now) + bytes <= max;
     }
 
     void reserveAnyway(long bytes) {

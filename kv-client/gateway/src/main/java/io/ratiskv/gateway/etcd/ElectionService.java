@@ -183,10 +183,13 @@ final class ElectionService {
             boolean isNew = entry.modRevision() != reportedRevision;
             leader = entry.key();
             reportedRevision = entry.modRevision();
+            if (!isNew) {
+                return;
+            }
             if (call.unsentBytes() > UNSENT_BYTES_MAX
-                    || !call.hasRoomForResponse(entry.value().length())) {
+                    || !call.reserveResponse(entry.value().length())) {
                 out.fail(EtcdError.TOO_MANY_REQUESTS.because("the observer does not read its responses"));
-            } else if (isNew) {
+            } else {
                 out.send(response(entry, revision));
             }
         }

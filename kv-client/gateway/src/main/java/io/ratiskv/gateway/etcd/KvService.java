@@ -21,6 +21,7 @@ import io.ratiskv.gateway.wire.KvWire.RangeResponse;
 import io.ratiskv.gateway.wire.KvWire.TxnRequest;
 import io.ratiskv.gateway.wire.KvWire.TxnResponse;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 
 /** The service {@code etcdserverpb.KV}. */
 final class KvService {
@@ -33,7 +34,7 @@ final class KvService {
      * The revision of the last compaction through this gateway. The store can still read the one before it, and a
      * follower may not have applied the compaction yet.
      */
-    private volatile long lastCompaction;
+    private final AtomicLong lastCompaction = new AtomicLong();
 
     KvService(ClusterView cluster, RangeReader ranges) {
         this.cluster = cluster;
@@ -50,7 +51,7 @@ final class KvService {
 
     private CompletableFuture<RangeResponse> range(RangeRequest request, Call call) {
         RangeQuery query = new RangeQuery(request);
-        if (request.getRevision() > 0 && request.getRevision() < lastCompaction) {
+        if (request.getRevision() > 0 && request.getRevision() < lastCompaction.get()) {
             throw EtcdError.COMPACTED.exception();
         }
         Range read = request.getSerializable() ? ranges.serializable(query.read()) : query.read();
@@ -99,7 +100,7 @@ final class KvService {
                             : call.resume(cluster.ownStatus()).thenApply(KvService::revisionUnlessCompacted);
                 })
                 .thenApply(current -> {
-                    lastCompaction = revision;
+                    lastCompaction.accumulateAndGet(revision, Math::max);
                     return CompactionResponse.newBuilder()
                             .setHeader(cluster.header(current))
                             .build();

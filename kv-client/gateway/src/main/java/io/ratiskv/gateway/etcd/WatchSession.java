@@ -224,8 +224,7 @@ final class WatchSession implements RequestListener<WatchRequest>, Watcher.Owner
             waiting.held.addAll(responses);
             waiting.heldBytes += bytes;
         } else {
-            responses.forEach(out::send);
-            call.release(bytes);
+            call.sendReserved(bytes, () -> responses.forEach(out::send));
         }
         return true;
     }
@@ -390,8 +389,7 @@ final class WatchSession implements RequestListener<WatchRequest>, Watcher.Owner
             newestSent = Math.max(newestSent, finished.revision);
             out.send(response(NO_WATCH, finished.revision).build());
         }
-        finished.held.forEach(out::send);
-        call.release(finished.heldBytes);
+        call.sendReserved(finished.heldBytes, () -> finished.held.forEach(out::send));
         continueWithRequests();
     }
 }

@@ -83,7 +83,7 @@ public final class Probes implements RequestHandler {
         }
         HttpServerResponse response = call.request().response();
         Buffer bytes = Buffer.buffer(body);
-        if (!call.hasRoomForResponse(bytes.length())) {
+        if (!call.reserveResponse(bytes.length())) {
             response.setStatusCode(503).end();
             return;
         }

@@ -159,7 +159,7 @@ public final class RestApi implements RequestHandler {
         }
         Reply sent = reply;
         // Only reads and polls have responses that are large enough to be refused.
-        if (reply.status() == 200 && !call.hasRoomForResponse(reply.body().length)) {
+        if (reply.status() == 200 && !call.reserveResponse(reply.body().length)) {
             reply.undelivered().run();
             sent = new Problem(
                             ProblemType.TOO_MANY_REQUESTS,

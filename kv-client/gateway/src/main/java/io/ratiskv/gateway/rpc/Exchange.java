@@ -183,7 +183,7 @@ abstract class Exchange implements ResponseStream {
         if (finished) {
             return;
         }
-        if (!method.streaming() && !call.hasRoomForResponse(response.getSerializedSize())) {
+        if (!method.streaming() && !call.reserveResponse(response.getSerializedSize())) {
             // Not "too many requests", which would say that a write was not applied.
             fail(EtcdError.TIMED_OUT.because("the gateway has no memory for the response (gateway.response-bytes)"));
             return;

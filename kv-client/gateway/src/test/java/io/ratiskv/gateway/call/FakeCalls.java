@@ -21,6 +21,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 
 /** Authenticated calls without connections. The test's thread is their event loop, and their timers never expire. */
 public final class FakeCalls {
+    final MemoryBudget budget = new MemoryBudget(16 << 20);
     private final Queue<Handler<?>> tasks = new ConcurrentLinkedQueue<>();
     private final IdentityHashMap<HttpServerResponse, Handler<?>> closeHandlers = new IdentityHashMap<>();
     private final Vertx vertx = returning(Vertx.class, Map.of("setTimer", 1L, "cancelTimer", true));
@@ -52,7 +53,7 @@ public final class FakeCalls {
                         HttpServerRequest.class,
                         Map.of("response", response, "headers", MultiMap.caseInsensitiveMultiMap())),
                 context,
-                new MemoryBudget(16 << 20),
+                budget,
                 returning(Users.class, Map.of("authenticate", CompletableFuture.completedFuture(caller))));
         call.authenticate().join();
         return call;
