@@ -31,6 +31,7 @@ import io.etcd.jetcd.watch.WatchEvent;
 import io.etcd.jetcd.watch.WatchResponse;
 import io.grpc.Metadata;
 import io.grpc.Status;
+import io.ratiskv.gateway.wire.KvWire;
 import io.ratiskv.gateway.wire.LockWire;
 import io.ratiskv.gateway.wire.WatchWire;
 import io.ratiskv.jepsen.cluster.ClusterSpec;
@@ -42,6 +43,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -88,7 +90,7 @@ class JetcdIT {
 
     @Test
     void a_lease_lives_while_it_is_kept_alive_and_then_deletes_its_keys() {
-        long lease = get(client.getLeaseClient().grant(4)).getID();
+        long lease = get(client.getLeaseClient().grant(6)).getID();
         get(kv.put(
                 bytes("leased"),
                 bytes("1"),
@@ -153,10 +155,11 @@ class JetcdIT {
         awaitKeys("lock/", 3);
 
         get(client.getLeaseClient().revoke(expired));
-        assertThat(third).isNotDone();
+        long beforeRelease = get(kv.get(bytes("lock"))).getHeader().getRevision();
         get(client.getLeaseClient().revoke(holder));
 
         assertThatThrownBy(() -> get(second)).hasMessageContaining("session is expired");
+        assertThat(get(third).getHeader().getRevision()).isGreaterThan(beforeRelease);
         get(client.getLockClient().unlock(get(third).getKey()));
         awaitKeys("lock/", 0);
     }
@@ -238,7 +241,7 @@ class JetcdIT {
     }
 
     @Test
-    void without_a_leader_only_the_streams_that_require_one_end() {
+    void without_a_leader_reads_say_so_and_only_the_streams_that_require_one_end() {
         Member member = cluster.members().get(0);
         Metadata requiresLeader = new Metadata();
         requiresLeader.put(Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER), "true");
@@ -252,10 +255,22 @@ class JetcdIT {
             assertThat(patient.next().getCreated()).isTrue();
 
             member.kill();
+            // More than the gateway reads at a time.
+            var reads = Stream.generate(() -> stubs.open(Rpcs.RANGE)).limit(20).toList();
+            for (var read : reads) {
+                read.send(KvWire.RangeRequest.newBuilder()
+                        .setKey(Stubs.bytes("a"))
+                        .setRangeEnd(Stubs.bytes("b"))
+                        .build());
+                read.call.halfClose();
+            }
+            List<Status> failures = reads.stream().map(Stubs.Stream::status).toList();
             Status status = strict.status();
             member.start();
             cluster.awaitServing(TIMEOUT);
+            await().atMost(TIMEOUT).until(() -> Metrics.value(gateway, "ratiskv_gateway_has_leader") == 1);
 
+            assertThat(failures).map(Status::getDescription).containsOnly("etcdserver: no leader");
             assertThat(status.getCode()).isEqualTo(Status.Code.UNAVAILABLE);
             assertThat(status.getDescription()).isEqualTo("etcdserver: no leader");
             stubs.put("patient", Stubs.bytes("1"));

@@ -5,14 +5,17 @@ import io.ratiskv.client.Consistency;
 import io.ratiskv.client.KeyValue;
 import io.ratiskv.client.Range;
 import io.ratiskv.client.RangeResult;
+import io.ratiskv.gateway.call.BusyException;
 import io.ratiskv.gateway.call.Call;
 import io.ratiskv.gateway.call.RangeSlots;
 import io.ratiskv.gateway.cluster.ClusterView;
+import io.ratiskv.gateway.rpc.EtcdError;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * Reads ranges within the gateway's memory budget. A range in key order is read in pages at one revision, and each page
@@ -42,9 +45,18 @@ final class RangeReader {
             return call.resume(call.db().range(range)).thenApply(result -> charged(result, call));
         }
         if (!range.order().equals(Range.Order.BY_KEY)) {
-            return slots.read(call, () -> call.db().range(range)).thenApply(result -> charged(result, call));
+            return inSlot(call, () -> call.db().range(range)).thenApply(result -> charged(result, call));
         }
         return collect(range, call, 1);
+    }
+
+    /** Without a leader, reads fill the slots until they time out. Clients retry after "no leader", not after overload. */
+    private CompletableFuture<RangeResult> inSlot(Call call, Supplier<CompletableFuture<RangeResult>> read) {
+        return slots.read(call, read)
+                .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
+                        Call.cause(failure) instanceof BusyException && cluster.isLeaderless()
+                                ? EtcdError.NO_LEADER.exception()
+                                : failure));
     }
 
     private static RangeResult charged(RangeResult result, Call call) {
@@ -81,7 +93,7 @@ final class RangeReader {
             Call call,
             Consumer<RangeResult> pages,
             CompletableFuture<RangeResult> done) {
-        slots.read(call, () -> call.db().page(range))
+        inSlot(call, () -> call.db().page(range))
                 .thenAccept(page -> {
                     pages.accept(page);
                     RangeResult start = first.orElse(page);
