@@ -10,6 +10,8 @@ import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ClientCalls;
+import io.ratiskv.client.KvClient;
+import io.ratiskv.client.Put;
 import io.ratiskv.gateway.wire.KvWire.DeleteRangeRequest;
 import io.ratiskv.gateway.wire.KvWire.PutRequest;
 import io.ratiskv.gateway.wire.KvWire.RangeRequest;
@@ -184,13 +186,15 @@ class PressureIT {
         assertThat(stubs.outcome(Rpcs.RANGE, all)).isEqualTo("RESOURCE_EXHAUSTED: etcdserver: too many requests");
 
         RangeRequest ten = all.toBuilder().setLimit(10).build();
+        int logStart = gateway.process().log().length();
         try (Stubs stalled = new Stubs(gateway.port())) {
             for (int i = 0; i < 60; i++) {
                 Stubs.Stream<RangeRequest, ?> call = stalled.open(Rpcs.RANGE, new Metadata());
                 call.send(ten);
                 call.call.halfClose();
             }
-            await().atMost(TIMEOUT).until(() -> gateway.process().log().contains("or read its responses"));
+            await().atMost(TIMEOUT)
+                    .until(() -> gateway.process().log().substring(logStart).contains("or read its responses"));
             await().atMost(TIMEOUT)
                     .ignoreExceptionsInstanceOf(StatusRuntimeException.class)
                     .until(() -> stubs.call(Rpcs.RANGE, ten).getKvsCount() == 10);
@@ -198,7 +202,7 @@ class PressureIT {
     }
 
     @Test
-    void watches_that_are_not_read_take_no_memory_delay_no_others_and_miss_nothing() {
+    void watches_that_are_not_read_take_no_memory_block_no_others_and_miss_nothing() {
         int stuck = 1000;
         int writes = 20;
         ByteString value = ByteString.copyFrom(new byte[4096]);
@@ -244,6 +248,31 @@ class PressureIT {
     }
 
     @Test
+    void a_burst_of_writes_that_the_gateway_cannot_forward_as_fast_reaches_every_watch_in_order() {
+        int writes = 300;
+        try (var stream = stubs.open(Rpcs.WATCH, new Metadata());
+                KvClient db = KvClient.builder()
+                        .endpoints(cluster.members().get(0).endpoint())
+                        .deadline(TIMEOUT)
+                        .build()) {
+            stream.call.request(READERS + 1000);
+            create(stream, "burst", READERS);
+            IntStream.range(0, writes)
+                    .mapToObj(i -> db.async().put(Put.of("burst", "")))
+                    .toList()
+                    .forEach(CompletableFuture::join);
+
+            long[] versions = new long[READERS];
+            for (int i = 0; i < READERS * writes; i++) {
+                WatchResponse response = stream.next();
+                stream.call.request(1);
+                assertThat(response.getEvents(0).getKv().getVersion())
+                        .isEqualTo(++versions[(int) response.getWatchId()]);
+            }
+        }
+    }
+
+    @Test
     void a_progress_response_follows_all_events_up_to_its_revision_and_precedes_all_later_ones() {
         try (var stream = stubs.open(Rpcs.WATCH)) {
             create(stream, "busy", 20);
@@ -259,8 +288,9 @@ class PressureIT {
             long newestEvent = 0;
             while (!writer.isDone()) {
                 stream.send(ask);
-                WatchResponse response = stream.next();
-                for (; response.getWatchId() != -1; response = stream.next()) {
+                // A request is not answered while a watch is behind.
+                WatchResponse response = stream.next(() -> stream.send(ask));
+                for (; response.getWatchId() != -1; response = stream.next(() -> stream.send(ask))) {
                     long revision = response.getEvents(0).getKv().getModRevision();
                     assertThat(revision).isGreaterThan(told);
                     newestEvent = Math.max(newestEvent, revision);

@@ -22,6 +22,7 @@ import java.util.concurrent.TimeUnit;
 /** A plain gRPC connection to etcd or a gateway, without the retries of a client library. */
 final class Stubs implements AutoCloseable {
     private static final int TIMEOUT_SECONDS = 60;
+    private static final int SILENCE_SECONDS = 10;
 
     final ManagedChannel channel;
 
@@ -99,12 +100,20 @@ final class Stubs implements AutoCloseable {
         }
 
         R next() {
+            return next(() -> {});
+        }
+
+        /** @param whenSilent runs after every few seconds without a response */
+        R next(Runnable whenSilent) {
             try {
-                R response = responses.poll(TIMEOUT_SECONDS, TimeUnit.SECONDS);
-                if (response == null) {
-                    throw new AssertionError("no response; the stream's status is " + ended.getNow(null));
+                for (int waited = 0; waited < TIMEOUT_SECONDS; waited += SILENCE_SECONDS) {
+                    R response = responses.poll(SILENCE_SECONDS, TimeUnit.SECONDS);
+                    if (response != null) {
+                        return response;
+                    }
+                    whenSilent.run();
                 }
-                return response;
+                throw new AssertionError("no response; the stream's status is " + ended.getNow(null));
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 throw new AssertionError(e);
