@@ -5,7 +5,9 @@ import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -43,10 +45,15 @@ public final class Ports {
         }
     }
 
+    /** The latest results, whose servers may not listen yet. Few, because the range may be narrow. */
+    private static final Deque<Integer> RECENT = new ArrayDeque<>();
+
+    private static final int RECENT_MAX = 32;
+
     private Ports() {}
 
     /** Returns distinct ports that were free a moment ago. */
-    public static List<Integer> free(int count) {
+    public static synchronized List<Integer> free(int count) {
         Slice slice = Slice.of(FORK);
         Set<Integer> ports = new HashSet<>();
         for (int tries = 0; ports.size() < count; tries++) {
@@ -55,8 +62,12 @@ public final class Ports {
                         "no " + count + " free loopback ports found in " + TRIES_MAX + " tries");
             }
             int port = ThreadLocalRandom.current().nextInt(slice.lowest(), slice.end());
-            if (isFree(port)) {
+            if (!RECENT.contains(port) && isFree(port)) {
                 ports.add(port);
+                RECENT.add(port);
+                if (RECENT.size() > RECENT_MAX) {
+                    RECENT.remove();
+                }
             }
         }
         return new ArrayList<>(ports);

@@ -213,7 +213,7 @@ class DifferentialIT {
         for (WatchTranscript transcript : List.of(ours, theirs)) {
             transcript.ask(marker, response -> response.getWatchId() == id && response.getEventsCount() > 0);
         }
-        assertThat(ours.catchUp()).isEqualTo(requests.revision);
+        assertThat(ours.catchUp(requests.revision)).isEqualTo(requests.revision);
         theirs.catchUpWith(ours);
         assertThat(ours.byWatch).as("watches, with seed %d", SEED).isEqualTo(theirs.byWatch);
     }

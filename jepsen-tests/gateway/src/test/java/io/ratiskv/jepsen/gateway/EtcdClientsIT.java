@@ -131,8 +131,6 @@ class EtcdClientsIT {
                 kv/txn {}
                 lease/grant {"ID":77,"TTL":"600"}
                 lease/grant {"ID":"77","TTL":600}
-                lease/grant {"ID":78,"TTL":1}
-                lease/revoke {"ID":78}
                 lease/keepalive {"ID":"77"}
                 lease/keepalive {"ID":"79"}
                 lease/timetolive {"ID":79}
@@ -150,6 +148,7 @@ class EtcdClientsIT {
                 kv/deleterange {"key":"ag==","prev_kv":true}
                 lease/revoke {"ID":77}
                 auth/authenticate {"name":"root","password":"secret"}
+                lease/grant {"ID":78,"TTL":1}
                 """;
         for (String request : requests.lines().toList()) {
             String[] parts = (request + " ").split(" ", 2);
@@ -158,6 +157,10 @@ class EtcdClientsIT {
             assertThat(post(gateway.url(), parts[0], parts[1], comparesCode))
                     .as(request)
                     .isEqualTo(post(etcd.url(), parts[0], parts[1], comparesCode));
+        }
+        // The lease with the shortest TTL must not expire during another test.
+        for (String url : List.of(gateway.url(), etcd.url())) {
+            post(url, "lease/revoke", "{\"ID\":78}", true);
         }
     }
 

@@ -352,7 +352,8 @@ class HttpApiIT {
     void a_caller_that_is_too_late_commits_nothing() {
         define("late", "{'backoff': {'first': 0.001, 'max': 0.001, 'multiplier': 1}}");
         db.queues().send(Message.to("late"));
-        String receipt = receive(api, "late", "{'timeout': 0.5}").at("/messages/0/receipt");
+        String receipt = receive(api, "late", "{}").at("/messages/0/receipt");
+        api.ok("POST /v1/receipts/" + receipt + "/extend", "{'timeout': 0.001}");
         assertThat(receive(other, "late", "{'wait': 60}").at("/messages/0/deliveries"))
                 .isEqualTo("2");
 
@@ -455,6 +456,7 @@ class HttpApiIT {
         String send = "POST /v1/queues/unknown/messages";
         member.process().pause();
         try {
+            await("the member to stop", member.process()::isStopped);
             CompletableFuture<RestClient.Response> read = api.start("GET /v1/keys/any", "");
             RestClient.Response write = api.call(send, "{'body': ''}", KEY, "unknown");
 

@@ -351,8 +351,9 @@ class SecuredGatewayIT {
 
     @Test
     void every_failed_login_gets_the_same_error_and_is_audited() {
+        addUser("forgetful");
         for (String wrong : List.of(
-                login("ann", "wrong"),
+                login("forgetful", "wrong"),
                 login("ann", ""),
                 login("", "x"),
                 login("nobody", PASSWORD),
@@ -363,7 +364,7 @@ class SecuredGatewayIT {
         assertThat(anonymous.call(GRPC, PUT, "key: 'team/audited'", "token", token("ann")))
                 .contains(SUCCESS);
 
-        awaitAudited("refused.jsonl", "\"user\":\"ann\"", "\"login\"");
+        awaitAudited("refused.jsonl", "\"user\":\"forgetful\"", "\"login\"");
         awaitAudited("refused.jsonl", "unknown_users", "nobody");
         awaitAudited("audit.jsonl", "\"user\":\"ann\"", "\"via\":\"" + member.id(), "team/audited");
     }

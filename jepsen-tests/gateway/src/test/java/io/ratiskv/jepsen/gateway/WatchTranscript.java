@@ -32,13 +32,22 @@ final class WatchTranscript implements AutoCloseable {
         return response;
     }
 
-    /** Reads all events up to the current revision, as a progress response guarantees, and returns that revision. */
-    long catchUp() {
-        return ask(
-                        WatchRequest.newBuilder().setProgressRequest(WatchProgressRequest.getDefaultInstance()),
-                        response -> response.getWatchId() == -1 && !response.getCreated())
-                .getHeader()
-                .getRevision();
+    /**
+     * Reads all events up to the revision, as a progress response guarantees, and returns that response's revision. Like
+     * etcd, the gateway does not answer while a watch is behind, so the request may have to be repeated.
+     */
+    long catchUp(long revision) {
+        Runnable ask = () -> stream.send(WatchRequest.newBuilder()
+                .setProgressRequest(WatchProgressRequest.getDefaultInstance())
+                .build());
+        ask.run();
+        WatchResponse response = record(stream.next(ask));
+        while (response.getWatchId() != -1
+                || response.getCreated()
+                || response.getHeader().getRevision() < revision) {
+            response = record(stream.next(ask));
+        }
+        return response.getHeader().getRevision();
     }
 
     /** Reads until this transcript has as many lines as the other. */
@@ -53,7 +62,10 @@ final class WatchTranscript implements AutoCloseable {
     }
 
     private WatchResponse next() {
-        WatchResponse response = stream.next();
+        return record(stream.next());
+    }
+
+    private WatchResponse record(WatchResponse response) {
         List<String> lines = new ArrayList<>();
         if (response.getCreated() && !response.getCanceled() && startsEarlier) {
             // The gateway reports the revision before the start, and etcd the latest.
