@@ -8,8 +8,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Limits the memory of the revisions that a client's watches have received only in part. Without it, a large revision
- * would be buffered once for every watch. The watch that began first may exceed the limit, so one always completes. The
- * others discard their parts, and receive the revision again one at a time.
+ * would be buffered once for every watch. Beyond the limit, watches discard their parts, and receive the revision again
+ * one at a time. The watch that began first and the one whose turn it is may exceed the limit, so they complete.
  *
  * <p>Thread: network.
  */
@@ -29,7 +29,9 @@ final class IncompleteRevisions {
         }
         Long before = buffered.put(watch, bytes);
         total += bytes - (before == null ? 0 : before);
-        return total <= BYTES_MAX || buffered.keySet().iterator().next().equals(watch);
+        return total <= BYTES_MAX
+                || watch.equals(hasTurn)
+                || buffered.keySet().iterator().next().equals(watch);
     }
 
     /** Resumes the watch when it is its turn, which lasts until the watch is removed or has completed a revision. */
@@ -49,7 +51,7 @@ final class IncompleteRevisions {
     }
 
     private void passTurn() {
-        if (hasTurn == null && !waiting.isEmpty() && total < BYTES_MAX / 2) {
+        if (hasTurn == null && !waiting.isEmpty()) {
             hasTurn = waiting.iterator().next();
             waiting.remove(hasTurn);
             hasTurn.takeTurn();
