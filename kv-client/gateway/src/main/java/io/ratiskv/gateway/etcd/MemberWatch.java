@@ -7,6 +7,8 @@ import io.ratiskv.client.WatchItem;
 import io.ratiskv.client.WatchListener;
 import io.ratiskv.gateway.call.BusyException;
 import io.ratiskv.gateway.call.Call;
+import io.ratiskv.gateway.rpc.EtcdError;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -24,6 +26,9 @@ final class MemberWatch {
     /** An estimate of the objects of a decoded event and its task, beyond the size of its response. */
     private static final int EVENT_OVERHEAD_BYTES = 256;
 
+    /** A watch whose member does not respond must not keep the other paused watches waiting. */
+    private static final Duration TURN_MAX = Duration.ofSeconds(1);
+
     private final WatchClients.Slot slot;
     private final WatchBacklog backlog;
     private final Call call;
@@ -32,7 +37,8 @@ final class MemberWatch {
     private final Runnable whenDue = this::due;
     private Watch watch;
     private @Nullable WatchHandle handle;
-    private boolean hasTurn;
+    private @Nullable Long turnTimer;
+    private boolean wasPaused;
     private boolean closed;
 
     private MemberWatch(
@@ -74,19 +80,23 @@ final class MemberWatch {
         @Override
         public void told(WatchItem item) {
             if (!(item instanceof WatchItem.Changes changes)) {
-                later(() -> deliver(item));
+                later(() -> items.accept(item));
                 return;
             }
             long bytes = WatchResponses.size(changes.events())
                     + (long) changes.events().size() * EVENT_OVERHEAD_BYTES;
-            if (!backlog.tryAdd(bytes)) {
+            if (!backlog.tryAdd(slot.user(), bytes)) {
                 refused = changes.revision();
                 // This closes the watch at once, without waiting for the busy event loop.
                 throw new BusyException("the backlog of watch events is full");
             }
             call.context().runOnContext(ignored -> {
-                runUnlessClosed(() -> deliver(item));
-                backlog.remove(bytes);
+                try {
+                    endTurn();
+                    runUnlessClosed(() -> items.accept(item));
+                } finally {
+                    backlog.remove(slot.user(), bytes);
+                }
             });
         }
 
@@ -97,23 +107,27 @@ final class MemberWatch {
         }
     }
 
-    private void deliver(WatchItem item) {
-        endTurn();
-        items.accept(item);
-    }
-
     private void pause(long nextRevision) {
         closeAtMember();
+        wasPaused = true;
         watch = watch.from(nextRevision);
-        backlog.await(whenDue);
+        backlog.await(slot.user(), whenDue);
+    }
+
+    /** Returns whether the watch has ever had to drop events in order to read them again. */
+    boolean wasPaused() {
+        return wasPaused;
     }
 
     /** Thread: any. */
     private void due() {
         call.context().runOnContext(ignored -> {
-            hasTurn = true;
+            turnTimer = call.context().owner().setTimer(TURN_MAX.toMillis(), id -> endTurn());
             if (closed) {
                 endTurn();
+            } else if (call.hasTokenEnded()) {
+                // No member had this watch, so none could end it when its user was disabled.
+                fail(EtcdError.STOPPED.because(call.whyStopped()));
             } else {
                 start();
             }
@@ -121,8 +135,9 @@ final class MemberWatch {
     }
 
     private void endTurn() {
-        if (hasTurn) {
-            hasTurn = false;
+        if (turnTimer != null) {
+            call.context().owner().cancelTimer(turnTimer);
+            turnTimer = null;
             backlog.reopened();
         }
     }
@@ -154,7 +169,7 @@ final class MemberWatch {
 
     void close() {
         closed = true;
-        backlog.cancel(whenDue);
+        backlog.cancel(slot.user(), whenDue);
         closeAtMember();
     }
 

@@ -55,6 +55,10 @@ public final class WatchClients {
             return shard.client;
         }
 
+        String user() {
+            return user;
+        }
+
         WatchBacklog backlog() {
             return backlog;
         }

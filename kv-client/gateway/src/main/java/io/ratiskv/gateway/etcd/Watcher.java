@@ -13,6 +13,7 @@ import io.ratiskv.gateway.wire.WatchWire.WatchCreateRequest;
 import io.ratiskv.gateway.wire.WatchWire.WatchCreateRequest.FilterType;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -104,9 +105,16 @@ final class Watcher {
                 // A member does not wait for a revision, so the watch starts now and drops the earlier events.
                 openFrom(0);
             } else if (failure instanceof CompactedException compacted
+                    && revision == 0
+                    && compacted.oldestRevision() < start
+                    && position < start) {
+                // Only revisions before the start are gone, which the watch would have dropped.
+                resume();
+            } else if (failure instanceof CompactedException compacted
                     && compacted.oldestRevision() == start
                     && position < start
-                    && mayStartCompacted) {
+                    && mayStartCompacted
+                    && !Objects.requireNonNull(open).wasPaused()) {
                 startAtCompactedRevision(compacted);
             } else {
                 open = null;

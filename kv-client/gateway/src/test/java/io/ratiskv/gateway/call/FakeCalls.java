@@ -18,12 +18,14 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Consumer;
 
 /** Authenticated calls without connections. The test's thread is their event loop, and their timers never expire. */
 public final class FakeCalls {
     final MemoryBudget budget = new MemoryBudget(16 << 20);
     private final Queue<Handler<?>> tasks = new ConcurrentLinkedQueue<>();
     private final IdentityHashMap<HttpServerResponse, Handler<?>> closeHandlers = new IdentityHashMap<>();
+    private final IdentityHashMap<Caller, Object> whenInvalid = new IdentityHashMap<>();
     private final Vertx vertx = returning(Vertx.class, Map.of("setTimer", 1L, "cancelTimer", true));
     private final Context context = fake(
             Context.class,
@@ -47,7 +49,12 @@ public final class FakeCalls {
             }
             return self;
         });
-        Caller caller = returning(Caller.class, Map.of("user", user, "client", client));
+        Caller plain = returning(Caller.class, Map.of("user", user, "client", client));
+        Caller caller = fake(
+                Caller.class,
+                (self, method, arguments) -> method.getName().equals("onInvalid")
+                        ? whenInvalid.put((Caller) self, arguments[0])
+                        : method.invoke(plain, arguments));
         Call call = new Call(
                 returning(
                         HttpServerRequest.class,
@@ -63,6 +70,11 @@ public final class FakeCalls {
         closeHandlers.get(call.request().response()).handle(null);
     }
 
+    @SuppressWarnings("unchecked") // the argument of Caller.onInvalid
+    public void endToken(Call call) {
+        ((Consumer<Caller.Invalid>) whenInvalid.get(call.caller())).accept(Caller.Invalid.TOKEN);
+    }
+
     /** Runs the tasks of the event loop until there are none. */
     public void runTasks() {
         while (!tasks.isEmpty()) {
@@ -71,7 +83,7 @@ public final class FakeCalls {
     }
 
     /** Methods that are not in the map return null. */
-    private static <T> T returning(Class<T> type, Map<String, Object> byMethod) {
+    public static <T> T returning(Class<T> type, Map<String, Object> byMethod) {
         return fake(type, (self, method, arguments) -> byMethod.get(method.getName()));
     }
 

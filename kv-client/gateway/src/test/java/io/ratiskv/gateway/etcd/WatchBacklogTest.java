@@ -8,31 +8,33 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class WatchBacklogTest {
-    private final WatchBacklog backlog = new WatchBacklog(100);
+    private static final long LIMIT = 2560;
+
+    private final WatchBacklog backlog = new WatchBacklog(LIMIT);
     private final List<Integer> reopened = new ArrayList<>();
 
     @Test
     void a_revision_of_any_size_is_accepted_until_the_backlog_is_full() {
-        assertThat(backlog.tryAdd(99)).isTrue();
-        assertThat(backlog.tryAdd(1000)).isTrue();
-        assertThat(backlog.tryAdd(1)).isFalse();
+        assertThat(backlog.tryAdd("ann", LIMIT - 1)).isTrue();
+        assertThat(backlog.tryAdd("ann", 10 * LIMIT)).isTrue();
+        assertThat(backlog.tryAdd("ann", 1)).isFalse();
 
-        backlog.remove(1000);
+        backlog.remove("ann", 10 * LIMIT);
 
-        assertThat(backlog.tryAdd(1)).isTrue();
+        assertThat(backlog.tryAdd("ann", 1)).isTrue();
     }
 
     @Test
     void paused_watches_reopen_in_order_and_a_few_at_a_time_once_half_of_the_backlog_is_free() {
-        backlog.tryAdd(100);
+        backlog.tryAdd("ann", LIMIT);
         Runnable closed = () -> reopened.add(-1);
-        backlog.await(closed);
-        IntStream.range(0, 100).forEach(i -> backlog.await(() -> reopened.add(i)));
-        backlog.cancel(closed);
+        backlog.await("ann", closed);
+        IntStream.range(0, 100).forEach(i -> backlog.await("ann", () -> reopened.add(i)));
+        backlog.cancel("ann", closed);
 
-        backlog.remove(50);
+        backlog.remove("ann", LIMIT / 2);
         assertThat(reopened).isEmpty();
-        backlog.remove(1);
+        backlog.remove("ann", 1);
         assertThat(reopened).hasSize(WatchBacklog.REOPENING_MAX);
         backlog.reopened();
 
@@ -40,5 +42,18 @@ class WatchBacklogTest {
                 .isEqualTo(IntStream.rangeClosed(0, WatchBacklog.REOPENING_MAX)
                         .boxed()
                         .toList());
+    }
+
+    @Test
+    void another_user_gets_a_few_events_through_a_full_backlog_and_does_not_queue_behind_all_paused_watches() {
+        backlog.tryAdd("ann", LIMIT);
+        IntStream.range(0, 100).forEach(i -> backlog.await("ann", () -> reopened.add(i)));
+
+        assertThat(backlog.tryAdd("bob", 10)).isTrue();
+        assertThat(backlog.tryAdd("bob", 1)).isFalse();
+        backlog.await("bob", () -> reopened.add(-1));
+        backlog.remove("ann", LIMIT);
+
+        assertThat(reopened).startsWith(0, -1, 1);
     }
 }
