@@ -352,8 +352,7 @@ class HttpApiIT {
     void a_caller_that_is_too_late_commits_nothing() {
         define("late", "{'backoff': {'first': 0.001, 'max': 0.001, 'multiplier': 1}}");
         db.queues().send(Message.to("late"));
-        String receipt = receive(api, "late", "{}").at("/messages/0/receipt");
-        api.ok("POST /v1/receipts/" + receipt + "/extend", "{'timeout': 0.001}");
+        String receipt = receive(api, "late", "{'timeout': 4}").at("/messages/0/receipt");
         assertThat(receive(other, "late", "{'wait': 60}").at("/messages/0/deliveries"))
                 .isEqualTo("2");
 
