@@ -23,6 +23,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A watch resumes automatically after member and connection failures, and delivers nothing twice. */
 class WatchResumptionTest extends TwoMembers {
@@ -51,9 +52,10 @@ class WatchResumptionTest extends TwoMembers {
         }
     }
 
-    @Test
-    void watches_receive_a_large_revision_in_turn_if_it_does_not_fit_into_memory_for_all_of_them()
-            throws InterruptedException {
+    /** @param stalled 1 if the member sends nothing more to the first watch that has its turn */
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void watches_receive_a_large_revision_in_turn_if_it_does_not_fit_into_memory_for_all_of_them(int stalled) {
         int watches = 6;
         int parts = 10;
         String value = "v".repeat(500_000);
@@ -64,36 +66,47 @@ class WatchResumptionTest extends TwoMembers {
                 .revision();
         db.put("k", "small");
         AtomicInteger opened = new AtomicInteger();
-        CompletableFuture<Boolean> lastParts = new CompletableFuture<Boolean>().orTimeout(1, TimeUnit.MINUTES);
+        AtomicReference<Thread> firstTurn = new AtomicReference<>();
+        CompletableFuture<Boolean> reopened = new CompletableFuture<Boolean>().orTimeout(30, TimeUnit.SECONDS);
         for (FakeMember member : List.of(one, two)) {
             member.watches().frames(1, 1).script(frame -> {
                 if (frame.getKind() == WatchResponse.Kind.CREATED) {
-                    opened.incrementAndGet();
-                }
-                if (frame.getEventsCount() > 0 && !frame.getMore()) {
-                    lastParts.join();
+                    if (opened.incrementAndGet() == watches + 1) {
+                        firstTurn.set(Thread.currentThread());
+                        reopened.complete(true);
+                    }
+                } else if (stalled == 1 && Thread.currentThread().equals(firstTurn.get())) {
+                    return Fate.STALL;
+                } else if (!frame.getMore()) {
+                    // No watch completes until one has had to discard its parts.
+                    reopened.join();
                 }
                 return Fate.SEND;
             });
         }
         List<WatchStream> streams = IntStream.range(0, watches)
-                .mapToObj(i -> db.watch(Watch.prefix("k").from(large)))
+                .mapToObj(i -> db.watch(Watch.prefix("k").from(large).progressEvery(Duration.ofHours(1))))
                 .toList();
 
-        await("a watch to discard its parts")
-                .atMost(Duration.ofSeconds(30))
-                .until(() -> opened.get() >= watches
-                        && one.watches().open() + two.watches().open() < watches);
-        lastParts.complete(true);
+        List<CompletableFuture<List<WatchItem>>> results = streams.stream()
+                .map(stream -> CompletableFuture.supplyAsync(() -> firstTwo(stream), task -> new Thread(task).start()))
+                .toList();
 
-        for (WatchStream stream : streams) {
-            try (stream) {
-                List<WatchItem> items = next(stream, 2);
-                assertThat(items).map(WatchItem::revision).containsExactly(large, large + 1);
-                assertThat(((WatchItem.Changes) items.get(0)).events()).hasSize(parts);
-            }
+        await().atMost(Duration.ofSeconds(30))
+                .until(() -> results.stream().filter(CompletableFuture::isDone).count() >= watches - stalled);
+        for (var result : results.stream().filter(CompletableFuture::isDone).toList()) {
+            assertThat(result.join()).map(WatchItem::revision).containsExactly(large, large + 1);
+            assertThat(((WatchItem.Changes) result.join().get(0)).events()).hasSize(parts);
         }
-        assertThat(opened).hasValueGreaterThan(watches);
+    }
+
+    private static List<WatchItem> firstTwo(WatchStream stream) {
+        try (stream) {
+            return next(stream, 2);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new AssertionError(e);
+        }
     }
 
     @Test

@@ -30,11 +30,11 @@ final class IncompleteRevisions {
         Long before = buffered.put(watch, bytes);
         total += bytes - (before == null ? 0 : before);
         return total <= BYTES_MAX
-                || watch.equals(hasTurn)
+                || hasTurn(watch)
                 || buffered.keySet().iterator().next().equals(watch);
     }
 
-    /** Resumes the watch when it is its turn, which lasts until the watch is removed or has completed a revision. */
+    /** Resumes the watch when it is its turn, which lasts at most until it has completed a revision. */
     void await(ResumingWatch watch) {
         waiting.add(watch);
         passTurn();
@@ -44,10 +44,18 @@ final class IncompleteRevisions {
         Long before = buffered.remove(watch);
         total -= before == null ? 0 : before;
         waiting.remove(watch);
-        if (watch.equals(hasTurn)) {
+        endTurn(watch);
+    }
+
+    boolean hasTurn(ResumingWatch watch) {
+        return watch.equals(hasTurn);
+    }
+
+    void endTurn(ResumingWatch watch) {
+        if (hasTurn(watch)) {
             hasTurn = null;
+            passTurn();
         }
-        passTurn();
     }
 
     private void passTurn() {

@@ -42,6 +42,8 @@ final class ResumingWatch implements WatchAttempt.Observer, WatchCall.Source {
     private static final int WRONG_CLUSTER_ROUNDS = 20;
     // Consumed bytes are reported at a quarter of the window, or after this time without incoming data.
     private static final long CREDIT_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+    // A watch whose member is silent for this long must not keep those of other members waiting for their turn.
+    private static final long TURN_SILENCE_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     private final Network network;
     private final WatchCall call;
@@ -244,6 +246,19 @@ final class ResumingWatch implements WatchAttempt.Observer, WatchCall.Source {
     /** Resumes a watch that had to discard an incomplete revision. */
     void takeTurn() {
         wakeIn(0, this::attempt);
+        checkTurnLater();
+    }
+
+    private void checkTurnLater() {
+        network.loop().schedule(this::checkTurn, TURN_SILENCE_NANOS, TimeUnit.NANOSECONDS);
+    }
+
+    private void checkTurn() {
+        if (current == null || current.idleNanos() > TURN_SILENCE_NANOS) {
+            incomplete.endTurn(this);
+        } else if (incomplete.hasTurn(this)) {
+            checkTurnLater();
+        }
     }
 
     private void opened(WatchAttempt attempt) {
