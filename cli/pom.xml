@@ -93,7 +93,7 @@
         </dependency>
         <dependency><groupId>io.micrometer</groupId><artifactId>micrometer-registry-prometheus</artifactId></dependency>
         <!-- The registry has it in runtime scope, which kvctl.classpath omits. Keep the version that Micrometer uses. -->
-        <dependency><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-exposition-textformats</artifactId><version>1.7.0</version></dependency>
+        <dependency><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-exposition-textformats</artifactId><version>1.10.0</version></dependency>
         <!-- Started as processes by 'kvctl up', never imported. -->
         <dependency><groupId>io.ratiskv</groupId><artifactId>ratis-kv-server</artifactId><scope>runtime</scope></dependency>
         <!-- Without its libraries, which must stay out of the other class paths. They are copied below. -->
