@@ -96,6 +96,7 @@
         <!-- Test dependencies. -->
         <!-- true: tests keep their data on disk, even if there is enough free memory. -->
         <tests.on-disk>false</tests.on-disk>
+        <!-- jqwik 1.9 runs on the platform of JUnit 5. -->
         <junit.version>5.14.5</junit.version>
         <!-- 1.9.3 is the last version under the plain EPL-2.0. -->
         <jqwik.version>1.9.3</jqwik.version>
@@ -138,19 +139,22 @@
         <jmh.version>1.37</jmh.version>
         <palantir-java-format.version>2.103.0</palantir-java-format.version>
 
-        <!-- Tests that start server processes or take long carry this tag and run in `verify`, not in `test`. -->
-        <slow.tags>slow</slow.tags>
-        <!-- Soaks and fault campaigns: only by name, ./check faults. -->
-        <soak.tags>soak</soak.tags>
+        <!-- The basic tier of tests. The profiles "extended" and "faults" select the others; see CONTRIBUTING.md. -->
+        <tests.tier>basic</tests.tier>
+        <unit.tags>!extended &amp; !soak</unit.tags>
+        <integration.tags>smoke &amp; !soak</integration.tags>
+        <!-- Modules that only repeat the tests of another module with other libraries have no tests in the basic tier. -->
+        <repeated-tests.skip>true</repeated-tests.skip>
         <!-- A test that hangs prints all threads' stacks and fails; a JVM of tests that still does not end is killed. -->
         <test.timeout>10 m</test.timeout>
         <test.jvm.seconds>1500</test.jvm.seconds>
         <!-- Test JVMs are short-lived, so the optimizing compiler and the parallel collector do not pay off. -->
         <test.jvm>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</test.jvm>
         <argLine>${test.jvm}</argLine>
-        <!-- The profile "quick" unbinds what has these phases. -->
+        <!-- Profiles bind and unbind executions through these phases. -->
         <test-jar.phase>package</test-jar.phase>
-        <javadoc.phase>verify</javadoc.phase>
+        <javadoc.phase>none</javadoc.phase>
+        <archives.phase>none</archives.phase>
     </properties>
 
     <dependencyManagement>
@@ -269,7 +273,7 @@
                     <configuration><skipSource>${maven.deploy.skip}</skipSource></configuration>
                     <executions>
                         <execution>
-                            <phase>verify</phase>
+                            <phase>${javadoc.phase}</phase>
                             <goals><goal>jar-no-fork</goal></goals>
                         </execution>
                     </executions>
@@ -327,50 +331,14 @@
                     <groupId>org.apache.maven.plugins</groupId>
                     <artifactId>maven-compiler-plugin</artifactId>
                     <version>3.14.1</version>
-                    <configuration>
-                        <release>${maven.compiler.release}</release>
-                        <showWarnings>true</showWarnings>
-                        <failOnWarning>${warnings.fail}</failOnWarning>
-                        <compilerArgs>
-                            <arg>-Xlint:all,-processing,-serial,-classfile,-options,-try</arg>
-                            <arg>-XDcompilePolicy=simple</arg>
-                            <arg>--should-stop=ifError=FLOW</arg>
-                            <arg>-Xplugin:ErrorProne -Xep:NullAway:ERROR ${errorprone.args}</arg>
-                        </compilerArgs>
-                        <annotationProcessorPaths>
-                            <path>
-                                <groupId>com.google.errorprone</groupId>
-                                <artifactId>error_prone_core</artifactId>
-                                <version>${errorprone.version}</version>
-                            </path>
-                            <path>
-                                <groupId>com.uber.nullaway</groupId>
-                                <artifactId>nullaway</artifactId>
-                                <version>${nullaway.version}</version>
-                            </path>
-                        </annotationProcessorPaths>
-                    </configuration>
-                    <executions>
-                        <execution>
-                            <!-- Tests may pass null on purpose. -->
-                            <id>default-testCompile</id>
-                            <configuration>
-                                <compilerArgs combine.self="override">
-                                    <arg>-Xlint:all,-processing,-serial,-classfile,-options,-try</arg>
-                                    <arg>-XDcompilePolicy=simple</arg>
-                                    <arg>--should-stop=ifError=FLOW</arg>
-                                    <arg>-Xplugin:ErrorProne -Xep:NullAway:OFF ${errorprone.args}</arg>
-                                </compilerArgs>
-                            </configuration>
-                        </execution>
-                    </executions>
                 </plugin>
                 <plugin>
                     <groupId>org.apache.maven.plugins</groupId>
                     <artifactId>maven-surefire-plugin</artifactId>
                     <version>3.6.1</version>
                     <configuration>
-                        <excludedGroups>${slow.tags},${soak.tags}</excludedGroups>
+                        <groups>${unit.tags}</groups>
+                        <systemPropertyVariables><tests.tier>${tests.tier}</tests.tier></systemPropertyVariables>
                         <trimStackTrace>false</trimStackTrace>
                         <forkedProcessTimeoutInSeconds>${test.jvm.seconds}</forkedProcessTimeoutInSeconds>
                         <properties>
@@ -386,7 +354,8 @@
                     <artifactId>maven-failsafe-plugin</artifactId>
                     <version>3.6.1</version>
                     <configuration>
-                        <excludedGroups>${soak.tags}</excludedGroups>
+                        <groups>${integration.tags}</groups>
+                        <systemPropertyVariables><tests.tier>${tests.tier}</tests.tier></systemPropertyVariables>
                         <trimStackTrace>false</trimStackTrace>
                         <forkedProcessTimeoutInSeconds>${test.jvm.seconds}</forkedProcessTimeoutInSeconds>
                         <properties>
@@ -404,6 +373,24 @@
                             </goals>
                         </execution>
                     </executions>
+                </plugin>
+                <plugin>
+                    <groupId>com.diffplug.spotless</groupId>
+                    <artifactId>spotless-maven-plugin</artifactId>
+                    <version>3.11.0</version>
+                    <configuration>
+                        <java>
+                            <includes>
+                                <include>src/*/java/**/*.java</include>
+                                <!-- Sources that the Boot 3 and Boot 4 modules share, outside the directories of both. -->
+                                <include>kv-client/applications/src/*/java/**/*.java</include>
+                            </includes>
+                            <palantirJavaFormat>
+                                <version>${palantir-java-format.version}</version>
+                            </palantirJavaFormat>
+                            <removeUnusedImports/>
+                        </java>
+                    </configuration>
                 </plugin>
             </plugins>
         </pluginManagement>
@@ -427,30 +414,9 @@
                     </execution>
                 </executions>
             </plugin>
-            <plugin>
-                <groupId>com.diffplug.spotless</groupId>
-                <artifactId>spotless-maven-plugin</artifactId>
-                <version>3.11.0</version>
-                <configuration>
-                    <java>
-                        <includes>
-                            <include>src/*/java/**/*.java</include>
-                            <!-- Sources that the Boot 3 and Boot 4 modules share, outside the directories of both. -->
-                            <include>kv-client/applications/src/*/java/**/*.java</include>
-                        </includes>
-                        <palantirJavaFormat>
-                            <version>${palantir-java-format.version}</version>
-                        </palantirJavaFormat>
-                        <removeUnusedImports/>
-                    </java>
-                </configuration>
-                <executions>
-                    <execution>
-                        <phase>validate</phase>
-                        <goals><goal>check</goal></goals>
-                    </execution>
-                </executions>
-            </plugin>
+            <!-- In every module, so that no integration test is left without a command. -->
+            <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-failsafe-plugin</artifactId></plugin>
+            <plugin><groupId>com.diffplug.spotless</groupId><artifactId>spotless-maven-plugin</artifactId></plugin>
         </plugins>
     </build>
 
@@ -468,8 +434,8 @@
             </dependencies>
         </profile>
         <profile>
-            <!-- -Dquick builds the product only: no static checks and no tests. -Dquick=fixtures also compiles the test classes that
-                 other modules use. The output goes to target/quick, so a later "verify" never takes unchecked classes as up to date. -->
+            <!-- -Dquick builds the product without its tests, into target/quick. -Dquick=fixtures also compiles the test classes that
+                 other modules use. -->
             <id>quick</id>
             <activation>
                 <property><name>quick</name></property>
@@ -479,7 +445,7 @@
             <properties>
                 <fixtures.phase>none</fixtures.phase>
                 <test-jar.phase>none</test-jar.phase>
-                <javadoc.phase>none</javadoc.phase>
+                <archives.phase>package</archives.phase>
             </properties>
             <build>
                 <directory>${project.basedir}/target/quick</directory>
@@ -493,16 +459,14 @@
                         <plugin>
                             <groupId>org.apache.maven.plugins</groupId>
                             <artifactId>maven-compiler-plugin</artifactId>
-                            <configuration combine.self="override"><release>${maven.compiler.release}</release></configuration>
                             <executions>
                                 <execution>
                                     <id>default-testCompile</id>
                                     <phase>${fixtures.phase}</phase>
-                                    <configuration combine.self="override">
+                                    <configuration>
                                         <testExcludes>
                                             <exclude>**/*Test.java</exclude>
                                             <exclude>**/*IT.java</exclude>
-                                            <exclude>**/*Properties.java</exclude>
                                         </testExcludes>
                                     </configuration>
                                 </execution>
@@ -526,11 +490,6 @@
                         <artifactId>maven-enforcer-plugin</artifactId>
                         <executions><execution><id>build-tools</id><phase>none</phase></execution></executions>
                     </plugin>
-                    <plugin>
-                        <groupId>com.diffplug.spotless</groupId>
-                        <artifactId>spotless-maven-plugin</artifactId>
-                        <executions><execution><id>default</id><phase>none</phase></execution></executions>
-                    </plugin>
                 </plugins>
             </build>
         </profile>
@@ -540,6 +499,100 @@
             <properties>
                 <fixtures.phase>test-compile</fixtures.phase>
                 <test-jar.phase>package</test-jar.phase>
+            </properties>
+        </profile>
+        <profile>
+            <!-- -Pextended: static checks, Javadoc, release archives, and the tests that the basic tier leaves out. -->
+            <id>extended</id>
+            <activation><file><exists>${basedir}/target/${quick.except}</exists></file></activation>
+            <properties>
+                <tests.tier>extended</tests.tier>
+                <unit.tags>extended &amp; !soak</unit.tags>
+                <integration.tags>(!smoke | each-server) &amp; !soak</integration.tags>
+                <repeated-tests.skip>false</repeated-tests.skip>
+                <javadoc.phase>verify</javadoc.phase>
+                <archives.phase>package</archives.phase>
+            </properties>
+            <build>
+                <!-- Its own directory, or the compiler would take the unchecked classes of another build as up to date. -->
+                <directory>${project.basedir}/target/extended</directory>
+                <pluginManagement>
+                    <plugins>
+                        <plugin>
+                            <groupId>org.apache.maven.plugins</groupId>
+                            <artifactId>maven-compiler-plugin</artifactId>
+                            <configuration>
+                                <showWarnings>true</showWarnings>
+                                <failOnWarning>${warnings.fail}</failOnWarning>
+                                <compilerArgs>
+                                    <arg>-Xlint:all,-processing,-serial,-classfile,-options,-try</arg>
+                                    <arg>-XDcompilePolicy=simple</arg>
+                                    <arg>--should-stop=ifError=FLOW</arg>
+                                    <arg>-Xplugin:ErrorProne -Xep:NullAway:ERROR ${errorprone.args}</arg>
+                                </compilerArgs>
+                                <annotationProcessorPaths>
+                                    <path>
+                                        <groupId>com.google.errorprone</groupId>
+                                        <artifactId>error_prone_core</artifactId>
+                                        <version>${errorprone.version}</version>
+                                    </path>
+                                    <path>
+                                        <groupId>com.uber.nullaway</groupId>
+                                        <artifactId>nullaway</artifactId>
+                                        <version>${nullaway.version}</version>
+                                    </path>
+                                </annotationProcessorPaths>
+                            </configuration>
+                            <executions>
+                                <execution>
+                                    <!-- Tests may pass null on purpose. -->
+                                    <id>default-testCompile</id>
+                                    <configuration>
+                                        <compilerArgs combine.self="override">
+                                            <arg>-Xlint:all,-processing,-serial,-classfile,-options,-try</arg>
+                                            <arg>-XDcompilePolicy=simple</arg>
+                                            <arg>--should-stop=ifError=FLOW</arg>
+                                            <arg>-Xplugin:ErrorProne -Xep:NullAway:OFF ${errorprone.args}</arg>
+                                        </compilerArgs>
+                                    </configuration>
+                                </execution>
+                            </executions>
+                        </plugin>
+                    </plugins>
+                </pluginManagement>
+                <plugins>
+                    <plugin>
+                        <groupId>com.diffplug.spotless</groupId>
+                        <artifactId>spotless-maven-plugin</artifactId>
+                        <executions>
+                            <execution>
+                                <phase>validate</phase>
+                                <goals><goal>check</goal></goals>
+                            </execution>
+                        </executions>
+                    </plugin>
+                </plugins>
+            </build>
+        </profile>
+        <profile>
+            <!-- -Dtests.tier=all: the tests of the basic and the extended tier in one run. -->
+            <id>both-tiers</id>
+            <activation><property><name>tests.tier</name><value>all</value></property></activation>
+            <properties>
+                <unit.tags>!soak</unit.tags>
+                <integration.tags>!soak</integration.tags>
+                <repeated-tests.skip>false</repeated-tests.skip>
+                <archives.phase>package</archives.phase>
+            </properties>
+        </profile>
+        <profile>
+            <!-- An integration test that is named on the command line runs in whichever of the two tiers it is. -->
+            <id>named-test</id>
+            <activation><property><name>it.test</name></property></activation>
+            <properties>
+                <tests.tier>all</tests.tier>
+                <integration.tags>!soak</integration.tags>
+                <repeated-tests.skip>false</repeated-tests.skip>
             </properties>
         </profile>
         <profile>
@@ -553,10 +606,12 @@
             </properties>
         </profile>
         <profile>
-            <!-- ./check faults: soaks and fault campaigns as well. -->
+            <!-- -Pfaults: the soak tests. ./check faults also separates those that need the machine to themselves. -->
             <id>faults</id>
             <properties>
-                <soak.tags>no-test-has-this-tag</soak.tags>
+                <tests.tier>all</tests.tier>
+                <unit.tags>soak</unit.tags>
+                <integration.tags>soak</integration.tags>
                 <!-- Long ones write more than memory can hold. -->
                 <tests.on-disk>true</tests.on-disk>
                 <test.timeout>2 h</test.timeout>
@@ -568,6 +623,7 @@
             <id>release</id>
             <properties>
                 <javadoc.phase>verify</javadoc.phase>
+                <archives.phase>package</archives.phase>
             </properties>
             <build>
                 <plugins>

@@ -11,6 +11,11 @@
     <artifactId>jepsen-tests</artifactId>
     <name>jepsen-tests</name>
     <description>Real members as processes, real faults, checked histories.</description>
+    <properties>
+        <!-- Members mostly wait for each other, so it takes two concurrent tests to use two cores. -->
+        <jepsen.forks>2</jepsen.forks>
+    </properties>
+
     <dependencies>
         <dependency><groupId>io.ratiskv</groupId><artifactId>kv-client</artifactId></dependency>
         <!-- Direct use of the wire protocol: the fault proxy reads frames, and some requests go to a specific member. -->
@@ -64,8 +69,7 @@
                 <groupId>org.apache.maven.plugins</groupId>
                 <artifactId>maven-failsafe-plugin</artifactId>
                 <configuration>
-                    <!-- Members mostly wait for each other, so it takes two concurrent tests to use two cores. -->
-                    <forkCount>2</forkCount>
+                    <forkCount>${jepsen.forks}</forkCount>
                     <systemPropertyVariables>
                         <!-- Each fork uses its own ports. Without the digit, Maven treats this as an unset property. -->
                         <jepsen.fork>0${surefire.forkNumber}</jepsen.fork>

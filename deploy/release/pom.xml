@@ -44,7 +44,7 @@
                 <executions>
                     <execution>
                         <id>lay-out</id>
-                        <phase>package</phase>
+                        <phase>${archives.phase}</phase>
                         <goals><goal>exec</goal></goals>
                         <configuration>
                             <executable>${java.home}/bin/java</executable>
@@ -70,7 +70,7 @@
                 <executions>
                     <execution>
                         <id>archives</id>
-                        <phase>package</phase>
+                        <phase>${archives.phase}</phase>
                         <goals><goal>single</goal></goals>
                         <configuration>
                             <descriptors><descriptor>src/assembly/archives.xml</descriptor></descriptors>
@@ -96,7 +96,7 @@
                 <executions>
                     <execution>
                         <id>debian-package</id>
-                        <phase>package</phase>
+                        <phase>${archives.phase}</phase>
                         <goals><goal>jdeb</goal></goals>
                         <configuration>
                             <name>ratis-kv</name>
@@ -197,7 +197,7 @@
                 <executions>
                     <execution>
                         <id>checksums</id>
-                        <phase>package</phase>
+                        <phase>${archives.phase}</phase>
                         <goals><goal>files</goal></goals>
                         <configuration>
                             <fileSets>

@@ -52,7 +52,7 @@
                 <artifactId>maven-failsafe-plugin</artifactId>
                 <configuration>
                     <!-- Shading moves the base directory to that of the reduced POM. -->
-                    <workingDirectory>${project.build.directory}/..</workingDirectory>
+                    <workingDirectory>${project.basedir}</workingDirectory>
                 </configuration>
             </plugin>
             <!-- Jackson is shaded and relocated, so that an application may use any version of it. -->

@@ -73,7 +73,7 @@
                     <!-- These tests mostly wait for databases and members, and half of the modules wait for this one. -->
                     <forkCount>2</forkCount>
                     <!-- Shading moves the base directory to that of the reduced POM. -->
-                    <workingDirectory>${project.build.directory}/..</workingDirectory>
+                    <workingDirectory>${project.basedir}</workingDirectory>
                     <systemPropertyVariables>
                         <!-- Each fork uses its own ports. Without the digit, Maven treats this as an unset property. -->
                         <server.fork>0${surefire.forkNumber}</server.fork>

@@ -25,6 +25,10 @@
         <protobuf.version>3.25.8</protobuf.version>
         <!-- The servers of FrameworksIT. The other Boot version has the rest; -Ddatabases=POSTGRESQL,MYSQL,MARIADB runs all. -->
         <databases>MYSQL</databases>
+        <!-- The basic tier runs these tests on Boot 4 only, so the extended tier runs all of them here. -->
+        <maven.test.skip>${repeated-tests.skip}</maven.test.skip>
+        <unit.tags>!soak</unit.tags>
+        <integration.tags>!soak</integration.tags>
     </properties>
 
     <dependencyManagement>

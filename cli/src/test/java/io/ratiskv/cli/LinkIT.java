@@ -21,13 +21,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code kvctl link run} between two secured clusters with their own authorities, and the permissions of the manual. */
-@Tag("slow")
 final class LinkIT {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final int MESSAGES = 400;

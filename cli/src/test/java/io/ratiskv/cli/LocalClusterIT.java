@@ -21,7 +21,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests local clusters with the launcher script, real member processes and real data. */
-@Tag("slow")
 final class LocalClusterIT {
     private static final String ZONES = "/META-INF/resources/webjars/moment-timezone/0.6.0/data/meta/latest.json";
 

@@ -18,13 +18,11 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer.OrderAnnotation;
 import org.junit.jupiter.api.Order;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs commands as processes against one real member, and kills them, signals them or takes away their resources. */
-@Tag("slow")
 @TestMethodOrder(OrderAnnotation.class)
 final class OneMemberIT {
     private static final int TERMINATED = 128 + 15;

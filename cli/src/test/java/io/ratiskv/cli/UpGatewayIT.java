@@ -14,12 +14,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests how {@code up}, {@code kill} and {@code down} treat the gateways of a local cluster. */
-@Tag("slow")
 final class UpGatewayIT {
     @TempDir
     Path directory;

@@ -11,12 +11,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Stops a watch that runs in a process of its own, over a store in its memory. */
-@Tag("slow")
 final class WatchSignalIT {
     @TempDir
     Path directory;

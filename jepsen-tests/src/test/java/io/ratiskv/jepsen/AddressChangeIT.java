@@ -34,7 +34,7 @@ class AddressChangeIT {
      */
     @Test
     void a_candidate_reaches_a_voter_that_has_moved() {
-        Hosts.unavailable().ifPresent(RequiredTools::missing);
+        RequiredTools.require(Hosts.unavailable());
         // With the default election timeouts, a busy machine is less likely to move leadership between the steps.
         underLoad(
                 ClusterSpec.named("moved-voter")
@@ -69,7 +69,7 @@ class AddressChangeIT {
     @Test
     @Tag("soak")
     void the_cluster_recovers_from_every_kind_of_address_change_in_network_namespaces() {
-        Hosts.unavailable().ifPresent(RequiredTools::missing);
+        RequiredTools.require(Hosts.unavailable());
         underLoad(Scenario.spec("address-change-hosts").hosts(), (cluster, operator) -> injectEveryKind(cluster));
     }
 

@@ -41,7 +41,7 @@ class ClusterPowerCutsIT {
 
     @Test
     void whatever_filled_a_member_and_whenever_the_power_goes_the_cluster_has_what_it_acknowledged() throws Exception {
-        NativeCode.unavailable().ifPresent(RequiredTools::missing);
+        RequiredTools.require(NativeCode.unavailable());
         ServerProcess.endLeftOver(directory);
         Directories.delete(directory);
         Path disks = Files.createDirectories(directory.resolve("disks"));

@@ -4,7 +4,6 @@ import static io.ratiskv.jepsen.Scenario.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.ratiskv.client.KvClient;
 import io.ratiskv.client.KvException;
@@ -15,6 +14,7 @@ import io.ratiskv.jepsen.cluster.ClusterSpec;
 import io.ratiskv.jepsen.cluster.LocalCluster;
 import io.ratiskv.jepsen.cluster.Member;
 import io.ratiskv.jepsen.fault.SmallDisk;
+import io.ratiskv.server.fakes.RequiredTools;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -100,7 +100,7 @@ class DiskFullIT {
     private static SmallDisk disk(String name) {
         Optional<SmallDisk> disk =
                 SmallDisk.mount(Path.of("target/jepsen-disks", name).toAbsolutePath(), DISK_MIB);
-        assumeTrue(disk.isPresent(), "this user may not mount a small disk");
+        RequiredTools.require(disk.isPresent(), "this user may not mount a small disk");
         return disk.orElseThrow();
     }
 

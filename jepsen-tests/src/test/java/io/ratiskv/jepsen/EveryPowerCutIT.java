@@ -45,7 +45,7 @@ class EveryPowerCutIT {
 
     @Test
     void whenever_the_power_goes_a_member_finds_again_what_it_has_promised() throws Exception {
-        NativeCode.unavailable().ifPresent(RequiredTools::missing);
+        RequiredTools.require(NativeCode.unavailable());
         ServerProcess.endLeftOver(directory);
         Directories.delete(directory);
         Path disk = Files.createDirectories(directory.resolve("disk"));

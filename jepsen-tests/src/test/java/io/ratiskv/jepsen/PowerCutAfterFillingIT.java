@@ -39,7 +39,7 @@ class PowerCutAfterFillingIT {
 
     @Test
     void whatever_filled_a_member_it_has_what_it_acknowledged_after_a_power_cut() throws IOException {
-        NativeCode.unavailable().ifPresent(RequiredTools::missing);
+        RequiredTools.require(NativeCode.unavailable());
         long start = System.nanoTime();
         try (LocalCluster cluster = LocalCluster.start(Scenario.spec("power-cut-after-filling")
                         .diskRecords()

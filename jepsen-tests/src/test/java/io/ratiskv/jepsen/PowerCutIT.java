@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 class PowerCutIT {
     @Test
     void entries_that_a_crash_left_unsynced_are_durable_once_the_next_life_counts_them() {
-        NativeCode.unavailable().ifPresent(RequiredTools::missing);
+        RequiredTools.require(NativeCode.unavailable());
         try (LocalCluster cluster = LocalCluster.start(
                         Scenario.spec("power-cut-after-crash").members(1).diskFaults());
                 Scenario scenario = new Scenario()) {

@@ -22,7 +22,7 @@ class RejectedConnectionsIT {
 
     @Test
     void a_follower_whose_connections_are_refused_does_not_depose_the_leader() {
-        Hosts.unavailable().ifPresent(RequiredTools::missing);
+        RequiredTools.require(Hosts.unavailable());
         try (LocalCluster cluster =
                         LocalCluster.start(Scenario.spec("rejected-connections").hosts());
                 Scenario scenario = new Scenario()) {

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 class SlowDiskIT {
     @Test
     void a_leader_whose_disk_the_others_wait_for_becomes_a_follower() {
-        NativeCode.unavailable().ifPresent(RequiredTools::missing);
+        RequiredTools.require(NativeCode.unavailable());
         try (LocalCluster cluster =
                         LocalCluster.start(Scenario.spec("slow-disk").diskFaults());
                 Scenario scenario = new Scenario()) {

@@ -4,7 +4,6 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.ratiskv.client.AsyncKv;
 import io.ratiskv.client.KvClient;
@@ -17,6 +16,7 @@ import io.ratiskv.jepsen.cluster.Member;
 import io.ratiskv.jepsen.fault.SmallDisk;
 import io.ratiskv.jepsen.load.Load;
 import io.ratiskv.jepsen.workload.Clients;
+import io.ratiskv.server.fakes.RequiredTools;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -248,7 +248,7 @@ class SpaceIT {
     private static SmallDisk disk(String name) {
         Optional<SmallDisk> disk =
                 SmallDisk.mount(Path.of("target/jepsen-disks", name).toAbsolutePath(), DISK_MIB);
-        assumeTrue(disk.isPresent(), "this user may not mount a small disk");
+        RequiredTools.require(disk.isPresent(), "this user may not mount a small disk");
         return disk.orElseThrow();
     }
 

@@ -5,11 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ratiskv.client.fake.FakeMember;
 import io.ratiskv.client.fake.FakeStore;
 import java.time.Duration;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A watch whose connection breaks repeatedly. */
-@Tag("slow")
 class WatchDisconnectsIT {
     @Test
     void a_thousand_disconnects_in_a_row_lose_nothing_and_leave_nothing() throws InterruptedException {

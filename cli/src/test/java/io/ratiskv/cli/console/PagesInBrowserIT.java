@@ -28,12 +28,10 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The console's pages in a real browser, over a store in memory. */
-@Tag("slow")
 final class PagesInBrowserIT {
     private static final int TAB = 9;
     private static final int ENTER = 13;

@@ -36,7 +36,6 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer.OrderAnnotation;
 import org.junit.jupiter.api.Order;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
@@ -45,7 +44,6 @@ import org.junit.jupiter.api.io.TempDir;
  * Checks that the series used by alerts and the dashboard change in the situations they are meant to detect. Runs three
  * members in this JVM.
  */
-@Tag("slow")
 @TestMethodOrder(OrderAnnotation.class)
 final class MetricsInUseIT {
     private static final Duration SOON = Duration.ofMinutes(2);

@@ -10,12 +10,14 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("extended")
 class HostsTest {
     @BeforeEach
     void needsRoot() {
-        Hosts.unavailable().ifPresent(RequiredTools::missing);
+        RequiredTools.require(Hosts.unavailable());
     }
 
     @Test
@@ -40,7 +42,7 @@ class HostsTest {
 
     @Test
     void frames_are_late_or_come_twice_while_that_is_requested() {
-        Links.unavailable().ifPresent(RequiredTools::missing);
+        RequiredTools.require(Links.unavailable());
         try (Hosts hosts = Hosts.up(2, false)) {
             Host one = hosts.all().get(0);
             Host two = hosts.all().get(1);

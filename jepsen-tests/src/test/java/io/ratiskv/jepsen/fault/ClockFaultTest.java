@@ -7,9 +7,11 @@ import io.ratiskv.server.fakes.RequiredTools;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("extended")
 class ClockFaultTest {
     private static final long SECOND = 1_000_000_000L;
 
@@ -53,7 +55,7 @@ class ClockFaultTest {
     }
 
     private ClockFault clock() {
-        NativeCode.unavailable().ifPresent(RequiredTools::missing);
+        RequiredTools.require(NativeCode.unavailable());
         return new ClockFault(directory.resolve("clock"));
     }
 

@@ -8,9 +8,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("extended")
 class DiskFaultTest {
     @TempDir
     Path directory;
@@ -20,7 +22,7 @@ class DiskFaultTest {
 
     @BeforeEach
     void needsACompiler() throws IOException {
-        NativeCode.unavailable().ifPresent(RequiredTools::missing);
+        RequiredTools.require(NativeCode.unavailable());
         Path data = Files.createDirectory(directory.resolve("data"));
         file = data.resolve("log");
         disk = new DiskFault(directory, data);

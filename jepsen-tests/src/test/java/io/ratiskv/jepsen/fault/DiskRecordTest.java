@@ -12,9 +12,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("extended")
 class DiskRecordTest {
     private static final int SYNCS_AMID_RENAMES = 200;
     /** The names stand still for long enough to be read twice. */
@@ -28,7 +30,7 @@ class DiskRecordTest {
 
     @BeforeEach
     void needsACompiler() throws IOException {
-        NativeCode.unavailable().ifPresent(RequiredTools::missing);
+        RequiredTools.require(NativeCode.unavailable());
         data = Files.createDirectory(directory.resolve("data"));
         file = data.resolve("log");
     }

@@ -36,7 +36,7 @@ enum DatabaseTarget {
         if (!product.isAvailable()) {
             // Maven's summary shows only the number of skipped tests.
             System.err.println("The tests on " + product + " are skipped: " + product.unavailableMessage());
-            RequiredTools.missing(product.unavailableMessage());
         }
+        RequiredTools.require(product.isAvailable(), product.unavailableMessage());
     }
 }

@@ -21,12 +21,14 @@ import net.jqwik.api.Arbitraries;
 import net.jqwik.api.Arbitrary;
 import net.jqwik.api.Combinators;
 import net.jqwik.api.ForAll;
+import net.jqwik.api.Group;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 import net.jqwik.api.RandomDistribution;
 import net.jqwik.api.Tuple;
 import net.jqwik.api.lifecycle.AfterContainer;
 import net.jqwik.api.lifecycle.BeforeContainer;
+import net.jqwik.api.lifecycle.BeforeProperty;
 import net.jqwik.api.statistics.Statistics;
 import org.springframework.util.FileSystemUtils;
 
@@ -184,26 +186,50 @@ final class JdbcEquivalenceIT {
                 .withSizeDistribution(RandomDistribution.uniform());
     }
 
-    @Property(tries = 300, seed = "20261226")
-    void a_program_leaves_the_same_rows_on_postgresql_or_is_refused(
-            @ForAll("programs") List<Step> program, @ForAll Ending ending) throws Exception {
-        compare(DatabaseTarget.POSTGRESQL, program, ending);
+    // A server starts before its property: a skip inside the property would only discard one try.
+    @Group
+    final class OnPostgresql {
+        @BeforeProperty
+        void start() throws Exception {
+            use(DatabaseTarget.POSTGRESQL);
+        }
+
+        @Property(tries = 300, seed = "20261226")
+        void a_program_leaves_the_same_rows_or_is_refused(@ForAll("programs") List<Step> program, @ForAll Ending ending)
+                throws Exception {
+            compare(program, ending);
+        }
     }
 
-    @Property(tries = 300, seed = "20261228")
-    void a_program_leaves_the_same_rows_on_mysql_or_is_refused(
-            @ForAll("programs") List<Step> program, @ForAll Ending ending) throws Exception {
-        compare(DatabaseTarget.MYSQL, program, ending);
+    @Group
+    final class OnMysql {
+        @BeforeProperty
+        void start() throws Exception {
+            use(DatabaseTarget.MYSQL);
+        }
+
+        @Property(tries = 300, seed = "20261228")
+        void a_program_leaves_the_same_rows_or_is_refused(@ForAll("programs") List<Step> program, @ForAll Ending ending)
+                throws Exception {
+            compare(program, ending);
+        }
     }
 
-    @Property(tries = 300, seed = "20261229")
-    void a_program_leaves_the_same_rows_on_mariadb_or_is_refused(
-            @ForAll("programs") List<Step> program, @ForAll Ending ending) throws Exception {
-        compare(DatabaseTarget.MARIADB, program, ending);
+    @Group
+    final class OnMariadb {
+        @BeforeProperty
+        void start() throws Exception {
+            use(DatabaseTarget.MARIADB);
+        }
+
+        @Property(tries = 300, seed = "20261229")
+        void a_program_leaves_the_same_rows_or_is_refused(@ForAll("programs") List<Step> program, @ForAll Ending ending)
+                throws Exception {
+            compare(program, ending);
+        }
     }
 
-    private static void compare(DatabaseTarget server, List<Step> program, Ending ending) throws Exception {
-        use(server);
+    private static void compare(List<Step> program, Ending ending) throws Exception {
         for (Map.Entry<String, HikariDataSource> pool : POOLS.entrySet()) {
             String tenant = isPostgres() ? "tenant" : pool.getKey() + "_tenant";
             Databases.execute(pool.getValue(), "DELETE FROM item", "DELETE FROM " + tenant + ".item");

@@ -46,7 +46,7 @@ class CommitBudgetTest {
     private long index;
 
     @Test
-    @Tag("slow")
+    @Tag("extended")
     void a_commit_near_the_bound_ends_alike_with_the_changes_in_memory_and_after_a_restart() {
         // The most that writes can visit: all keys that may be deleted, and again those that were put in between.
         int putAgain = WRITES_MAX - 3;

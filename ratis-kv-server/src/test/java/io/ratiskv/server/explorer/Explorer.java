@@ -57,8 +57,7 @@ final class Explorer {
                 Seed %d, logs in %s. Schedule:
                 %s
                 Timing varies, so this command repeats the seed for five minutes:
-                ./mvnw -Pfaults -pl ratis-kv-server -am verify -Dgroups=soak -Dit.test=RaftExplorerIT \
-                -Dfailsafe.failIfNoSpecifiedTests=false -Dexplorer.seed=%d -Dexplorer.repeat=true -Dexplorer.seconds=300
+                ./check faults RaftExplorerIT -Dexplorer.seed=%d -Dexplorer.repeat=true -Dexplorer.seconds=300
                 """.formatted(failure.getMessage(), seed, logs.toAbsolutePath(), schedule, seed);
     }
 

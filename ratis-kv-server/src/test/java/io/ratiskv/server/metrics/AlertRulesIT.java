@@ -14,7 +14,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.yaml.snakeyaml.Yaml;
 
 /** The shipped alerts in incidents, as Prometheus itself evaluates them. */
-@Tag("slow")
 class AlertRulesIT {
     static final Path INCIDENTS = Path.of("src", "test", "resources", "monitoring");
 

@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * indefinitely; only its commits are rejected. Calls and responses get lost. Signals and commands arrive between any
  * two of these events.
  */
-final class TransitionsProperties {
+final class TransitionsPropertiesTest {
     private static final String SIGNAL = "approved";
     private static final ByteString BODY = ByteString.copyFromUtf8("Ann");
     private static final List<Command> INPUTS =
