@@ -121,10 +121,6 @@
             <plugin>
                 <groupId>org.apache.maven.plugins</groupId>
                 <artifactId>maven-javadoc-plugin</artifactId>
-                <configuration>
-                    <!-- Internal. -->
-                    <excludePackageNames>io.ratiskv.client.backup:io.ratiskv.client.connection:io.ratiskv.client.internal:io.ratiskv.client.internal.*</excludePackageNames>
-                </configuration>
             </plugin>
         </plugins>
     </build>

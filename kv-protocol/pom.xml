@@ -31,7 +31,7 @@
                 <artifactId>maven-jar-plugin</artifactId>
                 <executions>
                     <execution>
-                        <!-- Tests of client and server take their certificates from it. -->
+                        <!-- Certificates and the comparison with releases, for the tests of other modules. -->
                         <phase>${test-jar.phase}</phase>
                         <goals><goal>test-jar</goal></goals>
                     </execution>

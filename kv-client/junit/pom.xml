@@ -126,4 +126,18 @@
             </plugin>
         </plugins>
     </build>
+
+    <profiles>
+        <profile>
+            <id>test-libraries</id>
+            <activation><property><name>quick</name><value>!true</value></property></activation>
+            <dependencies>
+                <!-- The comparison with releases. -->
+                <dependency>
+                    <groupId>io.ratiskv</groupId><artifactId>kv-protocol</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope>
+                    <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+                </dependency>
+            </dependencies>
+        </profile>
+    </profiles>
 </project>

@@ -22,6 +22,11 @@
         <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
         <!-- Only BridgeMeters needs it. -->
         <dependency><groupId>io.micrometer</groupId><artifactId>micrometer-core</artifactId><optional>true</optional></dependency>
+        <!-- The comparison with releases. -->
+        <dependency>
+            <groupId>io.ratiskv</groupId><artifactId>kv-protocol</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope>
+            <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+        </dependency>
     </dependencies>
 
     <build>

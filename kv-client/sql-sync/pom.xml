@@ -32,6 +32,11 @@
         <dependency><groupId>org.mariadb.jdbc</groupId><artifactId>mariadb-java-client</artifactId><version>${mariadb-driver.version}</version><scope>test</scope></dependency>
         <dependency><groupId>com.mysql</groupId><artifactId>mysql-connector-j</artifactId><version>${mysql-driver.version}</version><scope>test</scope></dependency>
         <dependency><groupId>com.zaxxer</groupId><artifactId>HikariCP</artifactId><version>${hikaricp.version}</version><scope>test</scope></dependency>
+        <!-- The comparison with releases. -->
+        <dependency>
+            <groupId>io.ratiskv</groupId><artifactId>kv-protocol</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope>
+            <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+        </dependency>
     </dependencies>
 
     <build>
