@@ -212,6 +212,11 @@
             <dependencies>
                 <!-- Provides the data directories of tests. -->
                 <dependency><groupId>io.ratiskv</groupId><artifactId>ratis-kv-server</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
+                <!-- The comparison with releases. -->
+                <dependency>
+                    <groupId>io.ratiskv</groupId><artifactId>kv-protocol</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope>
+                    <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+                </dependency>
                 <!-- The in-memory store. -->
                 <dependency>
                     <groupId>io.ratiskv</groupId><artifactId>kv-client</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope>
