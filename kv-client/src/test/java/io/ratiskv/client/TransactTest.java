@@ -2,7 +2,6 @@ package io.ratiskv.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.ratiskv.client.fake.FakeMember;
 import io.ratiskv.client.fake.FakeMember.Action;
@@ -86,43 +85,6 @@ class TransactTest {
         assertThat(committed.value()).isEqualTo(11);
         assertThat(committed.attempts()).isEqualTo(2);
         assertThat(db.get("n").orElseThrow().modRevision()).isEqualTo(committed.revision());
-    }
-
-    @Test
-    void when_time_is_up_the_conflict_names_the_key() {
-        KvException failure;
-        do {
-            failure = conflictForASecond(() -> {});
-            // On a machine that stands still the time may be over during a commit.
-        } while (failure instanceof OutcomeUnknownException);
-
-        assertThat(failure).isInstanceOfSatisfying(ConflictException.class, e -> {
-            assertThat(e.key()).isEqualTo(Bytes.of("n"));
-            assertThat(e.outcome()).isEqualTo(Outcome.NOT_APPLIED);
-            assertThat(e.retryable()).isTrue();
-        });
-    }
-
-    @Test
-    void no_attempt_begins_so_late_that_the_deadline_would_cut_its_commit_off() {
-        List<Long> begunNanos = new ArrayList<>();
-
-        conflictForASecond(() -> begunNanos.add(System.nanoTime()));
-
-        assertThat(Duration.ofNanos(begunNanos.get(begunNanos.size() - 1) - begunNanos.get(0)))
-                .isLessThan(Duration.ofMillis(910));
-    }
-
-    private KvException conflictForASecond(Runnable atEachAttempt) {
-        db.put("n", "0");
-        return catchThrowableOfType(
-                KvException.class,
-                () -> db.withDeadline(Duration.ofSeconds(1)).transact(tx -> {
-                    atEachAttempt.run();
-                    increment(tx);
-                    // Another one's write, every time.
-                    return db.put("n", "0");
-                }));
     }
 
     @Test

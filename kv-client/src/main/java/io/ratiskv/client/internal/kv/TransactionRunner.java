@@ -18,6 +18,8 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.LongConsumer;
+import java.util.function.LongSupplier;
 
 /** Runs a transaction's body until it commits, or the deadline of all attempts together has passed. */
 public final class TransactionRunner<T> {
@@ -26,19 +28,32 @@ public final class TransactionRunner<T> {
     private final Cluster cluster;
     private final CallOptions options;
     private final TransactionBody<T> body;
+    private final LongSupplier clock;
+    private final LongConsumer park;
     private final long endNanos;
 
     public TransactionRunner(Cluster cluster, CallOptions options, TransactionBody<T> body) {
+        this(cluster, options, body, System::nanoTime, LockSupport::parkNanos);
+    }
+
+    /**
+     * @param clock monotonic nanoseconds
+     * @param park blocks for the given nanoseconds
+     */
+    TransactionRunner(
+            Cluster cluster, CallOptions options, TransactionBody<T> body, LongSupplier clock, LongConsumer park) {
         this.cluster = cluster;
         this.options = options;
         this.body = body;
-        this.endNanos = System.nanoTime() + options.deadline().toNanos();
+        this.clock = clock;
+        this.park = park;
+        this.endNanos = clock.getAsLong() + options.deadline().toNanos();
     }
 
     public Committed<T> run() {
         ConflictException lastConflict = null;
         for (int attempt = 1; ; attempt++) {
-            long begunNanos = System.nanoTime();
+            long begunNanos = clock.getAsLong();
             BufferedTransaction tx = new BufferedTransaction(this::read);
             RejectedException overtaken;
             try {
@@ -66,7 +81,7 @@ public final class TransactionRunner<T> {
             if (overtaken instanceof ConflictException conflict) {
                 lastConflict = conflict;
             }
-            backOff(attempt, System.nanoTime() - begunNanos, overtaken);
+            backOff(attempt, clock.getAsLong() - begunNanos, overtaken);
         }
     }
 
@@ -82,7 +97,7 @@ public final class TransactionRunner<T> {
     }
 
     private CallOptions remaining() {
-        long nanos = Math.max(Duration.ofMillis(1).toNanos(), endNanos - System.nanoTime());
+        long nanos = Math.max(Duration.ofMillis(1).toNanos(), endNanos - clock.getAsLong());
         return options.withDeadline(Duration.ofNanos(nanos)).withConsistency(Consistency.LINEARIZABLE);
     }
 
@@ -96,7 +111,7 @@ public final class TransactionRunner<T> {
         if (!hasTimeFor(nanos + attemptNanos)) {
             throw reason;
         }
-        LockSupport.parkNanos(nanos);
+        park.accept(nanos);
         if (Thread.currentThread().isInterrupted() || !hasTimeFor(attemptNanos)) {
             throw reason;
         }
@@ -104,6 +119,6 @@ public final class TransactionRunner<T> {
 
     /** An attempt that the deadline cuts off would turn a definite failure into an unknown outcome. */
     private boolean hasTimeFor(long nanos) {
-        return endNanos - System.nanoTime() > nanos + options.retryMarginNanos();
+        return endNanos - clock.getAsLong() > nanos + options.retryMarginNanos();
     }
 }

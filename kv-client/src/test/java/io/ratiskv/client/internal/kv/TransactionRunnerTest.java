@@ -1,0 +1,88 @@
+package io.ratiskv.client.internal.kv;
+
+import static io.ratiskv.client.fake.UntimedCluster.OPTIONS;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.ratiskv.client.Bytes;
+import io.ratiskv.client.ConflictException;
+import io.ratiskv.client.Outcome;
+import io.ratiskv.client.Put;
+import io.ratiskv.client.connection.Cluster;
+import io.ratiskv.client.fake.FakeMember;
+import io.ratiskv.client.fake.FakeStore;
+import io.ratiskv.client.fake.ManualClock;
+import io.ratiskv.client.fake.UntimedCluster;
+import java.time.Duration;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.LongConsumer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** When a transaction that always conflicts stops retrying, with a manual clock. */
+class TransactionRunnerTest {
+    private static final Duration DEADLINE = OPTIONS.deadline();
+    private static final Duration MARGIN = Duration.ofMillis(100);
+
+    private final FakeMember member = FakeMember.start(new FakeStore());
+    private final Cluster cluster = UntimedCluster.connect(member, 10);
+    private final ManualClock clock = new ManualClock();
+    private final AtomicInteger attempts = new AtomicInteger();
+
+    @AfterEach
+    void close() {
+        cluster.close(Duration.ZERO);
+        member.close();
+    }
+
+    @Test
+    void at_the_deadline_the_conflict_is_thrown_and_names_the_key() {
+        assertThatThrownBy(() -> conflict(DEADLINE.multipliedBy(2).dividedBy(7), this::park))
+                .isInstanceOfSatisfying(ConflictException.class, e -> {
+                    assertThat(e.key()).isEqualTo(Bytes.of("n"));
+                    assertThat(e.outcome()).isEqualTo(Outcome.NOT_APPLIED);
+                    assertThat(e.retryable()).isTrue();
+                });
+        assertThat(attempts).hasValue(3);
+    }
+
+    @Test
+    void no_attempt_begins_that_would_end_within_the_margin_before_the_deadline() {
+        Duration attempt = DEADLINE.minus(MARGIN).dividedBy(2);
+
+        assertThatThrownBy(() -> conflict(attempt, this::park)).isInstanceOf(ConflictException.class);
+
+        assertThat(attempts).hasValue(1);
+    }
+
+    @Test
+    void no_attempt_begins_after_a_backoff_that_overran_into_the_margin() {
+        Duration overrun = DEADLINE.minus(MARGIN);
+
+        assertThatThrownBy(() -> conflict(Duration.ZERO, nanos -> clock.advance(overrun)))
+                .isInstanceOf(ConflictException.class);
+
+        assertThat(attempts).hasValue(1);
+    }
+
+    private void park(long nanos) {
+        clock.advance(Duration.ofNanos(nanos));
+    }
+
+    /** Runs a transaction whose key is overwritten during every attempt. */
+    private void conflict(Duration attemptTime, LongConsumer park) {
+        new TransactionRunner<>(
+                        cluster,
+                        OPTIONS,
+                        tx -> {
+                            attempts.incrementAndGet();
+                            tx.get("n");
+                            tx.put("n", "1");
+                            clock.advance(attemptTime);
+                            return cluster.put(Put.of("n", "0"), OPTIONS).join();
+                        },
+                        clock::nanoTime,
+                        park)
+                .run();
+    }
+}
