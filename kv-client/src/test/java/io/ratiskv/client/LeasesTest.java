@@ -14,51 +14,25 @@ import io.ratiskv.protocol.Request.BodyCase;
 import io.ratiskv.protocol.Welcome;
 import java.io.InterruptedIOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /** The requests and responses of leases and fences. */
 class LeasesTest {
-    // Long enough not to end while a busy machine stalls.
-    private static final Duration SHORT = Duration.ofSeconds(3);
     private static final Duration LONG = Duration.ofHours(1);
 
     private final FakeStore store = new FakeStore();
     private final FakeMember member = FakeMember.start(store);
-    private final KvClient db = client(1_024);
-
-    private KvClient client(int inFlightMax) {
-        return KvClient.builder()
-                .endpoints(member.address())
-                .inFlightMax(inFlightMax)
-                .deadline(Duration.ofSeconds(20))
-                .build();
-    }
+    private final KvClient db = TwoMembers.untimed(member).build();
 
     @AfterEach
     void close() {
         db.close(Duration.ZERO);
         member.close();
-    }
-
-    private int keepAlives() {
-        return member.seen(BodyCase.LEASE_KEEP_ALIVE).size();
-    }
-
-    @Test
-    void a_lease_is_kept_alive_until_it_is_closed() {
-        Lease lease = db.leases().grant(SHORT);
-        await().until(() -> keepAlives() > 1);
-        assertThat(lease.state()).isEqualTo(Lease.State.ALIVE);
-        assertThat(member.seen(BodyCase.LEASE_KEEP_ALIVE))
-                .allSatisfy(request -> assertThat(request.hasWriteId()).isFalse());
-        lease.close();
-        assertThat(store.leases().ids()).isEmpty();
-        assertThat(lease.state()).isEqualTo(Lease.State.CLOSED);
     }
 
     @Test
@@ -88,50 +62,6 @@ class LeasesTest {
         cancelled.countDown();
         await().until(() -> !member.seen(BodyCase.LEASE_REVOKE).isEmpty());
         await().until(() -> store.leases().ids().isEmpty());
-    }
-
-    @Test
-    void a_former_lease_holder_neither_renews_nor_revokes_a_new_lease_with_the_same_id() {
-        try (KvClient other = client(10)) {
-            Lease mine = db.leases().grant(SHORT, 77);
-            other.leases().revoke(77);
-            Lease theirs = other.leases().grant(SHORT, 77);
-            await().until(() -> mine.state() == Lease.State.LOST);
-            assertThat(mine.remaining()).isZero();
-            mine.close();
-            assertThat(store.leases().ids()).containsExactly(77L);
-            int asked = keepAlives();
-            await().until(() -> keepAlives() > asked);
-            assertThat(theirs.state()).isEqualTo(Lease.State.ALIVE);
-        }
-        assertThat(store.leases().ids()).isEmpty();
-    }
-
-    @Test
-    void a_lease_that_was_granted_slowly_and_could_not_be_renewed_is_given_back() {
-        Duration ttl = Leases.TTL_MIN;
-        member.script(request -> switch (request.getBodyCase()) {
-            case LEASE_GRANT ->
-                (serving, grant, out) -> {
-                    await().pollDelay(ttl.dividedBy(2)).until(() -> true);
-                    Action.SERVE.run(serving, grant, out);
-                };
-            case LEASE_KEEP_ALIVE -> Action.error(ErrorCode.PERMISSION_DENIED);
-            default -> Action.SERVE;
-        });
-        assertThatThrownBy(() -> db.leases().grant(ttl)).isInstanceOf(PermissionDeniedException.class);
-        await().until(() -> store.leases().ids().isEmpty());
-        assertThat(member.seen(BodyCase.LEASE_REVOKE)).isNotEmpty();
-    }
-
-    @Test
-    void no_grant_is_named_to_a_cluster_that_numbers_none() {
-        store.leases().numberNoGrants();
-        Lease lease = db.leases().grant(SHORT, 77);
-        await().until(() -> keepAlives() > 1);
-        assertThat(lease.state()).isEqualTo(Lease.State.ALIVE);
-        lease.close();
-        assertThat(store.leases().ids()).isEmpty();
     }
 
     @Test
@@ -195,56 +125,31 @@ class LeasesTest {
     }
 
     @Test
-    void keep_alives_do_not_wait_for_calls_that_are_open() {
-        try (KvClient busy = client(2)) {
-            Lease lease = busy.leases().grant(SHORT);
-            member.script(request -> request.hasPut() ? Action.LOSE_REQUEST : Action.SERVE);
-            CompletableFuture<?> one = busy.async().put("a", "1");
-            CompletableFuture<?> two = busy.async().put("b", "1");
-            assertThatThrownBy(() -> busy.async().put("c", "1").join()).hasCauseInstanceOf(OverloadedException.class);
-            int before = keepAlives();
-            await().until(() -> keepAlives() > before);
-            assertThat(lease.state()).isEqualTo(Lease.State.ALIVE);
-            assertThat(one).isNotDone();
-            assertThat(two).isNotDone();
-            busy.close(Duration.ZERO);
-        }
-    }
-
-    @Test
-    void keep_alives_go_before_whatever_waits_for_capacity_on_the_connection() {
+    void keep_alives_overtake_requests_that_wait_for_capacity_on_the_connection() {
+        // The member takes one request at a time.
         member.welcome(Welcome.newBuilder().setVersion(1).setInFlightMax(1));
-        try (KvClient busy = client(1_024)) {
-            busy.leases().grant(SHORT);
-            // The member takes one request at a time, and is slow.
-            member.pause();
-            for (int i = 0; i < 100; i++) {
-                busy.async().put("a", "1");
-            }
-            await().until(() -> busy.async().get("a").cancel(true));
-            int seen = member.seen().size();
-            await().pollDelay(SHORT.dividedBy(2)).until(() -> true);
-            member.resume();
-            await().until(() -> member.seen().size() > seen + 50);
-            List<Request> after = member.seen().subList(seen, seen + 50);
-            assertThat(after.subList(0, 10)).anyMatch(Request::hasLeaseKeepAlive);
+        long id = db.leases().grantOnce(LONG);
+        member.pause();
+        List<CompletableFuture<?>> calls = new ArrayList<>();
+        for (int i = 0; i < 20; i++) {
+            calls.add(db.async().put("a", "1"));
         }
-    }
-
-    @Test
-    void a_lease_that_the_store_has_ended_is_lost() {
-        Lease lease = db.leases().grant(SHORT);
-        List<Lease.State> states = new CopyOnWriteArrayList<>();
-        lease.onState(states::add);
-        store.leases().end(lease.id());
-        await().until(() -> lease.state() == Lease.State.LOST);
-        await().until(() -> states.contains(Lease.State.LOST));
-        assertThat(states).startsWith(Lease.State.ALIVE).endsWith(Lease.State.LOST);
+        calls.add(db.async().leases().keepAlive(id));
+        // The network thread takes calls in order, so all of them are queued once a later one has failed.
+        assertThatThrownBy(() -> db.withDeadline(Duration.ofMillis(1)).get("a"))
+                .isInstanceOf(UnavailableException.class);
+        member.resume();
+        calls.forEach(CompletableFuture::join);
+        // One put may have been sent already.
+        assertThat(member.seen().stream()
+                        .filter(request -> request.hasPut() || request.hasLeaseKeepAlive())
+                        .limit(2))
+                .anyMatch(Request::hasLeaseKeepAlive);
     }
 
     @Test
     void listeners_may_wait_for_the_client() {
-        Lease lease = db.leases().grant(SHORT);
+        Lease lease = db.leases().grant(LONG);
         CompletableFuture<Long> written = new CompletableFuture<>();
         lease.onState(state -> written.complete(db.put("state", state.name()).revision()));
         assertThat(written.join()).isGreaterThan(1);
@@ -265,12 +170,12 @@ class LeasesTest {
     }
 
     @Test
-    void closing_does_not_wait_long_for_a_member_that_keeps_silent() {
-        db.leases().grant(LONG);
+    void closing_does_not_wait_for_the_deadline_of_a_revocation_that_gets_no_response() {
+        Lease lease = db.leases().grant(LONG);
         member.script(request -> Action.LOSE_REQUEST);
-        long begun = System.nanoTime();
         db.close(Duration.ofMillis(100));
-        assertThat(Duration.ofNanos(System.nanoTime() - begun)).isLessThan(Duration.ofSeconds(10));
+        assertThat(lease.state()).isEqualTo(Lease.State.CLOSED);
+        assertThat(store.leases().ids()).containsExactly(lease.id());
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.ratiskv.client;
 
 import io.ratiskv.client.fake.FakeMember;
 import io.ratiskv.client.fake.FakeStore;
+import io.ratiskv.client.fake.UntimedCluster;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -25,5 +26,16 @@ abstract class TwoMembers {
                 .endpoints(List.of(members).stream().map(FakeMember::address).toList())
                 .deadline(Duration.ofSeconds(20))
                 .attemptTimeout(Duration.ofMillis(500));
+    }
+
+    /**
+     * Has timeouts that outlast any test. A call that returns has not waited for one of them, so a test need not
+     * measure how long it took.
+     */
+    static KvClientBuilder untimed(FakeMember... members) {
+        return builder(members)
+                .deadline(UntimedCluster.TIMEOUT)
+                .attemptTimeout(UntimedCluster.TIMEOUT)
+                .connectTimeout(UntimedCluster.TIMEOUT);
     }
 }

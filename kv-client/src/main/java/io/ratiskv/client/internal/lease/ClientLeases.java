@@ -28,6 +28,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.LongSupplier;
 
 /** Implements {@link Leases} with blocking calls, and owns the client's {@link LeaseKeeper}. */
 public final class ClientLeases implements Leases {
@@ -42,9 +43,14 @@ public final class ClientLeases implements Leases {
     private final LeaseKeeper keeper;
 
     public ClientLeases(Cluster cluster, CallOptions options) {
+        this(cluster, options, ElapsedTime::nanoTime);
+    }
+
+    /** @param clock monotonic nanoseconds, by which leases are renewed and expire */
+    ClientLeases(Cluster cluster, CallOptions options, LongSupplier clock) {
         this.cluster = cluster;
         this.options = options;
-        this.keeper = new LeaseKeeper(new OfCluster(), ElapsedTime::nanoTime, new SplittableRandom());
+        this.keeper = new LeaseKeeper(new OfCluster(), clock, new SplittableRandom());
     }
 
     public static Duration checkedTtl(Duration ttl) {
