@@ -1,6 +1,7 @@
 package io.ratiskv.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ratiskv.client.fake.FakeMember;
@@ -81,15 +82,20 @@ class ThrottlingTest {
     }
 
     @Test
-    void while_the_client_may_ask_again_nothing_is_held_back() {
+    void rejections_that_a_retry_overcomes_do_not_throttle_later_calls() {
+        int calls = 90;
         AtomicInteger puts = new AtomicInteger();
         leader.script(request -> request.hasPut() && puts.getAndIncrement() % 2 == 0
                 ? Action.error(Error.newBuilder().setCode(ErrorCode.OVERLOADED).setRetryAfterMs(1))
                 : Action.SERVE);
         try (KvClient db = builder().build()) {
-            for (int i = 0; i < 90; i++) {
-                db.put("a", "1");
+            for (int i = 0; i < calls; i++) {
+                assertThatCode(() -> db.put("a", "1")).as("call %d", i).doesNotThrowAnyException();
             }
+            assertThat(leader.seen(BodyCase.PUT))
+                    .as("one rejection and one retry each")
+                    .hasSize(2 * calls);
+            assertThat(db.get("a").orElseThrow().version()).isEqualTo(calls);
         }
     }
 
