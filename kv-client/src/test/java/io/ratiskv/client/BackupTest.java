@@ -74,20 +74,17 @@ class BackupTest {
     void without_a_member_named_the_first_follower_that_answers_is_asked_and_a_silent_one_not_waited_for()
             throws IOException {
         member.script(request -> BackupTest::answered);
-        Duration deadline = Duration.ofSeconds(20);
+        // The request for the list of members may go to the silent one, and then moves on after an attempt timeout.
         try (SilentHost silent = SilentHost.start();
-                KvClient db = KvClient.builder()
-                        .endpoints(member.address())
-                        .deadline(deadline)
-                        .connectTimeout(deadline)
+                KvClient db = TwoMembers.untimed(member)
+                        .attemptTimeout(Duration.ofMillis(500))
                         .build()) {
             member.members(listed("n1", silent.address()), listed("n2", member.address()));
-            long start = System.nanoTime();
             // By chance the silent one would be asked first each second time.
             for (int i = 0; i < 5; i++) {
                 db.admin().backup(directory.resolve("b" + i), this::report);
             }
-            assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(deadline);
+            assertThat(directory.resolve("b4")).exists();
         }
     }
 

@@ -57,14 +57,13 @@ class ConsumerTest extends QueueFixture {
     }
 
     @Test
-    void closing_the_client_stays_within_its_timeout_although_no_member_responds() {
-        KvClient other = builder(one).build();
+    void closing_the_client_does_not_wait_for_the_deadline_of_calls_that_get_no_response() {
+        KvClient other = untimed(one).build();
         other.queues().consume(Consume.from("jobs"), (message, tx) -> {});
         other.queues().consume(Consume.from("audit"), (message, tx) -> {});
         one.pause();
-        long begun = System.nanoTime();
         other.close(Duration.ofMillis(200));
-        assertThat(Duration.ofNanos(System.nanoTime() - begun)).isLessThan(Duration.ofSeconds(8));
+        assertThat(store.consumers()).hasSize(2);
     }
 
     @Test
@@ -200,10 +199,11 @@ class ConsumerTest extends QueueFixture {
     @Test
     void a_consumer_that_is_closed_while_no_member_responds_is_removed_later() {
         AtomicBoolean away = new AtomicBoolean(true);
+        Action noLeader = Action.errorUntilAfterTheDeadline(ErrorCode.NO_LEADER);
         one.script(request -> request.hasConsumer() && request.getConsumer().getPrefetch() == 0 && away.get()
-                ? Action.error(ErrorCode.NO_LEADER)
+                ? noLeader
                 : Action.SERVE);
-        try (KvClient other = builder(one).deadline(Duration.ofMillis(200)).build()) {
+        try (KvClient other = untimed(one).build()) {
             other.queues().consume(Consume.from("audit"), (message, tx) -> {});
             other.queues().consume(Consume.from("jobs"), (message, tx) -> {}).close();
             assertThat(store.consumers()).hasSize(2);

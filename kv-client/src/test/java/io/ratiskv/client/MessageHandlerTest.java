@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.ratiskv.client.fake.FakeMember.Action;
 import io.ratiskv.protocol.CommitRequest;
+import io.ratiskv.protocol.ErrorCode;
 import io.ratiskv.protocol.Request;
 import io.ratiskv.protocol.Request.BodyCase;
 import io.ratiskv.protocol.SettleRequest;
@@ -22,6 +23,8 @@ import org.junit.jupiter.api.Test;
 
 /** Handlers and the effects of their messages, also over members and connections that fail. */
 class MessageHandlerTest extends QueueFixture {
+    private static final Action OUTCOME_UNKNOWN = Action.errorUntilAfterTheDeadline(ErrorCode.OUTCOME_UNKNOWN);
+
     private List<CommitRequest> commits() {
         return List.of(one, two).stream()
                 .flatMap(member -> member.seen(BodyCase.COMMIT).stream())
@@ -110,10 +113,14 @@ class MessageHandlerTest extends QueueFixture {
 
     @Test
     void an_effect_happens_once_if_the_outcome_of_its_commit_is_unknown() {
-        try (KvClient hasty = builder(one).deadline(Duration.ofMillis(300)).build()) {
-            one.next(BodyCase.COMMIT, Action.LOSE_ANSWER, Action.LOSE_ANSWER);
+        try (KvClient other = untimed(one).build()) {
+            Action appliedButUnknown = (member, request, out) -> {
+                member.serve(request);
+                OUTCOME_UNKNOWN.run(member, request, out);
+            };
+            one.next(BodyCase.COMMIT, appliedButUnknown, appliedButUnknown);
             send("a", "b");
-            hasty.queues().consume(Consume.from("jobs"), (message, tx) -> {
+            other.queues().consume(Consume.from("jobs"), (message, tx) -> {
                 handled.add(message.bodyText());
                 tx.put("effect/" + message.bodyText() + handled.size(), "1");
             });
@@ -125,13 +132,13 @@ class MessageHandlerTest extends QueueFixture {
 
     @Test
     void a_message_comes_again_if_its_commit_never_arrived() {
-        try (KvClient hasty = builder(one).deadline(Duration.ofMillis(300)).build()) {
+        try (KvClient other = untimed(one).build()) {
             AtomicInteger lost = new AtomicInteger();
             one.script(request -> request.hasCommit() && hasFirstToken(request) && lost.incrementAndGet() > 0
-                    ? Action.LOSE_REQUEST
+                    ? OUTCOME_UNKNOWN
                     : Action.SERVE);
             send("a");
-            hasty.queues().consume(Consume.from("jobs"), (message, tx) -> {
+            other.queues().consume(Consume.from("jobs"), (message, tx) -> {
                 handled.add(message.bodyText());
                 tx.put("effect/" + message.token(), "1");
             });
@@ -139,7 +146,7 @@ class MessageHandlerTest extends QueueFixture {
             assertThat(lost.get()).isPositive();
             assertThat(handled).containsExactly("a", "a");
             assertThat(db.range(Range.prefix("effect/")).entries()).hasSize(1);
-            assertThat(hasty.unresolved()).isEmpty();
+            assertThat(other.unresolved()).isEmpty();
         }
     }
 

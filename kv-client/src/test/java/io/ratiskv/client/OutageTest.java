@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.ratiskv.client.fake.FakeMember;
 import io.ratiskv.client.fake.FakeMember.Action;
 import io.ratiskv.client.fake.FakeStore;
+import io.ratiskv.protocol.ErrorCode;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -22,7 +23,6 @@ class OutageTest {
             .endpoints(member.address())
             .attemptTimeout(Duration.ofMillis(100))
             .build();
-    private final Kv hasty = db.withDeadline(Duration.ofMillis(300));
 
     @BeforeEach
     void fill() {
@@ -38,24 +38,26 @@ class OutageTest {
     }
 
     /** From the second page on. */
-    private void begin() {
+    private void begin(Action outage) {
         AtomicInteger pages = new AtomicInteger();
-        member.script(request -> pages.getAndIncrement() == 0 ? Action.SERVE : Action.LOSE_REQUEST);
+        member.script(request -> !request.hasRange() || pages.getAndIncrement() == 0 ? Action.SERVE : outage);
     }
 
     /** Calls that are made now fail, and so have all that were made before. */
-    private void endAfterADeadline() {
+    private void endAfterADeadline(Kv hasty) {
         assertThatThrownBy(() -> hasty.get("k1")).isInstanceOf(UnavailableException.class);
         member.script(request -> Action.SERVE);
     }
 
     @Test
     void a_scan_continues_if_it_was_over_before_the_next_page_was_wanted() {
-        begin();
+        // It must expire once, and yet suffice for each page on a busy machine.
+        Kv hasty = db.withDeadline(Duration.ofSeconds(2));
+        begin(Action.LOSE_REQUEST);
         long seen = hasty.scan(Range.all())
                 .peek(entry -> {
                     if (entry.keyText().equals("k0")) {
-                        endAfterADeadline();
+                        endAfterADeadline(hasty);
                     }
                 })
                 .count();
@@ -65,12 +67,12 @@ class OutageTest {
 
     @Test
     void paging_resumes_where_it_failed() {
-        begin();
-        Iterator<RangeResult> pages = hasty.pages(Range.all());
+        begin(Action.errorUntilAfterTheDeadline(ErrorCode.NO_LEADER));
+        Iterator<RangeResult> pages = db.pages(Range.all());
         int seen = pages.next().entries().size();
 
         assertThatThrownBy(pages::next).isInstanceOf(UnavailableException.class);
-        endAfterADeadline();
+        member.script(request -> Action.SERVE);
         while (pages.hasNext()) {
             seen += pages.next().entries().size();
         }

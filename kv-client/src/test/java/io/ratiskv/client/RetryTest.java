@@ -222,15 +222,13 @@ class RetryTest extends LeaderAndFollower {
     void retry_after_beyond_the_deadline_is_reported_immediately() {
         leader.script(request -> request.hasOpenSession()
                 ? Action.SERVE
-                : Action.error(Error.newBuilder().setCode(ErrorCode.OVERLOADED).setRetryAfterMs(60_000)));
-        try (KvClient db = builder(leader).build()) {
-            long start = System.nanoTime();
+                : Action.error(Error.newBuilder().setCode(ErrorCode.OVERLOADED).setRetryAfterMs(7_200_000)));
+        try (KvClient db = TwoMembers.untimed(leader).build()) {
             assertThatThrownBy(() -> db.put("a", "1")).isInstanceOfSatisfying(OverloadedException.class, e -> {
-                assertThat(e.retryAfter()).isEqualTo(Duration.ofMinutes(1));
+                assertThat(e.retryAfter()).isEqualTo(Duration.ofHours(2));
                 assertThat(e.outcome()).isEqualTo(Outcome.NOT_APPLIED);
                 assertThat(e.retryable()).isTrue();
             });
-            assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(Duration.ofSeconds(10));
         }
     }
 

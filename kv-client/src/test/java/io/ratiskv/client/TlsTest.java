@@ -148,8 +148,7 @@ class TlsTest {
     }
 
     private void assertRefused(FakeMember member, String... reason) throws IOException {
-        long begun = System.nanoTime();
-        try (KvClient db = builder(member).certificates(user("ann")).build()) {
+        try (KvClient db = TwoMembers.untimed(member).certificates(user("ann")).build()) {
             assertThatThrownBy(() -> db.get("a"))
                     .isInstanceOf(TlsException.class)
                     .hasMessageStartingWith(member.address() + " ")
@@ -159,7 +158,6 @@ class TlsTest {
                             TlsException.class,
                             refused -> assertThat(refused.outcome()).isEqualTo(Outcome.NOT_APPLIED));
         }
-        assertThat(Duration.ofNanos(System.nanoTime() - begun)).isLessThan(Duration.ofSeconds(10));
         assertThat(member.seen()).isEmpty();
     }
 

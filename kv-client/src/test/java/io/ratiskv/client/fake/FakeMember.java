@@ -92,6 +92,11 @@ public final class FakeMember implements AutoCloseable {
                     out, request, Response.newBuilder().setError(error).build());
         }
 
+        /** Asks for a retry after the longest deadline, so that the call fails without waiting for its deadline. */
+        static Action errorUntilAfterTheDeadline(ErrorCode code) {
+            return error(Error.newBuilder().setCode(code).setRetryAfterMs(7_200_000));
+        }
+
         static Action notLeader(String address) {
             return error(Error.newBuilder()
                     .setCode(ErrorCode.NOT_LEADER)

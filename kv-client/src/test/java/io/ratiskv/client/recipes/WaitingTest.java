@@ -6,6 +6,9 @@ import static org.awaitility.Awaitility.await;
 
 import io.ratiskv.client.Bytes;
 import io.ratiskv.client.Range;
+import io.ratiskv.client.RangeResult;
+import io.ratiskv.client.Txn;
+import io.ratiskv.client.TxnResult;
 import io.ratiskv.client.UnavailableException;
 import io.ratiskv.client.memory.MemoryKv;
 import io.ratiskv.client.memory.MemoryStore;
@@ -15,6 +18,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 /** Waiters that are interrupted, or whose store is unreachable. */
@@ -22,11 +26,41 @@ class WaitingTest {
     private static final Duration TTL = Duration.ofSeconds(10);
     private static final Duration LONG = Duration.ofMinutes(1);
 
-    private final MemoryStore db = new MemoryStore();
+    private final UnreachableKv bob = new UnreachableKv();
+    private final MemoryStore db = bob.store();
     private final MemoryKv alice = db.client("alice");
-    private final MemoryKv bob = db.client("bob");
     private final FencedLock alices = FencedLock.of(alice, "locks/a", TTL);
     private final FencedLock bobs = FencedLock.of(bob, "locks/a", TTL);
+
+    /** A client that counts the reads that fail while it is cut off. */
+    private static final class UnreachableKv extends MemoryKv {
+        private final AtomicInteger failedReads = new AtomicInteger();
+        /** A waiter joins its queue with a transaction. */
+        private volatile boolean cutAfterTxn;
+
+        @Override
+        public TxnResult txn(Txn txn) {
+            TxnResult result = super.txn(txn);
+            if (cutAfterTxn) {
+                cut(true);
+            }
+            return result;
+        }
+
+        @Override
+        public RangeResult range(Range range) {
+            try {
+                return super.range(range);
+            } catch (UnavailableException e) {
+                failedReads.incrementAndGet();
+                throw e;
+            }
+        }
+
+        void awaitRetry() {
+            await().until(() -> failedReads.get() >= 2);
+        }
+    }
 
     @Test
     void an_interrupt_is_an_interrupt_also_while_the_store_is_asked() {
@@ -61,7 +95,8 @@ class WaitingTest {
         // It reads again now, and gets no response.
         alices.unlock();
         await().until(() -> db.openWatches().isEmpty());
-        await().pollDelay(Duration.ofMillis(250)).until(() -> !waiting.isDone());
+        bob.awaitRetry();
+        assertThat(waiting).isNotDone();
         bob.cut(false);
         assertThat(waiting.join()).isEqualTo(place);
     }
@@ -76,7 +111,8 @@ class WaitingTest {
         bob.cut(true);
         held.close();
         await().until(() -> db.openWatches().isEmpty());
-        await().pollDelay(Duration.ofMillis(250)).until(() -> !waiting.isDone());
+        bob.awaitRetry();
+        assertThat(waiting).isNotDone();
         bob.cut(false);
         assertThat(waiting.join().isHeld()).isTrue();
         assertThat(bob.get(Bytes.of("limits/a/permits"))).isPresent();
@@ -85,10 +121,8 @@ class WaitingTest {
     @Test
     void a_timed_wait_reports_at_its_end_that_the_store_is_unavailable() throws Exception {
         alices.lockAndGetFence();
+        bob.cutAfterTxn = true;
         CompletableFuture<OptionalLong> waiting = Elsewhere.run(() -> bobs.tryLock(Duration.ofMillis(700)));
-        await().until(() -> db.openWatches().size() == 1);
-        bob.cut(true);
-        alices.unlock();
         assertThat(waiting)
                 .failsWithin(LONG)
                 .withThrowableOfType(ExecutionException.class)

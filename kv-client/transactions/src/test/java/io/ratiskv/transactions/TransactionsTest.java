@@ -69,15 +69,13 @@ final class TransactionsTest {
 
     @Test
     void a_committed_transaction_is_reported_as_such_although_others_cannot_be_awaited() {
-        Duration timeout = Duration.ofMillis(300);
         KvClient store = faulty(method -> {
             if (method.equals("watch")) {
-                Thread.sleep(timeout.toMillis());
                 throw new LimitReachedException("there are 1000 watches", 1000, null);
             }
         });
         try (Transactions tx = Transactions.of(store, "shop")) {
-            String id = tx.call(timeout, t -> {
+            String id = tx.call(t -> {
                 t.vote(vote(t));
                 t.awaitAll();
                 return t.id();
