@@ -1,32 +1,47 @@
 package io.ratiskv.transactions.saga;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.ratiskv.client.Bytes;
 import io.ratiskv.client.Codec;
+import io.ratiskv.client.KeyRange;
+import io.ratiskv.client.KeyValue;
 import io.ratiskv.client.KvClient;
 import io.ratiskv.client.Message;
 import io.ratiskv.client.QueueSpec;
+import io.ratiskv.client.QueuedMessage;
+import io.ratiskv.client.Range;
 import io.ratiskv.transactions.StoreMember;
 import io.ratiskv.transactions.saga.SagaStatus.Phase;
 import io.ratiskv.transactions.saga.records.StageRecord;
 import io.ratiskv.transactions.saga.records.StepRecord;
+import io.ratiskv.transactions.testing.Recording;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Optional;
 import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
-/** Sagas that release 0.2 left in the store continue, and its runners can continue those of this build. */
+/** Sagas that a release left in the store continue, and runners of release 0.2 can continue those of this build. */
 final class ReleasedSagasTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
+    private static final String FILE = "sagas.txt";
+    private static final String QUEUE = "saga.order.1";
 
     @TempDir
     static Path directory;
@@ -40,6 +55,10 @@ final class ReleasedSagasTest {
     static void start_store() throws Exception {
         store = new StoreMember(directory);
         db = store.client();
+        Optional<String> release = Recording.requestedRelease();
+        if (release.isPresent()) {
+            record().write(release.get(), FILE);
+        }
     }
 
     @AfterAll
@@ -53,6 +72,73 @@ final class ReleasedSagasTest {
         sagas.close();
     }
 
+    /** Leaves one saga in each state, which its ID names. */
+    private static Recording record() {
+        Set<String> failed = ConcurrentHashMap.newKeySet();
+        Saga<String> order = Saga.named("order", 1, Codec.TEXT)
+                .step("stock", step -> {
+                    failIf("backoff", step, failed);
+                    step.reply("shelf");
+                })
+                .undo(step -> failIf("undoing", step, failed))
+                .signal("approved", Duration.ofDays(2))
+                .pivot("pay", step -> {
+                    if (step.id().startsWith("undo")) {
+                        throw new StepRefusedException("no credit");
+                    }
+                    step.reply("receipt");
+                })
+                .undo(step -> {})
+                .step("ship", step -> {
+                    throw new StepRefusedException("no address");
+                })
+                .build();
+        try (Sagas sagas = Sagas.of(db)) {
+            SagaRunner runner = sagas.run(order);
+            List.of("signalled", "compensated").forEach(id -> sagas.start(order, id, "apple"));
+            for (String id : List.of("backoff", "retried", "stuck", "undoing", "undone")) {
+                sagas.start(order, id, "apple");
+                sagas.signal(id, "approved", "Ann");
+            }
+            await().atMost(TIMEOUT)
+                    .until(() -> failed.size() == 2
+                            && sagas.stuck().size() == 2
+                            && sagas.status("undone").phase() == Phase.UNDONE
+                            && sagas.status("signalled").answer("stock").isPresent()
+                            && sagas.status("compensated").answer("stock").isPresent());
+            runner.close();
+            sagas.start(order, "started", "apple");
+            List.of("started", "signalled").forEach(id -> sagas.signal(id, "approved", "Ann"));
+            sagas.retry("retried");
+            sagas.compensate("compensated");
+        }
+        Recording recording = new Recording();
+        for (KeyValue entry : db.range(Range.all()).entries()) {
+            recording.add(
+                    "key",
+                    (entry.keyText() + " "
+                                    + HexFormat.of().formatHex(entry.value().toArray()))
+                            .strip());
+        }
+        for (QueuedMessage turn : db.queues().peek(QUEUE, 0, 100)) {
+            recording.add(
+                    "message",
+                    QUEUE + " " + turn.sent().group() + " " + turn.sent().bodyText());
+        }
+        return recording;
+    }
+
+    private static void failIf(String id, SagaStep<String> step, Set<String> failed) {
+        if (step.id().equals(id)) {
+            failed.add(id);
+            throw new IllegalStateException("the warehouse does not respond");
+        }
+    }
+
+    static List<Path> recordings() throws IOException {
+        return Recording.files(FILE);
+    }
+
     private static void restore(String line) {
         List<String> words = List.of(line.split(" ", -1));
         if (words.get(0).equals("key")) {
@@ -62,10 +148,15 @@ final class ReleasedSagasTest {
         }
     }
 
-    @Test
-    void recorded_sagas_continue_where_they_were() throws Exception {
-        db.queues().define(QueueSpec.of("saga.order.1"));
-        Files.readAllLines(Path.of("src/test/resources/compat/0.2/sagas.txt")).forEach(ReleasedSagasTest::restore);
+    @ParameterizedTest
+    @MethodSource("recordings")
+    void recorded_sagas_continue_where_they_were(Path recording) throws Exception {
+        db.deleteRange(KeyRange.all());
+        db.queues().find(QUEUE).ifPresent(earlier -> db.queues().deleteWithMessages(QUEUE));
+        db.queues().define(QueueSpec.of(QUEUE));
+        Files.readAllLines(recording).forEach(ReleasedSagasTest::restore);
+        // Read before a runner starts, which deletes finished sagas after a day.
+        List<SagaStatus> undone = new ArrayList<>(List.of(sagas.status("undone")));
         Queue<String> calls = new ConcurrentLinkedQueue<>();
         sagas.run(Saga.named("order", 1, Codec.TEXT)
                 .step("stock", step -> calls.add(step.id() + " takes " + step.input()))
@@ -82,11 +173,12 @@ final class ReleasedSagasTest {
             assertThat(end.phase()).as(id).isEqualTo(Phase.DONE);
             assertThat(end.answer("approved")).as(id).contains("Ann");
         }
-        for (String id : List.of("compensated", "undoing", "undone")) {
-            SagaStatus end = sagas.await(id, TIMEOUT);
-            assertThat(end.phase()).as(id).isEqualTo(Phase.UNDONE);
-            assertThat(end.answer("stock")).as(id).contains("shelf");
-            assertThat(end.answer("pay")).as(id).isEmpty();
+        undone.add(sagas.await("compensated", TIMEOUT));
+        undone.add(sagas.await("undoing", TIMEOUT));
+        for (SagaStatus end : undone) {
+            assertThat(end.phase()).as(end.id()).isEqualTo(Phase.UNDONE);
+            assertThat(end.answer("stock")).as(end.id()).contains("shelf");
+            assertThat(end.answer("pay")).as(end.id()).isEmpty();
         }
         assertThat(sagas.stuck()).extracting(SagaStatus::id).containsExactly("stuck");
         assertThat(calls)
