@@ -127,11 +127,17 @@ final class SyncFixture implements BeforeEachCallback, AfterEachCallback {
 
     /** Creates an empty database. */
     TestDatabase database(Engine engine) throws IOException, InterruptedException, SQLException {
-        String name = "shop" + NAMES.incrementAndGet();
+        return database(engine, "shop" + NAMES.incrementAndGet());
+    }
+
+    /** Creates an empty database with this name, which replaces an earlier one. */
+    TestDatabase database(Engine engine, String name) throws IOException, InterruptedException, SQLException {
         String limited = name + "_limited";
         if (engine.isPostgres()) {
             PostgresServer server = servers.postgres();
             server.execute(
+                    "DROP SCHEMA IF EXISTS " + name + " CASCADE",
+                    "DROP USER IF EXISTS " + name + ", " + limited,
                     "CREATE USER " + name,
                     "CREATE USER " + limited,
                     "CREATE SCHEMA " + name + " AUTHORIZATION " + name,
@@ -144,6 +150,8 @@ final class SyncFixture implements BeforeEachCallback, AfterEachCallback {
         }
         MysqlServer server = servers.mysql(engine.product);
         server.execute(
+                "DROP DATABASE IF EXISTS " + name,
+                "DROP USER IF EXISTS " + name + ", " + limited,
                 "CREATE DATABASE " + name,
                 "CREATE USER " + name + ", " + limited,
                 "GRANT ALL ON " + name + ".* TO " + name,
