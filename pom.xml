@@ -56,6 +56,7 @@
         <module>ratis-kv-server/benchmarks</module>
         <module>kv-client/applications/boot3</module>
         <module>kv-client/applications/boot4</module>
+        <module>kv-client/examples</module>
         <module>kv-client/examples/shop</module>
         <module>kv-client/bom</module>
         <module>deploy/release</module>
@@ -133,6 +134,8 @@
         <!-- Static checks. 2.42.0 is the last Error Prone that runs on JDK 17; newer JDKs: profile below. -->
         <errorprone.version>2.42.0</errorprone.version>
         <nullaway.version>0.14.3</nullaway.version>
+        <!-- Tests pass null on purpose, and their fields are set by the test framework. -->
+        <nullaway.tests>OFF</nullaway.tests>
         <errorprone.args>-XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-sources/.* -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:ExternalInitAnnotations=org.openjdk.jmh.annotations.State -XepOpt:NullAway:ExcludedFieldAnnotations=picocli.CommandLine.Option,picocli.CommandLine.Parameters,picocli.CommandLine.Mixin,picocli.CommandLine.ParentCommand,picocli.CommandLine.Spec,org.junit.jupiter.api.io.TempDir -Xep:MissingSummary:OFF -Xep:StringSplitter:OFF -Xep:EqualsGetClass:OFF -Xep:FutureReturnValueIgnored:OFF</errorprone.args>
         <!-- On the JDK that the product is built with; a newer compiler's new warnings must not break the build. -->
         <warnings.fail>true</warnings.fail>
@@ -143,8 +146,8 @@
         <tests.tier>basic</tests.tier>
         <unit.tags>!extended &amp; !soak</unit.tags>
         <integration.tags>smoke &amp; !soak</integration.tags>
-        <!-- Modules that only repeat the tests of another module with other libraries have no tests in the basic tier. -->
-        <repeated-tests.skip>true</repeated-tests.skip>
+        <!-- For modules whose work belongs to the extended tier as a whole. -->
+        <extended.skip>true</extended.skip>
         <!-- A test that hangs prints all threads' stacks and fails; a JVM of tests that still does not end is killed. -->
         <test.timeout>10 m</test.timeout>
         <test.jvm.seconds>1500</test.jvm.seconds>
@@ -384,8 +387,10 @@
                         <java>
                             <includes>
                                 <include>src/*/java/**/*.java</include>
-                                <!-- Sources that the Boot 3 and Boot 4 modules share, outside the directories of both. -->
+                                <!-- Sources that are not in the directory of the module that compiles them. -->
                                 <include>kv-client/applications/src/*/java/**/*.java</include>
+                                <include>kv-client/examples/*/*.java</include>
+                                <include>deploy/release/src/application/src/**/*.java</include>
                             </includes>
                             <palantirJavaFormat>
                                 <version>${palantir-java-format.version}</version>
@@ -511,7 +516,7 @@
                 <tests.tier>extended</tests.tier>
                 <unit.tags>extended &amp; !soak</unit.tags>
                 <integration.tags>(!smoke | each-server) &amp; !soak</integration.tags>
-                <repeated-tests.skip>false</repeated-tests.skip>
+                <extended.skip>false</extended.skip>
                 <javadoc.phase>verify</javadoc.phase>
                 <archives.phase>package</archives.phase>
             </properties>
@@ -547,14 +552,13 @@
                             </configuration>
                             <executions>
                                 <execution>
-                                    <!-- Tests may pass null on purpose. -->
                                     <id>default-testCompile</id>
                                     <configuration>
                                         <compilerArgs combine.self="override">
                                             <arg>-Xlint:all,-processing,-serial,-classfile,-options,-try</arg>
                                             <arg>-XDcompilePolicy=simple</arg>
                                             <arg>--should-stop=ifError=FLOW</arg>
-                                            <arg>-Xplugin:ErrorProne -Xep:NullAway:OFF ${errorprone.args}</arg>
+                                            <arg>-Xplugin:ErrorProne -Xep:NullAway:${nullaway.tests} ${errorprone.args}</arg>
                                         </compilerArgs>
                                     </configuration>
                                 </execution>
@@ -583,7 +587,7 @@
             <properties>
                 <unit.tags>!soak</unit.tags>
                 <integration.tags>!soak</integration.tags>
-                <repeated-tests.skip>false</repeated-tests.skip>
+                <extended.skip>false</extended.skip>
                 <archives.phase>package</archives.phase>
             </properties>
         </profile>
@@ -594,7 +598,7 @@
             <properties>
                 <tests.tier>all</tests.tier>
                 <integration.tags>!soak</integration.tags>
-                <repeated-tests.skip>false</repeated-tests.skip>
+                <extended.skip>false</extended.skip>
             </properties>
         </profile>
         <profile>

@@ -23,10 +23,12 @@
         <micrometer.version>1.15.12</micrometer.version>
         <!-- What drivers and gRPC bring there. -->
         <protobuf.version>3.25.8</protobuf.version>
+        <!-- These tests are applications, and use the libraries' nullness annotations as an application does. -->
+        <nullaway.tests>ERROR</nullaway.tests>
         <!-- The servers of FrameworksIT. The other Boot version has the rest; -Ddatabases=POSTGRESQL,MYSQL,MARIADB runs all. -->
         <databases>MYSQL</databases>
         <!-- The basic tier runs these tests on Boot 4 only, so the extended tier runs all of them here. -->
-        <maven.test.skip>${repeated-tests.skip}</maven.test.skip>
+        <maven.test.skip>${extended.skip}</maven.test.skip>
         <unit.tags>!soak</unit.tags>
         <integration.tags>!soak</integration.tags>
     </properties>

@@ -23,6 +23,8 @@
         <micrometer.version>1.18.0</micrometer.version>
         <!-- What drivers and gRPC bring there. -->
         <protobuf.version>4.36.2</protobuf.version>
+        <!-- These tests are applications, and use the libraries' nullness annotations as an application does. -->
+        <nullaway.tests>ERROR</nullaway.tests>
         <!-- The servers of FrameworksIT. The other Boot version has the rest; -Ddatabases=POSTGRESQL,MYSQL,MARIADB runs all. -->
         <databases>POSTGRESQL,MARIADB</databases>
     </properties>

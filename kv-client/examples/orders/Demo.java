@@ -15,6 +15,7 @@ import java.util.StringJoiner;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * Starts both databases, the order service and {@code kvctl sync run}, kills processes in turn, and compares the
@@ -23,6 +24,7 @@ import java.util.stream.Stream;
  * <p>Arguments: root of the checkout, working directory, {@code MARIADB} or {@code MYSQL}, member addresses of the
  * store, number of rounds.
  */
+@NullMarked
 public final class Demo {
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
     private static final int ORDERS_BETWEEN_KILLS = 100;

@@ -9,6 +9,7 @@ import java.sql.SQLException;
 import java.util.Random;
 import java.util.UUID;
 import javax.sql.DataSource;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * An order service with its own database. It stores each order and sends a message about it in one local transaction.
@@ -16,6 +17,7 @@ import javax.sql.DataSource;
  *
  * <p>Arguments: database URL, member addresses of the store.
  */
+@NullMarked
 public final class OrderService {
     private final DataSource pool;
     private final Outbox outbox;

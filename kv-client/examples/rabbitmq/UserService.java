@@ -6,6 +6,7 @@ import io.ratiskv.client.Message;
 import io.ratiskv.client.QueueSpec;
 import io.ratiskv.client.Range;
 import java.time.Duration;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * Updates users, and sends each update to data_sync_queue in the same commit. The other service replies through
@@ -13,6 +14,7 @@ import java.time.Duration;
  *
  * <p>Arguments: member addresses, duration in seconds, updates per second.
  */
+@NullMarked
 public final class UserService {
     public static void main(String[] arguments) throws InterruptedException {
         long endNanos = System.nanoTime() + Duration.ofSeconds(Long.parseLong(arguments[1])).toNanos();

@@ -15,6 +15,7 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.concurrent.Executors;
 import javax.sql.DataSource;
+import org.jspecify.annotations.NullMarked;
 import org.postgresql.ds.PGSimpleDataSource;
 
 /**
@@ -23,6 +24,7 @@ import org.postgresql.ds.PGSimpleDataSource;
  *
  * <p>Arguments: name, database URL, port, member addresses of the store.
  */
+@NullMarked
 public final class Bank {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 

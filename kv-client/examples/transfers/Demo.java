@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * Starts three banks with their databases, requests transfers, optionally kills banks and databases, and verifies the
@@ -23,6 +24,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  *
  * <p>Arguments: member addresses of the store, duration in seconds, {@code kill} or {@code leave}, log directory.
  */
+@NullMarked
 public final class Demo {
     private static final String[] NAMES = {"berlin", "lisbon", "oslo"};
     private static final int ACCOUNTS = 1_000;

@@ -1,0 +1,206 @@
+package io.ratiskv.release;
+
+import com.sun.source.tree.AnnotationTree;
+import com.sun.source.tree.ClassTree;
+import com.sun.source.tree.CompilationUnitTree;
+import com.sun.source.tree.LiteralTree;
+import com.sun.source.tree.MethodTree;
+import com.sun.source.tree.ModifiersTree;
+import com.sun.source.tree.Tree;
+import com.sun.source.tree.VariableTree;
+import com.sun.source.util.JavacTask;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import javax.lang.model.element.Modifier;
+import javax.tools.JavaCompiler;
+import javax.tools.StandardJavaFileManager;
+import javax.tools.ToolProvider;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds tests that no command would run, by parsing their sources. The tiers in {@code pom.xml} divide the classes named
+ * {@code *Test} and {@code *IT} among them, so a test is lost only if its class has another name, JUnit does not discover
+ * it, or its tags are wrong.
+ */
+final class TestSelection {
+    private static final Set<String> UNIT_TAGS = Set.of("extended", "soak");
+    private static final Set<String> INTEGRATION_TAGS = Set.of("smoke", "soak", "alone");
+
+    private record Type(Path file, ClassTree tree, @Nullable Type outer) {
+        String name() {
+            return tree.getSimpleName().toString();
+        }
+
+        Type topLevel() {
+            return outer == null ? this : outer.topLevel();
+        }
+
+        boolean isAbstract() {
+            return tree.getKind() == Tree.Kind.INTERFACE
+                    || tree.getModifiers().getFlags().contains(Modifier.ABSTRACT);
+        }
+
+        Stream<String> supertypeNames() {
+            return Stream.concat(Stream.ofNullable(tree.getExtendsClause()), tree.getImplementsClause().stream())
+                    .map(TestSelection::simpleName);
+        }
+
+        Stream<MethodTree> methods() {
+            return tree.getMembers().stream().filter(MethodTree.class::isInstance).map(MethodTree.class::cast);
+        }
+    }
+
+    private final List<Type> types = new ArrayList<>();
+    private final Set<String> testAnnotations = new HashSet<>(Set.of(
+            "Test", "ParameterizedTest", "RepeatedTest", "TestFactory", "TestTemplate", "Property", "Example"));
+
+    TestSelection(List<Path> sources) throws IOException {
+        JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
+        try (StandardJavaFileManager files = compiler.getStandardFileManager(null, null, StandardCharsets.UTF_8)) {
+            JavacTask task = (JavacTask) compiler.getTask(
+                    null, files, null, List.of("-proc:none"), null, files.getJavaFileObjectsFromPaths(sources));
+            for (CompilationUnitTree unit : task.parse()) {
+                add(Path.of(unit.getSourceFile().toUri()), unit.getTypeDecls(), null);
+            }
+        }
+        for (Type type : types) {
+            if (type.tree.getKind() == Tree.Kind.ANNOTATION_TYPE && has(type.tree.getModifiers(), testAnnotations)) {
+                testAnnotations.add(type.name());
+            }
+        }
+    }
+
+    private void add(Path file, List<? extends Tree> members, @Nullable Type outer) {
+        for (Tree member : members) {
+            if (member instanceof ClassTree tree) {
+                Type type = new Type(file, tree, outer);
+                types.add(type);
+                add(file, tree.getMembers(), type);
+            }
+        }
+    }
+
+    /** Returns one sentence for each test that no command runs, or that a mistaken tag puts into the wrong tier. */
+    List<String> problems() {
+        List<String> problems = new ArrayList<>();
+        for (Type type : types) {
+            if (hasTests(type)) {
+                Stream.concat(whyNotSelected(type).stream(), Stream.concat(ignoredMethods(type), wrongTags(type)))
+                        .forEach(problem -> problems.add(type.file.getFileName() + ": " + problem));
+            }
+        }
+        return problems;
+    }
+
+    /** Returns the names of the top-level classes that have the tag, or contain a test that has it. */
+    Set<String> classesTagged(String tag) {
+        Set<String> names = new HashSet<>();
+        for (Type type : types) {
+            if (tags(type).anyMatch(tag::equals)) {
+                names.add(type.topLevel().name());
+            }
+        }
+        return names;
+    }
+
+    private boolean hasTests(Type type) {
+        return type.methods().anyMatch(method -> has(method.getModifiers(), testAnnotations))
+                || type.tree.getMembers().stream().anyMatch(this::isRuleOrGroup)
+                || supertypes(type).anyMatch(this::hasTests);
+    }
+
+    private boolean isRuleOrGroup(Tree member) {
+        return (member instanceof VariableTree field && has(field.getModifiers(), Set.of("ArchTest")))
+                || (member instanceof ClassTree inner && isGroup(inner));
+    }
+
+    private static boolean isGroup(ClassTree tree) {
+        return has(tree.getModifiers(), Set.of("Nested", "Group"))
+                && !tree.getModifiers().getFlags().contains(Modifier.STATIC)
+                && !tree.getModifiers().getFlags().contains(Modifier.PRIVATE);
+    }
+
+    /** Names are not resolved: a supertype is any test source of that name in the same module. */
+    private Stream<Type> supertypes(Type type) {
+        return type.supertypeNames()
+                .flatMap(name -> types.stream().filter(other -> other.name().equals(name)))
+                .filter(other -> !other.equals(type) && module(other).equals(module(type)));
+    }
+
+    private Optional<String> whyNotSelected(Type type) {
+        if (has(type.tree.getModifiers(), Set.of("Disabled"))) {
+            return Optional.of(type.name() + " is disabled; repair or delete it");
+        }
+        if (type.isAbstract()) {
+            boolean isExtended =
+                    types.stream().anyMatch(other -> other.supertypeNames().anyMatch(type.name()::equals));
+            return isExtended ? Optional.empty() : Optional.of("no class extends " + type.name());
+        }
+        if (type.outer == null) {
+            return type.name().endsWith("Test") || type.name().endsWith("IT")
+                    ? Optional.empty()
+                    : Optional.of("the name " + type.name() + " must end with Test or IT");
+        }
+        // A test of a JUnit extension launches such a class itself.
+        boolean isLaunched = type.topLevel().tree.toString().contains(type.name() + ".class");
+        return isGroup(type.tree) || isLaunched
+                ? Optional.empty()
+                : Optional.of(type.name() + " must be an inner class with @Nested or @Group");
+    }
+
+    private Stream<String> ignoredMethods(Type type) {
+        return type.methods()
+                .filter(method -> has(method.getModifiers(), testAnnotations))
+                .filter(method -> method.getModifiers().getFlags().contains(Modifier.PRIVATE)
+                        || method.getModifiers().getFlags().contains(Modifier.STATIC))
+                .map(method -> method.getName() + " must be neither private nor static");
+    }
+
+    private static Stream<String> wrongTags(Type type) {
+        Set<String> known = new HashSet<>();
+        String name = type.topLevel().name();
+        if (!name.endsWith("IT")) {
+            known.addAll(UNIT_TAGS);
+        }
+        if (!name.endsWith("Test")) {
+            known.addAll(INTEGRATION_TAGS);
+        }
+        // "./check faults alone" runs this module only.
+        if (!module(type).endsWith("jepsen-tests")) {
+            known.remove("alone");
+        }
+        return tags(type).filter(tag -> !known.contains(tag)).map(tag -> "no tier has the tag " + tag + " here");
+    }
+
+    /** Returns the literal tags of a class and its methods. A tag that is a constant is private to the tests that use it. */
+    private static Stream<String> tags(Type type) {
+        return Stream.concat(Stream.of(type.tree.getModifiers()), type.methods().map(MethodTree::getModifiers))
+                .flatMap(modifiers -> modifiers.getAnnotations().stream())
+                .filter(annotation -> simpleName(annotation.getAnnotationType()).equals("Tag"))
+                .flatMap(annotation -> annotation.getArguments().stream())
+                .filter(LiteralTree.class::isInstance)
+                .map(literal -> ((LiteralTree) literal).getValue().toString());
+    }
+
+    private static String module(Type type) {
+        return type.file.toString().replaceFirst("/src/test/java/.*", "");
+    }
+
+    private static boolean has(ModifiersTree modifiers, Set<String> annotations) {
+        return modifiers.getAnnotations().stream()
+                .map(AnnotationTree::getAnnotationType)
+                .map(TestSelection::simpleName)
+                .anyMatch(annotations::contains);
+    }
+
+    private static String simpleName(Tree type) {
+        return type.toString().replaceFirst("<.*", "").replaceFirst(".*\\.", "");
+    }
+}

@@ -1,0 +1,5 @@
+/** The service that takes orders. */
+@NullMarked
+package io.ratiskv.examples.shop.orders;
+
+import org.jspecify.annotations.NullMarked;
