@@ -169,6 +169,7 @@ public class KvAutoConfiguration {
     static class Metrics {
         /** Also records timers in an application that has a meter registry but no observation registry. */
         @Bean
+        @SuppressWarnings("deprecation") // Micrometer before 1.18, as in Boot 3, has only the handler's constructor
         KvClientCustomizer kvObservations(
                 ObjectProvider<ObservationRegistry> observations, ObjectProvider<MeterRegistry> meters) {
             ObservationRegistry registry = observations.getIfAvailable(() -> {

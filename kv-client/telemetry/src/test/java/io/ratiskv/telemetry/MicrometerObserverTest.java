@@ -22,6 +22,7 @@ class MicrometerObserverTest {
     private final Tracing tracing = new Tracing();
     private final MicrometerObserver observer = new MicrometerObserver(registry());
 
+    @SuppressWarnings("deprecation") // the handler's constructor, which the starter uses too
     private ObservationRegistry registry() {
         ObservationRegistry registry = ObservationRegistry.create();
         registry.observationConfig()
