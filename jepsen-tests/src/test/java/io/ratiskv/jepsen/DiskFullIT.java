@@ -23,12 +23,40 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Fills a member's disk. The tests mount a small file system, and are skipped for users who may not mount. */
+/** Leaves a member short of disk space. The tests that mount a small file system need root. */
 class DiskFullIT {
     private static final int DISK_MIB = 96;
     private static final int VALUE_BYTES = 64 * 1024;
+
+    @Test
+    @Tag("smoke")
+    void below_the_required_free_space_puts_are_refused_and_reads_and_deletes_continue() {
+        try (LocalCluster cluster =
+                        LocalCluster.start(Scenario.spec("disk-reserve").members(1));
+                Scenario scenario = new Scenario()) {
+            KvClient client = scenario.client(cluster);
+            client.put("before", "1");
+            Member member = cluster.member("n1");
+            member.kill();
+            member.set("storage.min-free-bytes", "1024TiB").start();
+            cluster.awaitServing(member, TIMEOUT);
+            await().atMost(TIMEOUT)
+                    .untilAsserted(() -> assertThat(member.status().orElseThrow().getAlarmsList())
+                            .anyMatch(alarm -> alarm.contains("space")));
+
+            assertThatThrownBy(() -> client.put("refused", "1"))
+                    .isInstanceOfSatisfying(
+                            KvException.class, e -> assertThat(e.outcome()).isEqualTo(Outcome.NOT_APPLIED))
+                    .hasMessageContaining("space");
+            assertThat(client.get("before")).isPresent();
+            client.delete("before");
+            assertThat(client.get("before")).isEmpty();
+            assertThat(client.get("refused")).isEmpty();
+        }
+    }
 
     @Test
     void with_little_space_left_writes_are_refused_by_name_and_reads_and_later_writes_continue() throws IOException {

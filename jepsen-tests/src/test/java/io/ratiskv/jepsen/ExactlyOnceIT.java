@@ -28,6 +28,7 @@ class ExactlyOnceIT {
     private static final int IN_FLIGHT = 8;
 
     @Test
+    @Tag("smoke")
     void increments_through_a_lossy_network_and_changes_of_leader_count_once() {
         try (LocalCluster cluster =
                         LocalCluster.start(Scenario.spec("exactly-once").proxied(SEED));

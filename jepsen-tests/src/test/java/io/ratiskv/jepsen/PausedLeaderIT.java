@@ -37,6 +37,7 @@ class PausedLeaderIT {
     private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(15);
 
     @Test
+    @Tag("smoke")
     void a_leader_that_was_paused_never_answers_with_an_old_value() throws IOException {
         try (LocalCluster cluster = LocalCluster.start(spec("paused-leader"));
                 Scenario scenario = new Scenario()) {

@@ -8,8 +8,10 @@ import io.ratiskv.jepsen.run.RunOutcome;
 import io.ratiskv.jepsen.run.RunPlan;
 import io.ratiskv.jepsen.run.Runner;
 import io.ratiskv.jepsen.workload.Workloads;
+import io.ratiskv.server.fakes.RequiredTools;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Runs every workload on three members under process and network faults, briefly enough for every build. */
@@ -21,17 +23,30 @@ class SmokeIT {
     private static final double CALLS_PER_SECOND = 200;
 
     @Test
-    void all_workloads_keep_every_promise_while_members_die_stand_still_and_lose_each_other() {
-        RunPlan plan = RunPlan.of("smoke", SEED, Workloads.names())
-                .lasting(LASTS)
+    @Tag("smoke")
+    void all_workloads_are_valid_while_members_are_killed_and_paused_and_client_connections_fail() {
+        run(plan("smoke").faults(List.of("process", "proxy"), FAULT_INTERVAL));
+    }
+
+    @Test
+    void all_workloads_are_valid_while_members_are_killed_and_paused_and_the_network_fails() {
+        RequiredTools.require(Hosts.unavailable());
+        run(plan("smoke-network")
                 .faults(List.of("process", "network"), FAULT_INTERVAL)
-                .onHosts(Hosts.unavailable().isEmpty())
-                .opsPerSecond(CALLS_PER_SECOND);
+                .onHosts(true));
+    }
+
+    private static RunPlan plan(String name) {
+        return RunPlan.of(name, SEED, Workloads.names()).lasting(LASTS).opsPerSecond(CALLS_PER_SECOND);
+    }
+
+    private static void run(RunPlan plan) {
         System.out.println(plan.command());
         RunOutcome outcome = new Runner(plan, progress -> {}).run();
         System.out.println("page: " + Reports.write(outcome));
         // If the machine is too slow or supports too few faults for each to take effect, the outcome is UNKNOWN. That
         // fails bin/jepsen, but must not fail a build. A violation fails both.
         assertThat(outcome.violated()).as(Reports.summary(outcome)).isEmpty();
+        assertThat(outcome.calls()).as("checked calls").isGreaterThan(100);
     }
 }

@@ -21,6 +21,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.function.Consumer;
 import javax.sql.DataSource;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
 
@@ -29,6 +30,7 @@ import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
  * instance of the same service recovers the remaining branches.
  */
 @OnEachServer
+@Tag("smoke")
 class FaultsIT extends DatabaseFixture {
     /** Long enough for a transfer on a busy machine; the time until other instances may abort. */
     private static final Duration TIMEOUT = Duration.ofMillis(1500);
