@@ -84,9 +84,12 @@ public final class Demo {
         startService();
         startSync();
         awaitInvoices();
-        await("the initial load", () -> rows(billing, CUSTOMERS).size() == rows(shop, CUSTOMERS).size());
+        await(
+                "the initial load",
+                () -> rows(billing, CUSTOMERS).size() == rows(shop, CUSTOMERS).size());
 
-        System.out.println("\n# Killing processes with SIGKILL; 'kvctl sync verify sync.yaml' follows each kill, under load");
+        System.out.println(
+                "\n# Killing processes with SIGKILL; 'kvctl sync verify sync.yaml' follows each kill, under load");
         for (int round = 0; round < rounds; round++) {
             service.destroyForcibly().waitFor();
             startService();
@@ -165,7 +168,8 @@ public final class Demo {
     private Process start(String log, String... command) throws IOException {
         return new ProcessBuilder(command)
                 .redirectErrorStream(true)
-                .redirectOutput(ProcessBuilder.Redirect.appendTo(work.resolve(log + ".log").toFile()))
+                .redirectOutput(ProcessBuilder.Redirect.appendTo(
+                        work.resolve(log + ".log").toFile()))
                 .start();
     }
 

@@ -53,7 +53,8 @@ public final class OrderService {
         HikariDataSource pool = new HikariDataSource(); // any connection pool works
         pool.setJdbcUrl(arguments[0]);
         try (pool;
-                KvClient store = KvClient.builder().endpoints(arguments[1].split(",")).build();
+                KvClient store =
+                        KvClient.builder().endpoints(arguments[1].split(",")).build();
                 Outbox outbox = Outbox.of(store, "orders", pool)) {
             OrderService service = new OrderService(pool, outbox);
             Random random = new Random();

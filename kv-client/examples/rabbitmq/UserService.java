@@ -17,7 +17,8 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public final class UserService {
     public static void main(String[] arguments) throws InterruptedException {
-        long endNanos = System.nanoTime() + Duration.ofSeconds(Long.parseLong(arguments[1])).toNanos();
+        long endNanos = System.nanoTime()
+                + Duration.ofSeconds(Long.parseLong(arguments[1])).toNanos();
         long pauseMillis = 1_000 / Long.parseLong(arguments[2]);
         try (KvClient db = KvClient.builder()
                 .endpoints(arguments[0].split(","))
@@ -27,7 +28,9 @@ public final class UserService {
             db.queues().define(QueueSpec.of("sync_replies"));
             try (ConsumeHandle replies = db.queues().consume(Consume.from("sync_replies"), (reply, tx) -> {
                 String key = "answered/" + reply.bodyText();
-                long before = tx.get(key).map(count -> Long.parseLong(count.valueText())).orElse(0L);
+                long before = tx.get(key)
+                        .map(count -> Long.parseLong(count.valueText()))
+                        .orElse(0L);
                 tx.put(key, Long.toString(before + 1));
             })) {
                 long users = 0;
@@ -56,6 +59,8 @@ public final class UserService {
     }
 
     private static long count(KvClient db, String prefix) {
-        return db.range(Range.of(KeyRange.prefix(prefix)).withCountOnly()).count().orElse(0);
+        return db.range(Range.of(KeyRange.prefix(prefix)).withCountOnly())
+                .count()
+                .orElse(0);
     }
 }

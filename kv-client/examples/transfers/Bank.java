@@ -55,12 +55,12 @@ public final class Bank {
         transactions.run(TIMEOUT, t -> {
             add(path[2], -Long.parseLong(path[5]));
             URI other = URI.create("http://127.0.0.1:" + path[3] + "/credit/" + path[4] + "/" + path[5]);
-            HttpRequest.Builder request = HttpRequest.newBuilder(other)
-                    .timeout(TIMEOUT)
-                    .POST(HttpRequest.BodyPublishers.noBody());
+            HttpRequest.Builder request =
+                    HttpRequest.newBuilder(other).timeout(TIMEOUT).POST(HttpRequest.BodyPublishers.noBody());
             TransactionHeaders.write(t, request::header);
             HttpResponse<Void> answer = http.send(request.build(), HttpResponse.BodyHandlers.discarding());
-            TransactionHeaders.readVote(t, name -> answer.headers().firstValue(name).orElse(null));
+            TransactionHeaders.readVote(
+                    t, name -> answer.headers().firstValue(name).orElse(null));
         });
     }
 

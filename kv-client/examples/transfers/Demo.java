@@ -142,8 +142,8 @@ public final class Demo {
         while (System.nanoTime() < end) {
             int from = random.nextInt(NAMES.length);
             int to = (from + 1 + random.nextInt(NAMES.length - 1)) % NAMES.length;
-            URI uri = URI.create("http://127.0.0.1:" + ports.get(from) + "/transfer/" + (1 + random.nextInt(ACCOUNTS)) + "/"
-                    + ports.get(to) + "/" + (1 + random.nextInt(ACCOUNTS)) + "/" + (1 + random.nextInt(50)));
+            URI uri = URI.create("http://127.0.0.1:" + ports.get(from) + "/transfer/" + (1 + random.nextInt(ACCOUNTS))
+                    + "/" + ports.get(to) + "/" + (1 + random.nextInt(ACCOUNTS)) + "/" + (1 + random.nextInt(50)));
             try {
                 int status = http.send(
                                 HttpRequest.newBuilder(uri)
@@ -154,11 +154,13 @@ public final class Demo {
                 if (status == 200) {
                     done.incrementAndGet();
                 } else {
-                    failed.incrementAndGet(); // A participant is down. Without a pause, the loop would consist of nothing but failing calls.
+                    failed.incrementAndGet(); // A participant is down. Without a pause, the loop would consist of
+                    // nothing but failing calls.
                     pause();
                 }
             } catch (IOException e) {
-                failed.incrementAndGet(); // The bank is down. The transfer may have been committed, but never partially.
+                failed.incrementAndGet(); // The bank is down. The transfer may have been committed, but never
+                // partially.
                 pause();
             } catch (InterruptedException e) {
                 return;

@@ -44,8 +44,9 @@ class DiskFullIT {
             member.set("storage.min-free-bytes", "1024TiB").start();
             cluster.awaitServing(member, TIMEOUT);
             await().atMost(TIMEOUT)
-                    .untilAsserted(() -> assertThat(member.status().orElseThrow().getAlarmsList())
-                            .anyMatch(alarm -> alarm.contains("space")));
+                    .untilAsserted(
+                            () -> assertThat(member.status().orElseThrow().getAlarmsList())
+                                    .anyMatch(alarm -> alarm.contains("space")));
 
             assertThatThrownBy(() -> client.put("refused", "1"))
                     .isInstanceOfSatisfying(

@@ -53,13 +53,15 @@ final class TestSelection {
         }
 
         Stream<MethodTree> methods() {
-            return tree.getMembers().stream().filter(MethodTree.class::isInstance).map(MethodTree.class::cast);
+            return tree.getMembers().stream()
+                    .filter(MethodTree.class::isInstance)
+                    .map(MethodTree.class::cast);
         }
     }
 
     private final List<Type> types = new ArrayList<>();
-    private final Set<String> testAnnotations = new HashSet<>(Set.of(
-            "Test", "ParameterizedTest", "RepeatedTest", "TestFactory", "TestTemplate", "Property", "Example"));
+    private final Set<String> testAnnotations = new HashSet<>(
+            Set.of("Test", "ParameterizedTest", "RepeatedTest", "TestFactory", "TestTemplate", "Property", "Example"));
 
     TestSelection(List<Path> sources) throws IOException {
         JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();

@@ -48,6 +48,7 @@ public final class OpenTelemetryObserver implements ClientObserver {
 
     private static final TextMapGetter<ReceivedMessage> HEADERS = new TextMapGetter<>() {
         @Override
+        @SuppressWarnings("deprecation") // older versions of OpenTelemetry require this method
         public Iterable<String> keys(ReceivedMessage message) {
             return message.sent().headers().keySet();
         }

@@ -37,6 +37,7 @@ import org.springframework.util.FileSystemUtils;
  * transaction is refused and leaves none. Each row records the schema and the settings that it was written
  * with.
  */
+@SuppressWarnings("ClassCanBeStatic") // jqwik runs only groups that are inner classes
 final class JdbcEquivalenceIT {
     private static final String TABLES = """
             CREATE TABLE public.item (id int PRIMARY KEY, version int DEFAULT 0, writer text DEFAULT current_user,
