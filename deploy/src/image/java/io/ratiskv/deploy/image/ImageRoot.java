@@ -28,7 +28,6 @@ import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 import java.util.zip.ZipOutputStream;
-import org.jspecify.annotations.NullMarked;
 
 /**
  * Assembles the root directory of the container image from scratch: a Java runtime with only the required modules, the
@@ -43,7 +42,6 @@ import org.jspecify.annotations.NullMarked;
  * <p>With {@code --app-only} as the first argument, it assembles only {@code /app}, on any platform, and prints the
  * modules of the image's Java runtime. This is enough to run the image's programs in a test.
  */
-@NullMarked
 final class ImageRoot {
     /**
      * Modules that jdeps finds for the class path, TLS with elliptic curves and the HTTP port. Only kvctl uses
