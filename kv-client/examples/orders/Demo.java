@@ -25,6 +25,7 @@ import org.jspecify.annotations.NullMarked;
  * store, number of rounds.
  */
 @NullMarked
+@SuppressWarnings("DefaultPackage") // a single-file program
 public final class Demo {
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
     private static final int ORDERS_BETWEEN_KILLS = 100;
@@ -39,23 +40,25 @@ public final class Demo {
     private final Path work;
     private final String members;
     private final String jobs;
-    private String shop;
-    private String billing;
-    private Process service;
-    private Process sync;
+    private final String shop;
+    private final String billing;
 
-    private Demo(Path root, Path work, String members) {
+    private Demo(Path root, Path work, String members, String shop, String billing) {
         this.root = root;
         this.example = root.resolve("kv-client/examples/orders");
         this.work = work;
         this.members = members;
         this.jobs = work.resolve("sync.yaml").toString();
+        this.shop = shop;
+        this.billing = billing;
     }
 
     public static void main(String[] arguments) throws Exception {
-        Demo demo = new Demo(Path.of(arguments[0]), Path.of(arguments[1]), arguments[3]);
         try (MysqlServer mysql = MysqlServer.start(MysqlServer.Product.valueOf(arguments[2]));
                 PostgresServer postgres = PostgresServer.start(0)) {
+            String shop = mysql.url(MysqlServer.Driver.MARIADB, "shop", "shop");
+            String billing = "jdbc:postgresql://127.0.0.1:" + postgres.port() + "/billing?user=billing";
+            Demo demo = new Demo(Path.of(arguments[0]), Path.of(arguments[1]), arguments[3], shop, billing);
             demo.prepare(mysql, postgres);
             demo.run(Integer.parseInt(arguments[4]));
         } catch (IllegalStateException e) {
@@ -67,8 +70,6 @@ public final class Demo {
     private void prepare(MysqlServer mysql, PostgresServer postgres) throws Exception {
         mysql.execute("CREATE DATABASE shop", "CREATE USER shop", "GRANT ALL ON shop.* TO shop");
         postgres.execute("CREATE USER billing", "CREATE DATABASE billing OWNER billing");
-        shop = mysql.url(MysqlServer.Driver.MARIADB, "shop", "shop");
-        billing = "jdbc:postgresql://127.0.0.1:" + postgres.port() + "/billing?user=billing";
         execute(shop + "&allowMultiQueries=true", "shop.sql");
         execute(billing, "billing.sql");
         Files.writeString(
@@ -81,9 +82,9 @@ public final class Demo {
 
     private void run(int rounds) throws Exception {
         System.out.println("\n# Starting the order service and 'kvctl sync run sync.yaml'");
-        startService();
-        startSync();
-        awaitInvoices();
+        Process service = startService();
+        Process sync = startSync();
+        awaitInvoices(service, sync);
         await(
                 "the initial load",
                 () -> rows(billing, CUSTOMERS).size() == rows(shop, CUSTOMERS).size());
@@ -92,15 +93,15 @@ public final class Demo {
                 "\n# Killing processes with SIGKILL; 'kvctl sync verify sync.yaml' follows each kill, under load");
         for (int round = 0; round < rounds; round++) {
             service.destroyForcibly().waitFor();
-            startService();
-            verifyAfterKilling("the order service");
+            service = startService();
+            verifyAfterKilling("the order service", service, sync);
 
             sync.destroyForcibly().waitFor();
-            startSync();
-            verifyAfterKilling("kvctl sync run");
+            sync = startSync();
+            verifyAfterKilling("kvctl sync run", service, sync);
 
             kvctl("kill", "leader");
-            verifyAfterKilling("the leader");
+            verifyAfterKilling("the leader", service, sync);
             kvctl("up", "--wait", "120s");
         }
 
@@ -117,8 +118,8 @@ public final class Demo {
         System.out.println("Each of the " + orders + " orders has exactly one invoice, in its customer's order.");
     }
 
-    private void verifyAfterKilling(String victim) throws Exception {
-        awaitInvoices();
+    private void verifyAfterKilling(String victim, Process service, Process sync) throws Exception {
+        awaitInvoices(service, sync);
         kvctl("sync", "verify", jobs);
         long invoices = count(billing, "invoices");
         System.out.printf(
@@ -127,7 +128,7 @@ public final class Demo {
     }
 
     /** Waits until new orders have become invoices, so that the next kill hits a process at work. */
-    private void awaitInvoices() throws Exception {
+    private void awaitInvoices(Process service, Process sync) throws Exception {
         long target = count(shop, "orders") + ORDERS_BETWEEN_KILLS;
         await(target + " invoices", () -> {
             if (!service.isAlive() || !sync.isAlive()) {
@@ -149,8 +150,8 @@ public final class Demo {
         return source.size();
     }
 
-    private void startService() throws IOException {
-        service = start(
+    private Process startService() throws IOException {
+        return start(
                 "order-service",
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-Xmx128m",
@@ -161,8 +162,8 @@ public final class Demo {
                 members);
     }
 
-    private void startSync() throws IOException {
-        sync = start("sync", root.resolve("bin/kvctl").toString(), "sync", "run", jobs);
+    private Process startSync() throws IOException {
+        return start("sync", root.resolve("bin/kvctl").toString(), "sync", "run", jobs);
     }
 
     private Process start(String log, String... command) throws IOException {

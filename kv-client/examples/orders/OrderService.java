@@ -18,6 +18,7 @@ import org.jspecify.annotations.NullMarked;
  * <p>Arguments: database URL, member addresses of the store.
  */
 @NullMarked
+@SuppressWarnings("DefaultPackage") // a single-file program
 public final class OrderService {
     private final DataSource pool;
     private final Outbox outbox;

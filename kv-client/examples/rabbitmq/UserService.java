@@ -15,6 +15,7 @@ import org.jspecify.annotations.NullMarked;
  * <p>Arguments: member addresses, duration in seconds, updates per second.
  */
 @NullMarked
+@SuppressWarnings("DefaultPackage") // a single-file program
 public final class UserService {
     public static void main(String[] arguments) throws InterruptedException {
         long endNanos = System.nanoTime()
@@ -39,7 +40,7 @@ public final class UserService {
                     db.transact(tx -> {
                         tx.put(user, "Ann");
                         tx.send(Message.to("data_sync_queue").group(user).body(user));
-                        return null;
+                        return user;
                     });
                     Thread.sleep(pauseMillis);
                 }

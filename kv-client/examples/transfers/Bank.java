@@ -4,6 +4,7 @@ import io.ratiskv.client.KvClient;
 import io.ratiskv.transactions.TransactionHeaders;
 import io.ratiskv.transactions.Transactions;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -25,6 +26,7 @@ import org.postgresql.ds.PGSimpleDataSource;
  * <p>Arguments: name, database URL, port, member addresses of the store.
  */
 @NullMarked
+@SuppressWarnings("DefaultPackage") // a single-file program
 public final class Bank {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
@@ -44,7 +46,8 @@ public final class Bank {
         Transactions transactions = Transactions.of(store, "banks");
         Bank bank = new Bank(transactions, transactions.database(arguments[0], pool));
 
-        HttpServer server = HttpServer.create(new InetSocketAddress("127.0.0.1", Integer.parseInt(arguments[2])), 0);
+        int port = Integer.parseInt(arguments[2]);
+        HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), 0);
         server.setExecutor(Executors.newCachedThreadPool());
         server.createContext("/transfer/", exchange -> answer(exchange, bank::transfer));
         server.createContext("/credit/", exchange -> answer(exchange, bank::credit));

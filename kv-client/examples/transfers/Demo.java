@@ -1,6 +1,7 @@
 import io.ratiskv.transactions.testing.PostgresServer;
 import java.io.File;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.URI;
@@ -25,6 +26,7 @@ import org.jspecify.annotations.NullMarked;
  * <p>Arguments: member addresses of the store, duration in seconds, {@code kill} or {@code leave}, log directory.
  */
 @NullMarked
+@SuppressWarnings("DefaultPackage") // a single-file program
 public final class Demo {
     private static final String[] NAMES = {"berlin", "lisbon", "oslo"};
     private static final int ACCOUNTS = 1_000;
@@ -129,7 +131,7 @@ public final class Demo {
     }
 
     private static boolean answers(int port) {
-        try (Socket socket = new Socket("127.0.0.1", port)) {
+        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
             return socket.isConnected();
         } catch (IOException notYet) {
             return false;
@@ -154,13 +156,13 @@ public final class Demo {
                 if (status == 200) {
                     done.incrementAndGet();
                 } else {
-                    failed.incrementAndGet(); // A participant is down. Without a pause, the loop would consist of
-                    // nothing but failing calls.
+                    // A participant is down. Without a pause, the loop would consist of nothing but failing calls.
+                    failed.incrementAndGet();
                     pause();
                 }
             } catch (IOException e) {
-                failed.incrementAndGet(); // The bank is down. The transfer may have been committed, but never
-                // partially.
+                // The bank is down. The transfer may have been committed, but never partially.
+                failed.incrementAndGet();
                 pause();
             } catch (InterruptedException e) {
                 return;

@@ -1,6 +1,7 @@
 package io.ratiskv.applications;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -221,7 +222,7 @@ class CacheIT {
     }
 
     private static Cache cache(String name) {
-        return application.getBean(CacheManager.class).getCache(name);
+        return requireNonNull(application.getBean(CacheManager.class).getCache(name));
     }
 
     private static double count(String meter, String cache, String... tags) {
@@ -373,9 +374,9 @@ class CacheIT {
         try {
             // One timeout for each call would take more than half an hour.
             await().atMost(LIMIT)
-                    .until(() -> IntStream.range(0, 1_000)
-                            .allMatch(key -> cache.get(key, () -> "loaded").equals("loaded")));
-            assertThat(cache.retrieve("untouched").join()).isNull();
+                    .until(() ->
+                            IntStream.range(0, 1_000).allMatch(key -> "loaded".equals(cache.get(key, () -> "loaded"))));
+            assertThat(requireNonNull(cache.retrieve("untouched")).join()).isNull();
             cache.evict("evicted");
             cache.put("updated", "new");
             manager.getCache("outage-cleared").clear();
@@ -565,9 +566,9 @@ class CacheIT {
             assertThat(List.of(catalogue.envelope(), catalogue.envelope())).containsOnly(new Envelope(new Price(3)));
             assertThat(catalogue.calls()).isEqualTo(2);
 
-            Cache direct = two.getBean(CacheManager.class).getCache("direct");
+            Cache direct = requireNonNull(two.getBean(CacheManager.class).getCache("direct"));
             direct.put("key", List.of(new Price(1)));
-            assertThat(direct.get("key").get()).isEqualTo(List.of(new Price(1)));
+            assertThat(requireNonNull(direct.get("key")).get()).isEqualTo(List.of(new Price(1)));
         }
     }
 
@@ -580,7 +581,7 @@ class CacheIT {
         cache.put("text", "three");
         cache.put("record", List.of(new Price(3)));
 
-        assertThat(cache.get("null").get()).isNull();
+        assertThat(requireNonNull(cache.get("null")).get()).isNull();
         assertThat(cache.get("text", String.class)).isEqualTo("three");
         assertThat(cache.get("record")).isNull();
     }

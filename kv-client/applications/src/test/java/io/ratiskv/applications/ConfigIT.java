@@ -1,5 +1,6 @@
 package io.ratiskv.applications;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.entry;
@@ -38,6 +39,7 @@ import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -73,7 +75,7 @@ class ConfigIT {
 
     private final String prefix = UUID.randomUUID() + "/";
     private final List<Set<String>> events = new CopyOnWriteArrayList<>();
-    private ConfigurableApplicationContext application;
+    private @Nullable ConfigurableApplicationContext application;
 
     @Validated
     @ConfigurationProperties("shop")
@@ -287,7 +289,7 @@ class ConfigIT {
         commit("shop.hosts[0]=a", "shop.hosts[1]=b", "shop.partners.x=1", "shop.partners.y=2", "support.sender=bob");
         commit("proxied.text=stored");
         start(List.of(Proxies.class));
-        Shop shop = application.getBean(Shop.class);
+        Shop shop = application().getBean(Shop.class);
         Mail mail = shop.getMail();
         String id = shop.getId();
 
@@ -299,8 +301,8 @@ class ConfigIT {
         assertThat(shop.getPartners()).containsExactly(entry("x", "1"));
         assertThat(mail.sender).isEqualTo("nobody");
         assertThat(shop.getId()).isEqualTo(id);
-        assertThat(application.getBean("support", Mail.class).sender).isEqualTo("set by the factory");
-        assertThat(application.getBean(Greeting.class).getText()).isEqualTo("default");
+        assertThat(application().getBean("support", Mail.class).sender).isEqualTo("set by the factory");
+        assertThat(application().getBean(Greeting.class).getText()).isEqualTo("default");
         assertThat(events.get(1)).containsExactlyInAnyOrder("support.sender", "proxied.text");
         assertThat(health()).doesNotContain("restartRequired", "rejected");
     }
@@ -309,7 +311,7 @@ class ConfigIT {
     void initialization_takes_effect_once_as_after_a_restart() {
         commit("api.url=a", "api.hosts[0]=x");
         start(List.of());
-        Api api = application.getBean(Api.class);
+        Api api = application().getBean(Api.class);
 
         apply("api.retries=1");
         assertThat(api.url + " " + api.hosts + " " + api.retries).isEqualTo("a/v1 [x, localhost] 1");
@@ -343,15 +345,15 @@ class ConfigIT {
             logger.detachAppender(appender);
         }
 
-        assertThat(application.getBean(Shop.class).state()).isEqualTo("old OLD 5 0");
-        assertThat(application.getEnvironment().getProperty("shop.url")).isEqualTo("old");
+        assertThat(application().getBean(Shop.class).state()).isEqualTo("old OLD 5 0");
+        assertThat(application().getEnvironment().getProperty("shop.url")).isEqualTo("old");
         assertThat(events).isEmpty();
         assertThat(gauge("rejected")).isOne();
         assertThat(String.join("\n", log)).contains("is not a valid int").doesNotContain("top-secret");
 
         apply("spring.profiles.active");
 
-        assertThat(application.getBean(Shop.class).state()).isEqualTo("new NEW 1 0");
+        assertThat(application().getBean(Shop.class).state()).isEqualTo("new NEW 1 0");
         assertThat(gauge("rejected")).isZero();
     }
 
@@ -359,7 +361,7 @@ class ConfigIT {
     void a_bean_that_cannot_take_a_change_keeps_all_its_values_and_is_reported() {
         commit("limits.orders=1", "pool.maximum-pool-size=3", "pool.username=ann");
         start(List.of());
-        Pool pool = (Pool) application.getBean(HikariDataSource.class);
+        Pool pool = (Pool) application().getBean(HikariDataSource.class);
         pool.isStarted = true;
 
         apply("pool.maximum-pool-size=4");
@@ -370,7 +372,7 @@ class ConfigIT {
         assertThat(health()).contains("UP", "pool=setting pool.username", "constructor", "banner=@Value");
         assertThat(gauge("restart.required")).isEqualTo(3);
 
-        Supplier<Limits> limits = application.getBean(KvConfig.class).latest(Limits.class);
+        Supplier<Limits> limits = application().getBean(KvConfig.class).latest(Limits.class);
         apply("pool.username=ann", "limits.orders=3", "banner");
         assertThat(pool.getMaximumPoolSize()).isEqualTo(5);
         assertThat(limits.get()).isEqualTo(new Limits(3));
@@ -381,13 +383,13 @@ class ConfigIT {
     void imports_keep_their_precedence_and_a_commit_across_them_is_one_change() {
         commit("a/shop.url=shared", "b/shop.url=own", "a/shop.hosts[0]=x", "a/shop.hosts[1]=y", "b/shop.hosts[0]=x");
         run(List.of(), "--spring.config.import=ratis-kv:" + prefix + "a/,ratis-kv:" + prefix + "b/");
-        assertThat(application.getBean(Shop.class).state()).startsWith("own");
+        assertThat(application().getBean(Shop.class).state()).startsWith("own");
 
         apply("b/shop.url", "b/shop.hosts[0]", "a/logging.level.config.test=trace");
 
         assertThat(events).containsExactly(Set.of("shop.url", "shop.hosts[0]", "logging.level.config.test"));
-        assertThat(application.getBean(Shop.class).state()).startsWith("shared");
-        assertThat(application.getBean(Shop.class).getHosts()).containsExactly("x", "y");
+        assertThat(application().getBean(Shop.class).state()).startsWith("shared");
+        assertThat(application().getBean(Shop.class).getHosts()).containsExactly("x", "y");
         assertThat(LoggerFactory.getLogger("config.test").isTraceEnabled()).isTrue();
         apply("a/logging.level.config.test");
         assertThat(LoggerFactory.getLogger("config.test").isTraceEnabled()).isFalse();
@@ -397,20 +399,20 @@ class ConfigIT {
     void spring_clouds_refresh_neither_ends_the_updates_nor_bypasses_validation() {
         commit("greeting=one");
         start(List.of(Cloud.class));
-        Greeting greeting = application.getBean(Greeting.class);
+        Greeting greeting = application().getBean(Greeting.class);
         assertThat(greeting.getText()).isEqualTo("one");
 
         apply("greeting=two");
         assertThat(greeting.getText()).isEqualTo("two");
 
         reject("@Value", "greeting");
-        application.getBean(ContextRefresher.class).refresh();
+        application().getBean(ContextRefresher.class).refresh();
         assertThat(greeting.getText()).isEqualTo("two");
 
         reject("IllegalArgumentException", "greeting=", "shop.url=new");
         assertThat(greeting.getText()).isEqualTo("two");
-        assertThat(application.getEnvironment().getProperty("greeting")).isEqualTo("two");
-        assertThat(application.getBean(Shop.class).state()).startsWith("none NONE");
+        assertThat(application().getEnvironment().getProperty("greeting")).isEqualTo("two");
+        assertThat(application().getBean(Shop.class).state()).startsWith("none NONE");
 
         apply("greeting=three");
         assertThat(greeting.getText()).isEqualTo("three");
@@ -428,7 +430,7 @@ class ConfigIT {
         }
 
         await().atMost(TIMEOUT).until(() -> !events.isEmpty());
-        assertThat(application.getBean(Shop.class).state()).startsWith("stored");
+        assertThat(application().getBean(Shop.class).state()).startsWith("stored");
         assertThat(gauge("unreachable")).isZero();
     }
 
@@ -502,7 +504,7 @@ class ConfigIT {
                     tx.delete(prefix + change);
                 }
             }
-            return null;
+            return true;
         });
     }
 
@@ -519,8 +521,12 @@ class ConfigIT {
     }
 
     /** Boot 3 and Boot 4 have the interface in different packages. */
+    private ConfigurableApplicationContext application() {
+        return requireNonNull(application, "the test has started no application");
+    }
+
     private String health() {
-        Object indicator = application.getBean("ratisKvConfigHealthIndicator");
+        Object indicator = application().getBean("ratisKvConfigHealthIndicator");
         try {
             return String.valueOf(
                     indicator.getClass().getInterfaces()[0].getMethod("health").invoke(indicator));
@@ -531,7 +537,7 @@ class ConfigIT {
 
     private double gauge(String name) {
         MeterRegistry meters = new SimpleMeterRegistry();
-        application.getBean("kvConfigMeters", MeterBinder.class).bindTo(meters);
+        application().getBean("kvConfigMeters", MeterBinder.class).bindTo(meters);
         return meters.get("ratis.kv.config." + name).gauge().value();
     }
 }

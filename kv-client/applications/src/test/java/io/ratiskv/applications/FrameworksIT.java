@@ -1,6 +1,7 @@
 package io.ratiskv.applications;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -51,6 +52,7 @@ import org.jooq.Field;
 import org.jooq.Table;
 import org.jooq.impl.DSL;
 import org.jooq.impl.SQLDataType;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -103,19 +105,19 @@ class FrameworksIT {
     private static final Field<Long> ID = field("id", SQLDataType.BIGINT.identity(true));
     private static final Field<String> LABEL = field("label", String.class);
 
-    private static DatabaseServer server;
+    private static @Nullable DatabaseServer server;
     private static String url;
-    private static ConfigurableApplicationContext shop;
+    private static @Nullable ConfigurableApplicationContext running;
 
     private final Engine engine;
-    private final Boundaries in = shop.getBean(Boundaries.class);
-    private final JdbcTemplate sql = shop.getBean(JdbcTemplate.class);
-    private final DSLContext jooq = shop.getBean(DSLContext.class);
-    private final EntityManager entities =
-            SharedEntityManagerCreator.createSharedEntityManager(shop.getBean(EntityManagerFactory.class));
+    private final ConfigurableApplicationContext shop;
+    private final Boundaries in;
+    private final JdbcTemplate sql;
+    private final DSLContext jooq;
+    private final EntityManager entities;
 
     /** Sees and writes only committed rows. */
-    private final JdbcTemplate outside = new JdbcTemplate(new DriverManagerDataSource(url));
+    private final JdbcTemplate outside;
 
     /** Each server is used with its own driver. */
     enum Engine {
@@ -126,6 +128,7 @@ class FrameworksIT {
 
     @MappedSuperclass
     abstract static class Labeled {
+        @Nullable
         String label;
 
         abstract Long id();
@@ -277,6 +280,12 @@ class FrameworksIT {
 
     FrameworksIT(Engine engine) {
         this.engine = engine;
+        this.shop = requireNonNull(running);
+        this.in = shop.getBean(Boundaries.class);
+        this.sql = shop.getBean(JdbcTemplate.class);
+        this.jooq = shop.getBean(DSLContext.class);
+        this.entities = SharedEntityManagerCreator.createSharedEntityManager(shop.getBean(EntityManagerFactory.class));
+        this.outside = new JdbcTemplate(new DriverManagerDataSource(url));
     }
 
     static Stream<Engine> engines() {
@@ -294,7 +303,7 @@ class FrameworksIT {
             case MARIADB -> startMysql(Product.MARIADB, Driver.MARIADB);
         };
         String name = engine.name().toLowerCase(Locale.ROOT);
-        shop = new SpringApplicationBuilder(Shop.class)
+        running = new SpringApplicationBuilder(Shop.class)
                 .web(WebApplicationType.NONE)
                 .run(
                         "--spring.main.banner-mode=off",
@@ -330,9 +339,9 @@ class FrameworksIT {
     @AfterParameterizedClassInvocation
     static void stop() throws Exception {
         try (DatabaseServer started = server;
-                ConfigurableApplicationContext application = shop) {
+                ConfigurableApplicationContext application = running) {
             server = null;
-            shop = null;
+            running = null;
         }
     }
 
@@ -378,7 +387,7 @@ class FrameworksIT {
                 notes.insert(draft);
                 notes.insert(note);
             });
-            in.local(() -> assertThat(notes.label(((Number) note.get("id")).longValue()))
+            in.local(() -> assertThat(notes.label(((Number) requireNonNull(note.get("id"))).longValue()))
                     .isEqualTo(label));
             assertThat(sql.update("DELETE FROM note WHERE id = ?", draft.get("id")))
                     .isOne();
@@ -564,7 +573,7 @@ class FrameworksIT {
                     "hibernate.query.mutation_strategy",
                     "org.hibernate.query.sqm.mutation.internal.inline.InlineMutationStrategy"));
             factory.afterPropertiesSet();
-            try (EntityManagerFactory inline = factory.getObject();
+            try (EntityManagerFactory inline = requireNonNull(factory.getObject());
                     EntityManager own = inline.createEntityManager()) {
                 commitInTwoPhases(() -> {
                     own.getTransaction().begin();
@@ -618,7 +627,7 @@ class FrameworksIT {
         return counts.get(1) > counts.get(0);
     }
 
-    private static NoteMapper mapper(ExecutorType executor) {
+    private NoteMapper mapper(ExecutorType executor) {
         return new SqlSessionTemplate(shop.getBean(SqlSessionFactory.class), executor).getMapper(NoteMapper.class);
     }
 

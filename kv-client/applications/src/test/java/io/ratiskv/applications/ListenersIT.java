@@ -233,7 +233,7 @@ class ListenersIT {
         db.queues().define(QueueSpec.of("many"));
         db.transact(tx -> {
             Stream.generate(() -> Message.to("many")).limit(100).forEach(tx::send);
-            return null;
+            return true;
         });
         run(ManyWorkers.class, application -> awaitEmpty(db, "many"));
     }

@@ -1,6 +1,7 @@
 package io.ratiskv.applications;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
@@ -52,6 +53,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import javax.sql.DataSource;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -104,12 +106,12 @@ class OutboxIT {
     private static final AtomicInteger QUEUES = new AtomicInteger();
     private static final Map<Engine, ConfigurableApplicationContext> SHOPS = new EnumMap<>(Engine.class);
     private static PostgresServer postgres;
-    private static MysqlServer mariadb;
+    private static @Nullable MysqlServer mariadb;
 
     private final String queue = "queue-" + QUEUES.incrementAndGet();
 
     /** The application that the helper methods use. */
-    private ApplicationContext shop;
+    private @Nullable ApplicationContext shop;
 
     enum Engine {
         POSTGRESQL,
@@ -285,12 +287,12 @@ class OutboxIT {
     @EnumSource
     void the_messages_of_jpa_writers_that_race_for_one_entity_arrive_in_commit_order(Engine engine) throws Exception {
         use(engine);
-        Articles articles = shop.getBean(Articles.class);
+        Articles articles = shop().getBean(Articles.class);
         articles.add(queue);
         // A writer holds the row's lock from its UPDATE until its commit.
         List<String> commitOrder = new CopyOnWriteArrayList<>();
         // A running relay would often restore the order, by reading each row before the next one commits.
-        Lifecycle relay = shop.getBean("kvSyncJobs", Lifecycle.class);
+        Lifecycle relay = shop().getBean("kvSyncJobs", Lifecycle.class);
         relay.stop();
         try {
             List<CompletableFuture<Void>> writers = new ArrayList<>();
@@ -318,7 +320,7 @@ class OutboxIT {
     @Test
     void a_send_flushes_the_entity_manager_and_is_rejected_in_its_callbacks() throws Exception {
         use(Engine.POSTGRESQL);
-        Articles articles = shop.getBean(Articles.class);
+        Articles articles = shop().getBean(Articles.class);
         articles.add(queue);
 
         commit(JPA, PROPAGATION_REQUIRED, () -> {
@@ -337,7 +339,7 @@ class OutboxIT {
         TransactionTemplate readOnly = template(JPA, PROPAGATION_REQUIRED);
         readOnly.setReadOnly(true);
         TransactionTemplate notABean =
-                new TransactionTemplate(new JdbcTransactionManager(shop.getBean(DataSource.class)));
+                new TransactionTemplate(new JdbcTransactionManager(shop().getBean(DataSource.class)));
         notABean.setPropagationBehavior(PROPAGATION_REQUIRES_NEW);
 
         assertRejected(send::run, "outside a transaction");
@@ -407,7 +409,7 @@ class OutboxIT {
         TransactionTemplate limited = template(JPA, PROPAGATION_REQUIRED);
         limited.setTimeout(1);
 
-        try (Connection blocker = shop.getBean(DataSource.class).getConnection();
+        try (Connection blocker = shop().getBean(DataSource.class).getConnection();
                 Statement statement = blocker.createStatement()) {
             blocker.setAutoCommit(false);
             statement.execute("LOCK TABLE kv_outbox IN SHARE MODE");
@@ -429,8 +431,8 @@ class OutboxIT {
                 "--ratis-kv.transactions.group=test",
                 "--ratis-kv.transactions.databases.shop=dataSource")) {
             shop = application;
-            Articles articles = shop.getBean(Articles.class);
-            Global global = shop.getBean(Global.class);
+            Articles articles = shop().getBean(Articles.class);
+            Global global = shop().getBean(Global.class);
             articles.add(queue);
 
             assertThatThrownBy(() -> global.run(() -> {
@@ -469,13 +471,13 @@ class OutboxIT {
             commit(
                     JPA,
                     PROPAGATION_REQUIRED,
-                    () -> shop.getBean(KvOutbox.class).send(Message.toTopic("news"), new Renamed("7", "pears")));
+                    () -> shop().getBean(KvOutbox.class).send(Message.toTopic("news"), new Renamed("7", "pears")));
 
-            assertThat(StarterIT.healthOf(shop.getBean("ratisKvHealthIndicator")))
+            assertThat(StarterIT.healthOf(shop().getBean("ratisKvHealthIndicator")))
                     .startsWith("UNKNOWN");
-            assertThat(StarterIT.healthOf(shop.getBean("ratisKvSyncHealthIndicator")))
+            assertThat(StarterIT.healthOf(shop().getBean("ratisKvSyncHealthIndicator")))
                     .startsWith("UP {outage={state=");
-            assertThat(shop.getBean(MeterRegistry.class)
+            assertThat(shop().getBean(MeterRegistry.class)
                             .find("ratis.kv.sync.waiting")
                             .tag("name", "outage")
                             .gauges())
@@ -483,7 +485,7 @@ class OutboxIT {
 
             cluster.resume("n1");
             await().atMost(LIMIT)
-                    .untilAsserted(() -> assertThat(shop.getBean(Renames.class).received)
+                    .untilAsserted(() -> assertThat(shop().getBean(Renames.class).received)
                             .containsExactly("pears application/json " + TRACE));
         } finally {
             cluster.resume("n1");
@@ -497,11 +499,11 @@ class OutboxIT {
     void held_rows_appear_in_the_health_details_and_leave_the_status_up() throws Exception {
         use(Engine.POSTGRESQL);
 
-        commit(JDBC, PROPAGATION_REQUIRED, () -> shop.getBean(KvOutbox.class).send("not-declared", "held"));
+        commit(JDBC, PROPAGATION_REQUIRED, () -> shop().getBean(KvOutbox.class).send("not-declared", "held"));
 
         try {
             await().atMost(LIMIT)
-                    .untilAsserted(() -> assertThat(StarterIT.healthOf(shop.getBean("ratisKvSyncHealthIndicator")))
+                    .untilAsserted(() -> assertThat(StarterIT.healthOf(shop().getBean("ratisKvSyncHealthIndicator")))
                             .startsWith("UP")
                             .contains("HOLDING", "not-declared"));
         } finally {
@@ -582,6 +584,10 @@ class OutboxIT {
         shop = SHOPS.get(engine);
     }
 
+    private ApplicationContext shop() {
+        return requireNonNull(shop, "the test has chosen no application");
+    }
+
     private static String postgresUrl(String newDatabase) throws Exception {
         postgres.execute("CREATE DATABASE " + newDatabase);
         return postgres.url().replace("/postgres?", "/" + newDatabase + "?");
@@ -626,15 +632,16 @@ class OutboxIT {
     }
 
     private JdbcTemplate sql() {
-        return shop.getBean(JdbcTemplate.class);
+        return shop().getBean(JdbcTemplate.class);
     }
 
     private void send(String body) {
-        shop.getBean(KvOutbox.class).send(Message.to(queue).group(queue).body(body));
+        shop().getBean(KvOutbox.class).send(Message.to(queue).group(queue).body(body));
     }
 
     private TransactionTemplate template(String manager, int propagation) {
-        TransactionTemplate template = new TransactionTemplate(shop.getBean(manager, PlatformTransactionManager.class));
+        TransactionTemplate template =
+                new TransactionTemplate(shop().getBean(manager, PlatformTransactionManager.class));
         template.setPropagationBehavior(propagation);
         return template;
     }

@@ -1,5 +1,6 @@
 package io.ratiskv.applications;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.util.Version;
@@ -32,7 +33,7 @@ class SpringBootIT {
 
     @Test
     void an_application_reads_and_writes_beside_the_libraries_that_boot_chooses() {
-        assertThat(Version.identify().get("netty-common").artifactVersion())
+        assertThat(requireNonNull(Version.identify().get("netty-common")).artifactVersion())
                 .as("this test is meaningful only with Boot's version of Netty")
                 .isEqualTo(System.getProperty("netty.version"));
         try (ConfigurableApplicationContext shop = new SpringApplicationBuilder(Shop.class)

@@ -47,7 +47,7 @@ final class SpringGuide {
                 int price =
                         Integer.parseInt(tx.get("prices/" + item).orElseThrow().valueText());
                 tx.put("prices/" + item, Integer.toString(price + 1));
-                return null;
+                return price + 1;
             });
         }
     }
@@ -82,7 +82,7 @@ final class SpringGuide {
             db.transact(tx -> {
                 kv.in(tx).put("orders/" + order.id(), order);
                 kv.in(tx).send(Message.to("orders").group(order.item()), order);
-                return null;
+                return order;
             });
         }
     }

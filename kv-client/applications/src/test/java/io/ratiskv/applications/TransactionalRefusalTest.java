@@ -1,5 +1,6 @@
 package io.ratiskv.applications;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
@@ -189,7 +190,7 @@ class TransactionalRefusalTest {
     private static void assertRefused(ApplicationContextRunner runner, String problem) {
         runner.run(context -> {
             assertThat(context).hasFailed();
-            assertThat(NestedExceptionUtils.getMostSpecificCause(context.getStartupFailure()))
+            assertThat(NestedExceptionUtils.getMostSpecificCause(requireNonNull(context.getStartupFailure())))
                     .isInstanceOf(KvSetupException.class)
                     .hasMessageContainingAll(".buy", problem);
         });

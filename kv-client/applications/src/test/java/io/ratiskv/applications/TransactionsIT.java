@@ -1,5 +1,6 @@
 package io.ratiskv.applications;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
@@ -54,6 +55,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -113,9 +115,9 @@ class TransactionsIT {
     private static ConfigurableApplicationContext shop;
     private static ConfigurableApplicationContext warehouse;
 
-    private final Transactions tx = shop.getBean(Transactions.class);
-    private final Orders orders = shop.getBean(Orders.class);
-    private final JdbcTemplate stock = warehouse.getBean(JdbcTemplate.class);
+    private final Transactions tx;
+    private final Orders orders;
+    private final JdbcTemplate stock;
 
     @Configuration
     @EnableAutoConfiguration
@@ -157,7 +159,7 @@ class TransactionsIT {
     static class PurchaseOrder {
         @Id
         @GeneratedValue
-        private Long id;
+        private @Nullable Long id;
 
         @SuppressWarnings("UnusedVariable") // JPA reads it
         private String item;
@@ -362,6 +364,12 @@ class TransactionsIT {
         }
     }
 
+    TransactionsIT() {
+        this.tx = shop.getBean(Transactions.class);
+        this.orders = shop.getBean(Orders.class);
+        this.stock = warehouse.getBean(JdbcTemplate.class);
+    }
+
     @BeforeAll
     static void start() throws Exception {
         postgres = PostgresServer.start(20);
@@ -513,8 +521,7 @@ class TransactionsIT {
     void a_feign_retry_after_a_lost_response_cannot_commit() {
         List<String> headers = new ArrayList<>();
         Client loseFirstResponse = (request, options) -> {
-            String header = request.headers()
-                    .get(TransactionHeaders.TRANSACTION)
+            String header = requireNonNull(request.headers().get(TransactionHeaders.TRANSACTION))
                     .iterator()
                     .next();
             headers.add(header);
@@ -827,10 +834,10 @@ class TransactionsIT {
     }
 
     private int left(String item) {
-        return stock.queryForObject("SELECT amount FROM stock WHERE item = ?", Integer.class, item);
+        return requireNonNull(stock.queryForObject("SELECT amount FROM stock WHERE item = ?", Integer.class, item));
     }
 
     private int prepared() {
-        return stock.queryForObject("SELECT count(*) FROM pg_prepared_xacts", Integer.class);
+        return requireNonNull(stock.queryForObject("SELECT count(*) FROM pg_prepared_xacts", Integer.class));
     }
 }

@@ -1,5 +1,6 @@
 package io.ratiskv.applications;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -181,7 +182,7 @@ class TypedMessagesIT {
             db.transact(tx -> {
                 kv.in(tx).put("basket", List.of(APPLES));
                 kv.in(tx).send("outbox", kv.in(tx).get("basket", Order[].class).orElseThrow()[0]);
-                return null;
+                return true;
             });
 
             assertThat(kv.get("basket", new ParameterizedTypeReference<List<Order>>() {}))
@@ -459,7 +460,8 @@ class TypedMessagesIT {
                 "different settings");
         withoutMapper
                 .withPropertyValues("ratis-kv.queues.q.failure-max=2")
-                .run(context -> assertThat(NestedExceptionUtils.getMostSpecificCause(context.getStartupFailure()))
+                .run(context -> assertThat(
+                                NestedExceptionUtils.getMostSpecificCause(requireNonNull(context.getStartupFailure())))
                         .hasMessageContaining("ratis-kv.queues.q.failure-max"));
     }
 
