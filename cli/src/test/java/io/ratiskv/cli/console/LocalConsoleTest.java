@@ -32,7 +32,9 @@ import org.junit.jupiter.api.io.TempDir;
 /** The console as a browser meets it, over a store in memory. */
 final class LocalConsoleTest {
     @TempDir
-    Path pages;
+    Path directory;
+
+    private Path pages;
 
     /** Answers with {@link #answerBytesMax} at most. */
     private final MemoryKv db = new MemoryKv() {
@@ -66,6 +68,7 @@ final class LocalConsoleTest {
 
     @BeforeEach
     void open() throws IOException {
+        pages = Files.createDirectory(directory.resolve("pages"));
         Files.writeString(pages.resolve("index.html"), "<!doctype html>");
         Files.writeString(Files.createDirectory(pages.resolve("vendor")).resolve("a.js"), "export {}");
         Files.writeString(pages.resolveSibling("secret.txt"), "secret");

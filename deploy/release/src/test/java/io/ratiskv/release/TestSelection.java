@@ -150,6 +150,9 @@ final class TestSelection {
                     ? Optional.empty()
                     : Optional.of("the name " + type.name() + " must end with Test or IT");
         }
+        if (type.topLevel().name().endsWith("Guide")) {
+            return Optional.empty(); // an example of the manual, which is only compiled
+        }
         // A test of a JUnit extension launches such a class itself.
         boolean isLaunched = type.topLevel().tree.toString().contains(type.name() + ".class");
         return isGroup(type.tree) || isLaunched

@@ -266,7 +266,8 @@ public final class ServerProcess implements AutoCloseable {
     private void signal(String signal) {
         long pid = pid().orElseThrow(() -> new IllegalStateException(name + " does not run"));
         try {
-            Process kill = new ProcessBuilder("kill", "-" + signal, Long.toString(pid))
+            // The shell's own command, because minimal systems have no program "kill".
+            Process kill = new ProcessBuilder("sh", "-c", "kill -" + signal + " " + pid)
                     .redirectErrorStream(true)
                     .start();
             if (kill.waitFor() != 0) {

@@ -243,6 +243,11 @@ public final class FakeMember implements AutoCloseable {
                 Socket connection = socket.accept();
                 connection.setTcpNoDelay(true);
                 connections.add(connection);
+                // close() misses a connection that was accepted but not yet listed.
+                if (socket.isClosed()) {
+                    closeQuietly(connection);
+                    return;
+                }
                 start(() -> serve(connection), "fake-connection");
             }
         } catch (IOException closed) {
