@@ -68,7 +68,6 @@ final class LocalClusterIT {
     }
 
     @Test
-    @Tag("smoke")
     void up_keeps_the_data_and_restarts_dead_members_and_top_and_doctor_show_which_members_are_up() throws Exception {
         assertThat(up("3").err()).contains("http://127.0.0.1:" + (kvctl.basePort() + 200) + "/metrics");
         kvctl.run("put", "a", "1").expect(0);

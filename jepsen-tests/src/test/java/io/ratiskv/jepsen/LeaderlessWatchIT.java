@@ -14,11 +14,9 @@ import io.ratiskv.jepsen.cluster.Poll;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Pauses both peers of a member so that it has no leader. Its watches must not wait there indefinitely. */
-@Tag("smoke")
 class LeaderlessWatchIT {
     /** Each draws one of three members: all miss one of them less than once in ten million runs. */
     private static final int WATCHES_MAX = 40;
