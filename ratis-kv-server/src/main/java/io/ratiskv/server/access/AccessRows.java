@@ -97,11 +97,8 @@ final class AccessRows {
         List<UserRow> users = new ArrayList<>();
         NavigableMap<String, Role> roles = new TreeMap<>();
         NavigableMap<ByteString, RevokedCertificate> certificates = new TreeMap<>(Permissions.UNUSED.certificates());
-        try (StoreCursor cursor = store.cursor(Family.LEASES)) {
-            byte beyond = BEYOND.byteAt(0);
-            for (boolean valid = cursor.seek(MODE.toByteArray());
-                    valid && cursor.key()[0] < beyond;
-                    valid = cursor.next()) {
+        try (StoreCursor cursor = store.cursor(Family.LEASES, MODE.toByteArray(), BEYOND.toByteArray())) {
+            for (boolean valid = cursor.seekToFirst(); valid; valid = cursor.next()) {
                 byte[] row = cursor.row();
                 switch (cursor.key()[0]) {
                     case 'H' -> mode = AccessRow.parseFrom(row);

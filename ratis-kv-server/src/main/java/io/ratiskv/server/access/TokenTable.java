@@ -68,10 +68,8 @@ public final class TokenTable {
 
     static TokenTable load(RocksStore store) {
         TokenTable table = new TokenTable();
-        try (StoreCursor cursor = store.cursor(Family.LEASES)) {
-            for (boolean valid = cursor.seek(new byte[] {ROW});
-                    valid && cursor.key()[0] == ROW;
-                    valid = cursor.next()) {
+        try (StoreCursor cursor = store.cursor(Family.LEASES, new byte[] {ROW}, new byte[] {ROW + 1})) {
+            for (boolean valid = cursor.seekToFirst(); valid; valid = cursor.next()) {
                 ByteBuffer row = ByteBuffer.wrap(cursor.row());
                 table.index(new Token(ByteString.copyFrom(cursor.key()).substring(1), row.getLong(), row.getLong()));
             }

@@ -23,7 +23,7 @@ final class SessionRows {
 
     static NavigableMap<Long, Session> load(RocksStore store) {
         NavigableMap<Long, Session> sessions = new TreeMap<>();
-        try (StoreCursor cursor = store.cursor(Family.SESSIONS)) {
+        try (StoreCursor cursor = store.cursorOverAll(Family.SESSIONS)) {
             for (boolean valid = cursor.seekToFirst(); valid; valid = cursor.next()) {
                 byte[] key = cursor.key();
                 long id = KeyLayout.numberOfRow(key, 0);

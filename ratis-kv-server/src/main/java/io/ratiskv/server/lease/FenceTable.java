@@ -35,8 +35,8 @@ public final class FenceTable {
 
     public static FenceTable load(RocksStore store) {
         FenceTable table = new FenceTable();
-        try (StoreCursor cursor = store.cursor(Family.LEASES)) {
-            for (boolean valid = cursor.seek(new byte[] {ROW}); valid; valid = cursor.next()) {
+        try (StoreCursor cursor = store.cursorOverLetters(Family.LEASES, ROW, ROW)) {
+            for (boolean valid = cursor.seekToFirst(); valid; valid = cursor.next()) {
                 ProtectedRange range = ProtectedRange.ofRow(cursor.key(), cursor.row());
                 table.ranges.add(range);
                 table.bytes += range.bytes();

@@ -68,9 +68,8 @@ final class LeaseRows {
 
     static NavigableMap<Long, Lease> load(RocksStore store) {
         NavigableMap<Long, Lease> leases = new TreeMap<>();
-        try (StoreCursor cursor = store.cursor(Family.LEASES)) {
-            boolean valid = cursor.seek(new byte[] {LEASE});
-            for (; valid && cursor.key()[0] <= MEMBER; valid = cursor.next()) {
+        try (StoreCursor cursor = store.cursorOverLetters(Family.LEASES, LEASE, MEMBER)) {
+            for (boolean valid = cursor.seekToFirst(); valid; valid = cursor.next()) {
                 byte[] key = cursor.key();
                 long id = KeyLayout.numberOfRow(key, 0);
                 ByteBuffer row = ByteBuffer.wrap(cursor.row());

@@ -2,8 +2,6 @@ package io.ratiskv.server.mvcc;
 
 import static java.util.Objects.requireNonNull;
 
-import io.ratiskv.server.storage.Family;
-import io.ratiskv.server.storage.KeyLayout;
 import io.ratiskv.server.storage.StoreCursor;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -149,14 +147,12 @@ final class BoundedReadValidation {
 
     private void readHistory(long upToRevision, KeySet keys, WorkBudget budget) {
         ChangeHead change = new ChangeHead();
-        try (StoreCursor history = mvcc.store().cursor(Family.CHANGES)) {
-            boolean valid = history.seek(KeyLayout.change(readRevision + 1, 0));
-            while (valid && KeyLayout.revisionOfChange(history.key()) <= upToRevision) {
+        try (StoreCursor history = ChangeCursor.rowsBetween(mvcc.store(), readRevision, upToRevision)) {
+            for (boolean valid = history.seekToFirst(); valid; valid = history.next()) {
                 change.read(history);
                 budget.visit();
                 budget.read(change.readBytes());
                 keys.add(change.key());
-                valid = history.next();
             }
         }
     }

@@ -8,7 +8,7 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Iterates over {@code changes} from a given position. Where {@link RecentChanges} knows which changes are wanted, it
+ * Iterates over {@code changes} from a position up to a revision. Where {@link RecentChanges} knows which changes are wanted, it
  * visits only those, because stepping over a row costs as much as reading its value from disk. Otherwise it visits all
  * of them.
  *
@@ -16,18 +16,22 @@ import org.jspecify.annotations.Nullable;
  */
 final class ChangeCursor implements AutoCloseable {
     private final StoreCursor changes;
-    private final HistoryPosition start;
     private final @Nullable RecentSlice known;
     private final ChangeHead head = new ChangeHead();
     private HistoryPosition position;
     private boolean begun;
     private int taken;
 
-    ChangeCursor(StoreReader reader, HistoryPosition start, @Nullable RecentSlice known) {
-        this.changes = reader.cursor(Family.CHANGES);
-        this.start = start;
+    /** @param last the last revision to visit */
+    ChangeCursor(StoreReader reader, HistoryPosition start, long last, @Nullable RecentSlice known) {
+        this.changes = reader.cursor(Family.CHANGES, row(start), KeyLayout.change(last + 1, 0));
         this.position = start;
         this.known = known;
+    }
+
+    /** Returns a cursor over the rows of the revisions in (after, upTo]. */
+    static StoreCursor rowsBetween(StoreReader reader, long after, long upTo) {
+        return reader.cursor(Family.CHANGES, KeyLayout.change(after + 1, 0), KeyLayout.change(upTo + 1, 0));
     }
 
     /** Advances to the next change, and returns whether there is one. */
@@ -37,7 +41,7 @@ final class ChangeCursor implements AutoCloseable {
         if (known != null) {
             return taken < known.wanted().size() && goTo(known.wanted().get(taken++), first);
         }
-        boolean valid = first ? changes.seek(row(start)) : changes.next();
+        boolean valid = first ? changes.seekToFirst() : changes.next();
         if (valid) {
             byte[] at = changes.key();
             position = new HistoryPosition(KeyLayout.revisionOfChange(at), KeyLayout.eventOfChange(at));

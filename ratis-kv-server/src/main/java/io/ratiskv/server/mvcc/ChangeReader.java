@@ -56,9 +56,8 @@ public final class ChangeReader {
                 return new ChangePage(List.of(), HistoryPosition.after(last), false);
             }
             RecentSlice known = mvcc.recent().slice(query.interval(), from, last, SCANNED_MAX);
-            try (Walk walk = new Walk(frozen, query, last, pageBytes);
-                    ChangeCursor changes = new ChangeCursor(frozen, from, known)) {
-                return walk.from(from, changes);
+            try (ChangeCursor changes = new ChangeCursor(frozen, from, last, known)) {
+                return new Walk(frozen, query, last, pageBytes).from(from, changes);
             }
         }
     }
@@ -69,7 +68,7 @@ public final class ChangeReader {
         return newest == null || newest.modRevision() < since;
     }
 
-    private static final class Walk implements AutoCloseable {
+    private static final class Walk {
         private final StoreSnapshot frozen;
         private final ChangeQuery query;
         private final long last;
@@ -91,9 +90,6 @@ public final class ChangeReader {
         ChangePage from(HistoryPosition start, ChangeCursor changes) {
             while (changes.next()) {
                 HistoryPosition position = changes.position();
-                if (position.revision() > last) {
-                    break;
-                }
                 boolean enough = scanned++ >= SCANNED_MAX || scannedBytes >= SCANNED_BYTES_MAX;
                 if (enough && !isReporting(position.revision())) {
                     return new ChangePage(events, position, false);
@@ -130,11 +126,6 @@ public final class ChangeReader {
                 whole.removeLast();
             }
             return new ChangePage(List.copyOf(whole), new HistoryPosition(next.revision(), 0), false);
-        }
-
-        @Override
-        public void close() {
-            history.close();
         }
 
         private boolean isReporting(long revision) {

@@ -63,13 +63,10 @@ final class Compactor {
         int scanned = 0;
         boolean more = false;
         ChangeHead change = new ChangeHead();
-        try (StoreCursor changes = store.cursor(Family.CHANGES)) {
-            for (boolean valid = changes.seek(from); valid; valid = changes.next()) {
+        try (StoreCursor changes = store.cursor(Family.CHANGES, from, KeyLayout.change(compactRevision + 1, 0))) {
+            for (boolean valid = changes.seekToFirst(); valid; valid = changes.next()) {
                 byte[] at = changes.key();
                 long revision = KeyLayout.revisionOfChange(at);
-                if (revision > compactRevision) {
-                    break;
-                }
                 if (scanned == changesMax || batch.sizeBytes() >= BATCH_BYTES_MAX || gone.size() == GONE_MAX) {
                     more = true;
                     break;

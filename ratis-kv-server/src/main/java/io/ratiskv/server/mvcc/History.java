@@ -10,16 +10,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * Finds superseded states of keys. Each state is stored with the change that superseded it, so a lookup follows the
  * chain from a newer state back to older ones, entering it through the {@link HistoryIndex}. States superseded under
- * the older layout are in {@code versions}. The cursor is created lazily, because most reads need only the newest
- * states or their direct predecessors.
+ * the older layout are in {@code versions}.
  */
-final class History implements AutoCloseable {
+final class History {
     /** Charged for each step in addition to key and value: a lookup costs time even if its row is nearly empty. */
     private static final int STEP_BYTES = 64;
 
     private final StoreReader reader;
     private final LongConsumer onRead;
-    private @Nullable StoreCursor cursor;
 
     History(StoreReader reader) {
         this(reader, bytes -> {});
@@ -58,51 +56,32 @@ final class History implements AutoCloseable {
             mod = before.modRevision();
             event = before.event();
             if (steps == HistoryIndex.EVERY) {
-                StoreCursor next = oldestAbove(key, revision);
-                if (next != null && HistoryIndex.event(next.row()) < 0) {
-                    // A state of the older layout, so the earlier ones are in that layout too.
-                    return moved(key, revision);
-                }
-                if (next != null && KeyLayout.revisionOfVersion(next.key()) < mod) {
-                    mod = KeyLayout.revisionOfVersion(next.key());
-                    event = HistoryIndex.event(next.row());
+                try (StoreCursor above = reader.cursor(
+                        Family.VERSIONS, KeyLayout.version(key, Long.MAX_VALUE), KeyLayout.version(key, revision))) {
+                    // Newest first, so the last row is the oldest one above the revision.
+                    boolean found = above.seekToLast();
+                    if (found && HistoryIndex.event(above.row()) < 0) {
+                        // A state of the older layout, so the earlier ones are in that layout too.
+                        return moved(key, revision);
+                    }
+                    if (found && KeyLayout.revisionOfVersion(above.key()) < mod) {
+                        mod = KeyLayout.revisionOfVersion(above.key());
+                        event = HistoryIndex.event(above.row());
+                    }
                 }
             }
         }
     }
 
-    @Override
-    public void close() {
-        StoreCursor versions = cursor;
-        if (versions != null) {
-            versions.close();
-        }
-    }
-
-    /** Returns a cursor at the key's oldest row in {@code versions} above {@code revision}, if there is one. */
-    private @Nullable StoreCursor oldestAbove(byte[] key, long revision) {
-        StoreCursor versions = versions();
-        byte[] wanted = KeyLayout.version(key, revision + 1);
-        return versions.seekBack(wanted) && KeyLayout.sameKey(versions.key(), wanted) ? versions : null;
-    }
-
     private @Nullable KeyVersion moved(byte[] key, long revision) {
-        StoreCursor versions = versions();
-        byte[] wanted = KeyLayout.version(key, revision);
-        if (!versions.seek(wanted) || !KeyLayout.sameKey(versions.key(), wanted)) {
-            return null;
+        try (StoreCursor versions =
+                reader.cursor(Family.VERSIONS, KeyLayout.version(key, revision), KeyLayout.afterVersions(key))) {
+            if (!versions.seekToFirst()) {
+                return null;
+            }
+            KeyVersion state = RowCodec.decode(key, versions.row());
+            onRead.accept(KeyVersion.readBytes(state));
+            return state;
         }
-        KeyVersion state = RowCodec.decode(key, versions.row());
-        onRead.accept(KeyVersion.readBytes(state));
-        return state;
-    }
-
-    private StoreCursor versions() {
-        StoreCursor versions = cursor;
-        if (versions == null) {
-            versions = reader.cursor(Family.VERSIONS);
-            cursor = versions;
-        }
-        return versions;
     }
 }

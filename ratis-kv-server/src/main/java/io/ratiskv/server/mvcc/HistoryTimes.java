@@ -86,7 +86,7 @@ public final class HistoryTimes {
 
     static HistoryTimes load(RocksStore store) {
         HistoryTimes times = new HistoryTimes();
-        try (StoreCursor cursor = store.cursor(Family.META)) {
+        try (StoreCursor cursor = store.cursorOverLetters(Family.META, ROW, ROW)) {
             byte[] first = KeyLayout.row(ROW, 0);
             for (boolean valid = cursor.seek(first); valid && isSample(cursor.key(), first); valid = cursor.next()) {
                 times.samples.put(KeyLayout.numberOfRow(cursor.key(), 0), Sample.decode(cursor.row()));

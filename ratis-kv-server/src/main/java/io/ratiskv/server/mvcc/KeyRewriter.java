@@ -103,14 +103,10 @@ public final class KeyRewriter {
     private ReplacedKeys beginPass() {
         long upTo = newestRevision.getAsLong();
         ChangeHead change = new ChangeHead();
-        try (StoreCursor changes = store.cursor(Family.CHANGES)) {
-            for (boolean valid = changes.seek(KeyLayout.change(passRevision + 1, 0)); valid; valid = changes.next()) {
-                long revision = KeyLayout.revisionOfChange(changes.key());
-                if (revision > upTo) {
-                    break;
-                }
+        try (StoreCursor changes = ChangeCursor.rowsBetween(store, passRevision, upTo)) {
+            for (boolean valid = changes.seekToFirst(); valid; valid = changes.next()) {
                 change.read(changes);
-                changed(revision, change);
+                changed(KeyLayout.revisionOfChange(changes.key()), change);
             }
         }
         passRevision = upTo;

@@ -148,7 +148,7 @@ public final class MvccStore {
     /** Keys that exist at the newest revision, counted by reading them all. */
     public long countByReading() {
         long found = 0;
-        try (StoreCursor cursor = store.cursor(Family.LATEST)) {
+        try (StoreCursor cursor = store.cursorOverAll(Family.LATEST)) {
             RowCodec.Head head = new RowCodec.Head();
             for (boolean valid = cursor.seekToFirst(); valid; valid = cursor.next()) {
                 head.read(cursor.row());

@@ -1,7 +1,5 @@
 package io.ratiskv.server.mvcc;
 
-import io.ratiskv.server.storage.Family;
-import io.ratiskv.server.storage.KeyLayout;
 import io.ratiskv.server.storage.RocksStore;
 import io.ratiskv.server.storage.StoreCursor;
 import java.util.List;
@@ -136,14 +134,12 @@ final class ReadValidation {
             budget.visit();
         }
         ChangeHead change = new ChangeHead();
-        try (StoreCursor changes = store.cursor(Family.CHANGES)) {
-            boolean valid = changes.seek(KeyLayout.change(readRevision + 1, 0));
-            while (valid && KeyLayout.revisionOfChange(changes.key()) <= recent.since()) {
+        try (StoreCursor changes = ChangeCursor.rowsBetween(store, readRevision, recent.since())) {
+            for (boolean valid = changes.seekToFirst(); valid; valid = changes.next()) {
                 budget.visit();
                 change.read(changes);
                 budget.read(change.readBytes());
                 keys.add(change.key());
-                valid = changes.next();
             }
         }
         return keys;

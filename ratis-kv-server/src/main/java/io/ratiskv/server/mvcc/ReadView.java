@@ -62,8 +62,6 @@ public final class ReadView implements AutoCloseable {
     }
 
     private @Nullable KeyVersion superseded(RocksStore store, KeyVersion newer) {
-        try (History history = new History(store)) {
-            return history.find(newer.key(), revision, newer.modRevision(), newer.event());
-        }
+        return new History(store).find(newer.key(), revision, newer.modRevision(), newer.event());
     }
 }

@@ -74,7 +74,7 @@ final class VersionScanner implements AutoCloseable {
         this.overlay = overlay;
         this.run = run;
         this.tombstones = tombstones;
-        this.latest = reader.cursor(Family.LATEST);
+        this.latest = reader.cursor(Family.LATEST, interval.from(), interval.to());
         this.history = new History(reader, this::read);
     }
 
@@ -151,7 +151,6 @@ final class VersionScanner implements AutoCloseable {
     public void close() {
         run.end();
         latest.close();
-        history.close();
     }
 
     /** Moves store and overlay on, past what was taken last, and picks the smaller key of the two. */
@@ -160,7 +159,7 @@ final class VersionScanner implements AutoCloseable {
             byte[] target = started ? further : run.begin(interval.from());
             boolean valid = target == null ? latest.next() : latest.seek(target);
             further = null;
-            storeKey = valid ? withinEnd(latest.key()) : null;
+            storeKey = valid ? latest.key() : null;
             if (storeKey == null) {
                 run.end();
             }
@@ -170,7 +169,7 @@ final class VersionScanner implements AutoCloseable {
             byte[] target = started ? overlayFurther : interval.from();
             PendingKey found = target == null ? overlay.after(key) : overlay.atOrAfter(target);
             overlayFurther = null;
-            pending = found == null || withinEnd(found.key()) == null ? null : found;
+            pending = found != null && interval.isBeforeEnd(found.key()) ? found : null;
         }
         started = true;
         byte[] inStore = storeKey;
@@ -206,10 +205,6 @@ final class VersionScanner implements AutoCloseable {
         if (budget != null) {
             budget.read(bytes);
         }
-    }
-
-    private byte @Nullable [] withinEnd(byte[] candidate) {
-        return interval.isBeforeEnd(candidate) ? candidate : null;
     }
 
     /** Finds the state of the picked key at the revision. Returns whether the key exists then. */

@@ -3,6 +3,7 @@ package io.ratiskv.server.queue;
 import io.ratiskv.server.storage.Family;
 import io.ratiskv.server.storage.RocksStore;
 import io.ratiskv.server.storage.StoreBatch;
+import io.ratiskv.server.storage.StoreCursor;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Iterator;
@@ -291,12 +292,14 @@ final class ColdRows {
     /** The first rows in [from, to). */
     private NavigableMap<byte[], byte[]> read(byte[] from, byte[] to, int limit) {
         NavigableMap<byte[], byte[]> rows = sorted();
-        Objects.requireNonNull(store).scan(Family.LEASES, from, to, (key, row) -> {
-            if (!unsaved.containsKey(key)) {
-                rows.put(key, row);
+        try (StoreCursor cursor = Objects.requireNonNull(store).cursor(Family.LEASES, from, to)) {
+            for (boolean valid = cursor.seekToFirst(); valid; valid = rows.size() < limit && cursor.next()) {
+                byte[] key = cursor.key();
+                if (!unsaved.containsKey(key)) {
+                    rows.put(key, cursor.row());
+                }
             }
-            return rows.size() < limit;
-        });
+        }
         for (Map.Entry<byte[], byte[]> row : unsaved.subMap(from, to).entrySet()) {
             if (rows.size() == limit && Arrays.compareUnsigned(row.getKey(), rows.lastKey()) > 0) {
                 break;

@@ -44,14 +44,14 @@ final class QueueLoader {
     /** Fills an empty table. Rows come in the order of their first letters: queues before their contents. */
     static void load(RocksStore store, QueueTable table) {
         QueueLoader loader = new QueueLoader(table);
-        try (StoreCursor cursor = store.cursor(Family.LEASES)) {
-            boolean valid = cursor.seek(QueueRows.COUNTERS);
-            for (; valid && cursor.key()[0] < QueueRows.BODY; valid = cursor.next()) {
+        try (StoreCursor cursor = store.cursor(Family.LEASES, QueueRows.COUNTERS, KeyLayout.row(QueueRows.BODY));
+                StoreCursor holds =
+                        store.cursorOverLetters(Family.LEASES, QueueRows.LEAKED_HOLD, QueueRows.LEAKED_HOLD)) {
+            for (boolean valid = cursor.seekToFirst(); valid; valid = cursor.next()) {
                 loader.read(cursor.key(), stream(cursor.row()));
             }
-            valid = cursor.seek(new byte[] {QueueRows.LEAKED_HOLD});
-            for (; valid && cursor.key()[0] == QueueRows.LEAKED_HOLD; valid = cursor.next()) {
-                byte[] key = cursor.key();
+            for (boolean valid = holds.seekToFirst(); valid; valid = holds.next()) {
+                byte[] key = holds.key();
                 table.leakedHolds.restore(new LeakedHold(KeyLayout.numberOfRow(key, 0), nameIn(key)));
             }
         } catch (IOException e) {

@@ -44,10 +44,10 @@ public final class KeyLayout {
         return out;
     }
 
-    /** Whether two {@link #version} keys are of the same user key. */
-    public static boolean sameKey(byte[] versionKey, byte[] other) {
-        return versionKey.length == other.length
-                && Arrays.equals(versionKey, 0, versionKey.length - Long.BYTES, other, 0, other.length - Long.BYTES);
+    /** The first row key after all {@link #version} keys of {@code key}. */
+    public static byte[] afterVersions(byte[] key) {
+        byte[] oldest = version(key, 0);
+        return Arrays.copyOf(oldest, oldest.length + 1);
     }
 
     /** The revision in a {@link #version} key. */

@@ -4,10 +4,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.Lock;
+import org.jspecify.annotations.Nullable;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
-import org.rocksdb.RocksIterator;
 import org.rocksdb.Snapshot;
 
 /**
@@ -19,7 +19,7 @@ final class OpenReaders {
     private final RocksStore store;
     private final RocksDB database;
     private final Lock gate;
-    private final Set<RocksIterator> iterators = ConcurrentHashMap.newKeySet();
+    private final Set<BoundedIterator> iterators = ConcurrentHashMap.newKeySet();
     private final Map<Snapshot, ReadOptions> snapshots = new ConcurrentHashMap<>();
 
     /** @param gate the shared side of the store's gate */
@@ -29,8 +29,8 @@ final class OpenReaders {
         this.gate = gate;
     }
 
-    StoreCursor cursor(ColumnFamilyHandle family, ReadOptions at) {
-        RocksIterator iterator = database.newIterator(family, at);
+    StoreCursor cursor(ColumnFamilyHandle family, ReadOptions at, byte[] from, byte @Nullable [] to) {
+        BoundedIterator iterator = new BoundedIterator(database, family, at, from, to);
         iterators.add(iterator);
         return new StoreCursor(store, this, iterator);
     }
@@ -42,7 +42,7 @@ final class OpenReaders {
         return new StoreSnapshot(store, this, snapshot, at);
     }
 
-    void close(RocksIterator iterator) {
+    void close(BoundedIterator iterator) {
         gate.lock();
         try {
             if (iterators.remove(iterator)) {
@@ -65,7 +65,7 @@ final class OpenReaders {
     }
 
     void closeAll() {
-        iterators.forEach(RocksIterator::close);
+        iterators.forEach(BoundedIterator::close);
         iterators.clear();
         snapshots.forEach(this::release);
         snapshots.clear();

@@ -11,7 +11,6 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.Checkpoint;
 import org.rocksdb.ColumnFamilyHandle;
@@ -19,8 +18,6 @@ import org.rocksdb.FlushOptions;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
-import org.rocksdb.RocksIterator;
-import org.rocksdb.Slice;
 import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteOptions;
 import org.slf4j.Logger;
@@ -201,31 +198,9 @@ public final class RocksStore implements StoreReader, AutoCloseable {
     }
 
     @Override
-    public StoreCursor cursor(Family family) {
+    public StoreCursor cursor(Family family, byte[] from, byte @Nullable [] to) {
         settle();
-        return cursor(family, readOptions);
-    }
-
-    /**
-     * Passes the keys and rows in [from, to) to the visitor until it returns false. Unlike a cursor, it does not cross
-     * the tombstones after the range.
-     */
-    public void scan(Family family, byte[] from, byte[] to, BiPredicate<byte[], byte[]> visitor) {
-        settle();
-        enter();
-        try (Slice end = new Slice(to);
-                ReadOptions bounded = new ReadOptions().setIterateUpperBound(end);
-                RocksIterator rows = database.newIterator(handle(family), bounded)) {
-            rows.seek(from);
-            while (rows.isValid() && visitor.test(rows.key(), rows.value())) {
-                rows.next();
-            }
-            rows.status();
-        } catch (RocksDBException e) {
-            throw fault("read", e);
-        } finally {
-            exit();
-        }
+        return cursor(family, readOptions, from, to);
     }
 
     /**
@@ -240,8 +215,8 @@ public final class RocksStore implements StoreReader, AutoCloseable {
             }
 
             @Override
-            public StoreCursor cursor(Family family) {
-                return RocksStore.this.cursor(family, passingOptions);
+            public StoreCursor cursor(Family family, byte[] from, byte @Nullable [] to) {
+                return RocksStore.this.cursor(family, passingOptions, from, to);
             }
         };
     }
@@ -296,7 +271,7 @@ public final class RocksStore implements StoreReader, AutoCloseable {
     public long readAll() {
         long rows = 0;
         for (Family family : Family.values()) {
-            try (StoreCursor cursor = cursor(family)) {
+            try (StoreCursor cursor = cursorOverAll(family)) {
                 for (boolean valid = cursor.seekToFirst(); valid; valid = cursor.next()) {
                     rows++;
                 }
@@ -361,10 +336,10 @@ public final class RocksStore implements StoreReader, AutoCloseable {
         }
     }
 
-    StoreCursor cursor(Family family, ReadOptions at) {
+    StoreCursor cursor(Family family, ReadOptions at, byte[] from, byte @Nullable [] to) {
         enter();
         try {
-            return readers.cursor(handle(family), at);
+            return readers.cursor(handle(family), at, from, to);
         } finally {
             exit();
         }

@@ -4,18 +4,20 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 
 /**
- * Iterates over one column family in key order, as of the moment when the cursor was created. Close it, because it pins
- * old files. Thread: one at a time.
+ * Iterates over a range of one column family in key order, as of the moment when the cursor was created. It neither
+ * returns nor steps over rows outside the range. Close it, because it pins old files. Thread: one at a time.
  */
 public final class StoreCursor implements AutoCloseable {
     private final RocksStore store;
     private final OpenReaders readers;
+    private final BoundedIterator bounded;
     private final RocksIterator iterator;
 
-    StoreCursor(RocksStore store, OpenReaders readers, RocksIterator iterator) {
+    StoreCursor(RocksStore store, OpenReaders readers, BoundedIterator bounded) {
         this.store = store;
         this.readers = readers;
-        this.iterator = iterator;
+        this.bounded = bounded;
+        this.iterator = bounded.rows();
     }
 
     /** Moves to the first row at or after {@code key}, and returns whether there is one. */
@@ -29,11 +31,11 @@ public final class StoreCursor implements AutoCloseable {
         }
     }
 
-    /** Moves to the last row at or before {@code key}, and returns whether there is one. */
-    public boolean seekBack(byte[] key) {
+    /** Moves to the last row, and returns whether there is one. */
+    public boolean seekToLast() {
         store.enter();
         try {
-            iterator.seekForPrev(key);
+            iterator.seekToLast();
             return settle();
         } finally {
             store.exit();
@@ -92,7 +94,7 @@ public final class StoreCursor implements AutoCloseable {
 
     @Override
     public void close() {
-        readers.close(iterator);
+        readers.close(bounded);
     }
 
     private boolean settle() {

@@ -79,7 +79,7 @@ public final class StoreFormat {
 
     private static void refuseUnlessEmpty(RocksStore store, Path path) {
         for (Family family : Family.values()) {
-            try (StoreCursor cursor = store.cursor(family)) {
+            try (StoreCursor cursor = store.cursorOverAll(family)) {
                 if (cursor.seekToFirst()) {
                     throw new StoreException(
                             StoreException.Kind.FORMAT,

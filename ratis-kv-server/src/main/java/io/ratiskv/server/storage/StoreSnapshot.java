@@ -24,8 +24,8 @@ public final class StoreSnapshot implements StoreReader, AutoCloseable {
     }
 
     @Override
-    public StoreCursor cursor(Family family) {
-        return store.cursor(family, options);
+    public StoreCursor cursor(Family family, byte[] from, byte @Nullable [] to) {
+        return store.cursor(family, options, from, to);
     }
 
     @Override

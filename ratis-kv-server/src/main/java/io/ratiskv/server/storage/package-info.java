@@ -26,7 +26,8 @@
  * <tr><td>{@code meta}</td><td>a name</td><td>format of the store, applied position, counters</td></tr>
  * </table>
  *
- * <p>Invariant: a batch is on disk completely or not at all, and a block with a wrong checksum is never returned.
+ * <p>Invariant: a batch is on disk completely or not at all, and a block with a wrong checksum is never returned. Every
+ * cursor has bounds, so a read does not step over deleted rows outside its range.
  *
  * <p>Not here: what a key or a revision means ({@code mvcc}).
  */

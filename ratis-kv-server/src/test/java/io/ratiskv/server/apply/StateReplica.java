@@ -165,7 +165,7 @@ final class StateReplica implements AutoCloseable {
     /** Of queues, leases, fences and users. The layout of sessions' rows depends on the steps. */
     List<String> rows() {
         List<String> rows = new ArrayList<>();
-        try (StoreCursor cursor = state.store().cursor(Family.LEASES)) {
+        try (StoreCursor cursor = state.store().cursorOverAll(Family.LEASES)) {
             for (boolean valid = cursor.seekToFirst(); valid; valid = cursor.next()) {
                 rows.add(HexFormat.of().formatHex(cursor.key()) + " "
                         + HexFormat.of().formatHex(cursor.row()));

@@ -29,7 +29,7 @@ final class StoreRows {
         List<String> rows = new ArrayList<>();
         try (RocksStore store = RocksStore.open(directory, Requests.SMALL.store(), LogFormat.VERSION)) {
             for (Family family : Family.values()) {
-                try (StoreCursor cursor = store.cursor(family)) {
+                try (StoreCursor cursor = store.cursorOverAll(family)) {
                     for (boolean valid = cursor.seekToFirst(); valid; valid = cursor.next()) {
                         HexFormat hex = HexFormat.of();
                         rows.add(family + " " + hex.formatHex(cursor.key()) + " " + hex.formatHex(cursor.row()));
@@ -43,7 +43,7 @@ final class StoreRows {
     private static int count(Path directory, Family family) {
         int rows = 0;
         try (RocksStore store = RocksStore.open(directory, Requests.SMALL.store(), LogFormat.VERSION);
-                StoreCursor cursor = store.cursor(family)) {
+                StoreCursor cursor = store.cursorOverAll(family)) {
             for (boolean valid = cursor.seekToFirst(); valid; valid = cursor.next()) {
                 rows++;
             }

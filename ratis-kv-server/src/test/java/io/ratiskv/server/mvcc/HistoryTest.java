@@ -39,8 +39,8 @@ class HistoryTest {
         }
 
         @Override
-        public StoreCursor cursor(Family family) {
-            return store.cursor(family);
+        public StoreCursor cursor(Family family, byte[] from, byte @Nullable [] to) {
+            return store.cursor(family, from, to);
         }
     };
 
@@ -230,7 +230,7 @@ class HistoryTest {
     private Map<Family, Integer> rows() {
         Map<Family, Integer> rows = new HashMap<>();
         for (Family family : List.of(Family.LATEST, Family.VERSIONS, Family.CHANGES)) {
-            try (StoreCursor cursor = store.cursor(family)) {
+            try (StoreCursor cursor = store.cursorOverAll(family)) {
                 for (boolean valid = cursor.seekToFirst(); valid; valid = cursor.next()) {
                     rows.merge(family, 1, Integer::sum);
                 }
@@ -273,12 +273,10 @@ class HistoryTest {
 
     private @Nullable String valueAt(String key, long revision) {
         KeyVersion newest = Objects.requireNonNull(mvcc.newest(bytes(key)));
-        try (History history = new History(counting)) {
-            KeyVersion state = newest.modRevision() <= revision
-                    ? newest
-                    : history.find(bytes(key), revision, newest.modRevision(), newest.event());
-            return state == null || state.isTombstone() ? null : new String(state.value(), StandardCharsets.UTF_8);
-        }
+        KeyVersion state = newest.modRevision() <= revision
+                ? newest
+                : new History(counting).find(bytes(key), revision, newest.modRevision(), newest.event());
+        return state == null || state.isTombstone() ? null : new String(state.value(), StandardCharsets.UTF_8);
     }
 
     private static byte[] bytes(String text) {

@@ -30,7 +30,7 @@ public final class WeakStore {
         }
         long from = Math.max(0, Counters.decode(row).revision() - changes);
         StoreBatch batch = store.newBatch();
-        try (StoreCursor cursor = store.cursor(Family.CHANGES)) {
+        try (StoreCursor cursor = store.cursorOverAll(Family.CHANGES)) {
             for (boolean valid = cursor.seek(KeyLayout.change(from, 0)); valid; valid = cursor.next()) {
                 batch.delete(Family.LATEST, ChangeRow.decode(cursor.row()).key());
             }

@@ -132,7 +132,7 @@ class QueuePropertiesTest {
     /** The letters that rows begin with. */
     private static String rows(RocksStore store) {
         StringBuilder letters = new StringBuilder();
-        try (StoreCursor cursor = store.cursor(Family.LEASES)) {
+        try (StoreCursor cursor = store.cursorOverAll(Family.LEASES)) {
             for (boolean valid = cursor.seek(new byte[1]); valid; valid = cursor.next()) {
                 letters.append((char) cursor.key()[0]);
             }

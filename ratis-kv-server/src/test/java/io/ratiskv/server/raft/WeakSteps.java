@@ -150,7 +150,7 @@ public final class WeakSteps {
     public static RaftParts restoresWithoutSessions() {
         return restoring(store -> {
             StoreBatch batch = store.newBatch();
-            try (StoreCursor cursor = store.cursor(Family.SESSIONS)) {
+            try (StoreCursor cursor = store.cursorOverAll(Family.SESSIONS)) {
                 for (boolean valid = cursor.seekToFirst(); valid; valid = cursor.next()) {
                     batch.delete(Family.SESSIONS, cursor.key());
                 }

@@ -57,7 +57,7 @@ class BacklogTest {
 
         assertThat(store.get(Family.META, bytes("n"))).isEqualTo(bytes("1"));
         writeLater("b", "2");
-        try (StoreCursor cursor = store.cursor(Family.LATEST)) {
+        try (StoreCursor cursor = store.cursorOverAll(Family.LATEST)) {
             assertThat(cursor.seek(bytes("b"))).isTrue();
         }
         writeLater("c", "3");

@@ -121,7 +121,7 @@ class RocksStoreTest {
         try (RocksStore store = RocksStore.open(parent.resolve("db"), SMALL)) {
             put(store, "a", "1");
             try (StoreSnapshot snapshot = store.snapshot();
-                    StoreCursor cursor = store.cursor(Family.LATEST)) {
+                    StoreCursor cursor = store.cursorOverAll(Family.LATEST)) {
                 put(store, "a", "2");
                 put(store, "b", "2");
                 assertThat(snapshot.get(Family.LATEST, bytes("a"))).isEqualTo(bytes("1"));
@@ -160,7 +160,7 @@ class RocksStoreTest {
         RocksStore store = RocksStore.open(parent.resolve("db"), SMALL);
         put(store, "a", "1");
         StoreSnapshot snapshot = store.snapshot();
-        StoreCursor cursor = snapshot.cursor(Family.LATEST);
+        StoreCursor cursor = snapshot.cursorOverAll(Family.LATEST);
         assertThat(cursor.seekToFirst()).isTrue();
         store.close();
         assertThatThrownBy(cursor::next).isInstanceOf(StoreClosedException.class);
@@ -252,8 +252,9 @@ class RocksStoreTest {
                     .isNegative();
         }
         assertThat(KeyLayout.revisionOfVersion(ascending[6])).isEqualTo(1L << 40);
-        assertThat(KeyLayout.sameKey(ascending[1], ascending[2])).isTrue();
-        assertThat(KeyLayout.sameKey(ascending[2], ascending[3])).isFalse();
+        byte[] after = KeyLayout.afterVersions(new byte[] {0});
+        assertThat(java.util.Arrays.compareUnsigned(ascending[2], after)).isNegative();
+        assertThat(java.util.Arrays.compareUnsigned(after, ascending[3])).isNegative();
     }
 
     private static void put(RocksStore store, String key, String row) {
