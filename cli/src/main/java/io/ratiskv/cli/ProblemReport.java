@@ -105,8 +105,8 @@ record ProblemReport(int exitCode, String message, String next) {
             return new ProblemReport(
                     ExitCode.UNAVAILABLE,
                     text(failure),
-                    "'kvctl del' still works and frees space automatically; 'kvctl status' shows which member"
-                            + " is low on space");
+                    "'kvctl del', 'kvctl queue take' and 'kvctl queue purge' still work and free space automatically;"
+                            + " 'kvctl status' shows which member is low on space");
         }
         if (failure instanceof UnavailableException) {
             return new ProblemReport(

@@ -37,11 +37,11 @@ record WriteServices(FormatGate formats, WriteBatcher writes, SpaceMonitor space
                 writesDue);
         writesDue.runs("time out writes", writes::tick);
         on.stops().push(writes::close);
+        LiveQueueFacts queues = new LiveQueueFacts(on.member().state());
         SpaceMonitor space = new SpaceMonitor(
                 on.config().storage(),
-                new MessageAdmission(
-                        messageBounds(on.config()),
-                        new LiveQueueFacts(on.member().state())),
+                new MessageAdmission(messageBounds(on.config()), queues),
+                queues,
                 on.preGroup().directory().root(),
                 on.member(),
                 on.faults());

@@ -99,8 +99,8 @@ public final class Doctor {
                             + (report.leads()
                                     ? "writes that add data are rejected"
                                     : "as leader, it would reject writes that add data"),
-                    "delete keys (deletes still work and free space automatically), free other space, or"
-                            + " enlarge the volume; do not delete files in its data directory");
+                    "delete keys or consume messages (both still work and free space automatically), free other"
+                            + " space, or enlarge the volume; do not delete files in its data directory");
         } else if (free < 2 * required || free / total < FREE_SHARE) {
             found(
                     Severity.WARNING,

@@ -21,6 +21,7 @@ import io.ratiskv.server.access.AccessTable;
 import io.ratiskv.server.access.Caller;
 import io.ratiskv.server.access.Visibility;
 import io.ratiskv.server.queue.MessageInfo;
+import io.ratiskv.server.queue.OpenDeliveries;
 import io.ratiskv.server.queue.QueueInfo;
 import io.ratiskv.server.queue.QueueRoutes;
 import io.ratiskv.server.queue.QueueView;
@@ -79,6 +80,16 @@ public final class QueueQueries {
     /** Settings of queues and bindings of topics. Does not wait for an entry that is being applied. */
     public QueueRoutes routes() {
         return queues.routes();
+    }
+
+    /** The messages that are out. Does not wait for an entry that is being applied. */
+    public OpenDeliveries deliveries() {
+        return queues.deliveries();
+    }
+
+    /** See {@link QueueView#deletedBytes}. Does not wait for an entry that is being applied. */
+    public long deletedBytes() {
+        return queues.deletedBytes();
     }
 
     /** What a consumer has that its client does not know, and what the client believes it to have. */

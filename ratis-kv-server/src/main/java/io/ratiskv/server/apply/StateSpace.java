@@ -69,6 +69,15 @@ public final class StateSpace {
         return store.compact(Family.CHANGES, new byte[0], firstKept) && versions;
     }
 
+    /**
+     * Rewrites the tables in which messages, leases or idempotency keys were deleted, as far as space allows.
+     *
+     * @return whether it completed
+     */
+    public boolean rewriteMessages() {
+        return store.compact(Family.LEASES);
+    }
+
     /** Rewrites the newest states where rows were replaced, about this many bytes; see {@link KeyRewriter}. */
     public KeyRewriter.Progress rewriteKeys(long bytesMax) {
         return mvcc.rewriter().rewrite(bytesMax);

@@ -32,6 +32,9 @@ final class ReclaimPace {
 
     static final long PAUSE_NANOS_MAX = TimeUnit.MINUTES.toNanos(10);
 
+    /** Consumers write before their messages are reclaimed, and a full disk has little room for that. */
+    private static final long CONSUMED_BYTES_MAX = 32L << 20;
+
     private long endedNanos;
     private long tookNanos;
     private long leftBytes;
@@ -78,6 +81,11 @@ final class ReclaimPace {
         leftBytes = compactedLeftBytes;
         // A pause doubles four times at most.
         useless = isWorth(before - after, before) ? 0 : Math.min(useless + 1, 5);
+    }
+
+    /** Whether the messages that were deleted since the last round justify another one on a full member. */
+    static boolean isDraining(long consumedBytes, long usedBytes) {
+        return consumedBytes >= CONSUMED_BYTES_MAX || isWorth(consumedBytes, usedBytes);
     }
 
     private static boolean isWorth(long bytes, long usedBytes) {

@@ -15,6 +15,7 @@ import io.ratiskv.server.runtime.FatalFaultHandler;
 import io.ratiskv.server.space.GroupSpace;
 import io.ratiskv.server.space.MemberSpace;
 import io.ratiskv.server.space.MessageAdmission;
+import io.ratiskv.server.space.QueueFacts;
 import io.ratiskv.server.space.SpaceLevel;
 import io.ratiskv.server.space.SpaceLimits;
 import io.ratiskv.server.space.SpaceMessages;
@@ -50,6 +51,7 @@ public final class SpaceMonitor implements AutoCloseable {
     public SpaceMonitor(
             StorageConfig config,
             MessageAdmission messages,
+            QueueFacts queues,
             Path directory,
             RatisMember member,
             FatalFaultHandler faults) {
@@ -59,7 +61,7 @@ public final class SpaceMonitor implements AutoCloseable {
         long compaction = StoreConfig.compactionBytes(config.writeBufferBytes());
         warnOfTooLittle(limits, limits.enoughFreeBytes(config.writeBufferBytes(), compaction));
         this.own = new MemberSpace(directory, limits, compaction, this::storeSize);
-        this.admission = new WriteAdmission(group, this::sizeOf);
+        this.admission = new WriteAdmission(group, queues, this::sizeOf);
         this.reclaimer = new SpaceReclaimer(member.state(), member.snapshots(), own::report, faults);
     }
 

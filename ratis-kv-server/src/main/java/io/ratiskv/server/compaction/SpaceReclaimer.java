@@ -51,6 +51,7 @@ public final class SpaceReclaimer implements AutoCloseable {
     private final LongAdder givenBackBytes = new LongAdder();
     private SpaceLevel levelBefore = SpaceLevel.ROOMY;
     private long scrubbedBefore;
+    private long consumedBefore;
     private boolean passContinues;
     private Set<String> tablesBefore = Set.of();
     private final ReclaimPace pace = new ReclaimPace(System.nanoTime());
@@ -114,14 +115,19 @@ public final class SpaceReclaimer implements AutoCloseable {
             long scrubbed = state.scrubbedChanges();
             boolean full = level.isAtLeast(SpaceLevel.FULL);
             boolean held = full && !state.tables().containsAll(tablesBefore);
+            long usedBytes = state.size().usedBytes();
+            long consumed = live.get().queues().deletedBytes();
+            // While sends are accepted, most messages are consumed before they reach a table, and free nothing.
+            boolean draining = full && ReclaimPace.isDraining(consumed - consumedBefore, usedBytes);
             ReclaimPace.Sample found = new ReclaimPace.Sample(
-                    state.size().usedBytes(),
+                    usedBytes,
                     early.reclaimableBytes(state.history()),
                     full,
-                    worse || passContinues,
+                    worse || passContinues || draining,
                     held || scrubbed != scrubbedBefore);
             if (pace.due(found, System.nanoTime())) {
                 scrubbedBefore = scrubbed;
+                consumedBefore = consumed;
                 round(state);
                 return;
             }
@@ -154,8 +160,9 @@ public final class SpaceReclaimer implements AutoCloseable {
         Set<String> begunWith = state.tables();
         long scrubbedRevision = state.history().scrubbedRevision();
         boolean history = state.rewriteHistory();
+        boolean messages = state.rewriteMessages();
         KeyRewriter.Progress keys = state.rewriteKeys(ROUND_BYTES);
-        boolean all = keys.fitted() && history;
+        boolean all = keys.fitted() && history && messages;
         passContinues = !keys.passEnded() || !keys.sweepEnded();
         if (keys.passEnded()) {
             early.keysRewritten(keys.passRevision());

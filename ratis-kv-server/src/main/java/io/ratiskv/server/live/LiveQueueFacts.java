@@ -1,5 +1,6 @@
 package io.ratiskv.server.live;
 
+import io.ratiskv.protocol.TopicBinding;
 import io.ratiskv.server.apply.ReplicatedState;
 import io.ratiskv.server.command.LogFormat;
 import io.ratiskv.server.consensus.NotAppendedException;
@@ -9,6 +10,7 @@ import io.ratiskv.server.raft.LiveState;
 import io.ratiskv.server.space.QueueFacts;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -62,6 +64,20 @@ public final class LiveQueueFacts implements QueueFacts {
     public List<String> queuesOf(String topic, String routingKey) {
         return state().map(state -> state.queues().routes().queuesOf(topic, routingKey))
                 .orElse(List.of());
+    }
+
+    @Override
+    public boolean isBound(TopicBinding binding) {
+        return state().map(state ->
+                        state.queues().routes().isBound(binding.getTopic(), binding.getQueue(), binding.getPattern()))
+                .orElse(false);
+    }
+
+    @Override
+    public OptionalInt bytesFreedBy(long token) {
+        return state().flatMap(state -> state.queues().deliveries().sizeOf(token))
+                .map(size -> OptionalInt.of(size.bytes() / size.copies()))
+                .orElse(OptionalInt.empty());
     }
 
     @Override

@@ -9,6 +9,7 @@ import io.ratiskv.server.access.Permissions;
 import io.ratiskv.server.access.Quotas;
 import io.ratiskv.server.apply.ReplicatedState;
 import io.ratiskv.server.consensus.NotAppendedException;
+import io.ratiskv.server.queue.OpenDeliveries;
 import io.ratiskv.server.quota.QuotaFacts;
 import io.ratiskv.server.raft.LiveState;
 import java.util.function.Function;
@@ -44,6 +45,18 @@ public final class LiveQuotaFacts implements QuotaFacts {
                         .routes()
                         .queuesOf(send.getTopic(), send.getRoutingKey())
                         .size(),
+                0);
+    }
+
+    @Override
+    public long bytesOf(long token, ActiveQuota quota) {
+        return ask(
+                state -> state.queues()
+                        .deliveries()
+                        .sizeOf(token)
+                        .filter(size -> quota.users().contains(size.sender()))
+                        .map(OpenDeliveries.Size::bytes)
+                        .orElse(0),
                 0);
     }
 

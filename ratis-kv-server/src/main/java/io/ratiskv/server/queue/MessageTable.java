@@ -5,9 +5,7 @@ import io.ratiskv.server.queue.QueueSettings.Expiry;
 import io.ratiskv.server.queue.QueueSettings.Overflow;
 import java.util.ArrayList;
 import java.util.Iterator;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
@@ -21,14 +19,15 @@ import org.jspecify.annotations.Nullable;
 final class MessageTable {
     private static final long NEVER = QueuedMessage.NEVER;
 
+    /** The approximate size of a message's rows, without its headers and body. */
+    private static final int ROW_BYTES = 128;
+
     private final QueueDirectory queues;
     private final QueueRows rows;
     private final LastNumbers last;
     private final EntryBudget budget;
     private final LeakedHolds leakedHolds;
-    /** Those that are out, by token. */
-    private final Map<Long, QueuedMessage> out = new LinkedHashMap<>();
-
+    private final OpenDeliveries out = new OpenDeliveries();
     private final MessageTiers tiers;
     private final KnownIds known;
     private final SenderTotals senders = new SenderTotals();
@@ -43,6 +42,8 @@ final class MessageTable {
     private int size;
     /** The messages in {@link #out} that have no consumer. */
     private int received;
+
+    private volatile long deletedBytes;
 
     /** Tests lower it. */
     int receivedMax = QueueBounds.RECEIVED_MAX;
@@ -86,6 +87,15 @@ final class MessageTable {
 
     RecentBodies bodies() {
         return bodies;
+    }
+
+    OpenDeliveries deliveries() {
+        return out;
+    }
+
+    /** See {@link QueueView#deletedBytes}. */
+    long deletedBytes() {
+        return deletedBytes;
     }
 
     /** The message that a registered consumer holds under this token. */
@@ -182,11 +192,11 @@ final class MessageTable {
         tiers.wakeAt(message, message.wakeMillis);
         Consumer consumer = message.consumer;
         if (consumer != null) {
-            out.put(message.token, message);
+            out.add(message, tiers.copiesOf(message));
             consumer.add(message);
             consumer.queue.updateCapacity(consumer);
         } else if (message.state == MessageState.OUT) {
-            out.put(message.token, message);
+            out.add(message, tiers.copiesOf(message));
             received++;
         }
     }
@@ -245,7 +255,7 @@ final class MessageTable {
      * @return the message that leaves the consumer's prefetch buffer in its place, if any
      */
     private @Nullable QueuedMessage takeBack(QueuedMessage message) {
-        out.remove(message.token);
+        out.remove(message);
         Consumer consumer = message.consumer;
         message.consumer = null;
         queues.changed(message.queue);
@@ -376,6 +386,7 @@ final class MessageTable {
     }
 
     /** Of any state. */
+    @SuppressWarnings("NonAtomicVolatileUpdate") // only the writer changes deletedBytes
     void delete(QueuedMessage message) {
         if (message.consumer != null) {
             woken.add(message.consumer.id);
@@ -390,7 +401,9 @@ final class MessageTable {
         releaseGroup(message);
         tiers.cancelTimer(message);
         rows.gone(message);
-        if (tiers.releaseBody(message)) {
+        boolean isLastCopy = tiers.releaseBody(message);
+        deletedBytes += ROW_BYTES + (isLastCopy ? message.bytes : 0);
+        if (isLastCopy) {
             bodies.remove(message.bodyId());
             rows.bodyGone(message.bodyId());
         }
@@ -564,7 +577,7 @@ final class MessageTable {
         if (message.deliveries < Short.MAX_VALUE || !budget.isBounded()) {
             message.deliveries++;
         }
-        out.put(token, message);
+        out.add(message, tiers.copiesOf(message));
         queue.change(message, MessageState.OUT);
         message.sinceMillis = nowMillis;
         tiers.wakeAt(message, later(nowMillis, timeoutMillis));
@@ -582,7 +595,7 @@ final class MessageTable {
         int count = 0;
         long bytes = 0;
         boolean isolated = false;
-        while (count < wanted && !isolated && !out.containsKey(tokens.get(count))) {
+        while (count < wanted && !isolated && out.get(tokens.get(count)) == null) {
             QueuedMessage message = queue.firstDeliverable();
             if (message == null || message.hasEnded(nowMillis)) {
                 break;
@@ -604,7 +617,7 @@ final class MessageTable {
 
     /** Takes back the messages that are held without a consumer, and counts no failure. */
     void releaseReceived(long nowMillis) {
-        out.values().stream()
+        out.all().stream()
                 .filter(message -> message.consumer == null)
                 .sorted(QueuedMessage.BY_ID)
                 .toList()

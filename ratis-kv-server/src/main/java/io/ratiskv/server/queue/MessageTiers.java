@@ -121,6 +121,15 @@ final class MessageTiers {
         }
     }
 
+    /** How many messages share the body of this one, which is in memory. */
+    int copiesOf(QueuedMessage message) {
+        if (message.copy == 0) {
+            return 1;
+        }
+        byte[] row = coldMessages == 0 ? null : cold.get(copiesKey(message));
+        return copies.getOrDefault(message.bodyId(), 1) + (row == null ? 0 : (int) ColdRows.number(row, 0));
+    }
+
     /** The inverse of {@link #retainBody}. Returns whether no other message has the body. */
     boolean releaseBody(QueuedMessage message) {
         return message.copy == 0

@@ -35,6 +35,11 @@ public final class QueueRoutes {
         return bindingsOf(topic).matching(routingKey);
     }
 
+    /** Whether the queue is bound to the topic with this pattern; an empty one matches everything. */
+    public boolean isBound(String topic, String queue, String pattern) {
+        return bindingsOf(topic).patternsOf(queue).contains(pattern.isEmpty() ? TopicBindings.ALL : pattern);
+    }
+
     private synchronized TopicBindings bindingsOf(String topic) {
         return topics.getOrDefault(topic, TopicBindings.NONE);
     }

@@ -52,6 +52,16 @@ public final class QueueView {
         return messages.known().weight();
     }
 
+    /** The messages that are out. Any thread. */
+    public OpenDeliveries deliveries() {
+        return messages.deliveries();
+    }
+
+    /** The approximate size of the rows of the messages that were deleted since the table was loaded. Any thread. */
+    public long deletedBytes() {
+        return messages.deletedBytes();
+    }
+
     /** Settings of queues and bindings of topics. Any thread. */
     public QueueRoutes routes() {
         return routes;

@@ -15,6 +15,9 @@ public interface QuotaFacts {
     /** How many queues get this message. */
     int copies(SendRequest send);
 
+    /** The bytes with which the message that is out under this token counts against the quota; 0 if none is. */
+    long bytesOf(long token, ActiveQuota quota);
+
     /** Whether a write with this ID has been applied. The only method that waits while an entry is being applied. */
     boolean isApplied(WriteId id);
 }

@@ -111,7 +111,7 @@ public final class StorageAdmission {
     }
 
     /**
-     * An acknowledged message makes room for one that is sent with it, or a service that forwards messages would stall.
+     * An acknowledged message makes room for what is committed with it, or its consumer could never free any.
      */
     private long growth(List<Operation> operations, ActiveQuota quota) {
         boolean inBytes = quota.resource() == Quota.Resource.BYTES;
@@ -122,12 +122,19 @@ public final class StorageAdmission {
                 case SEND ->
                     facts.copies(operation.getSend())
                             * (inBytes ? operation.getSend().getSerializedSize() : 1L);
-                case SETTLE -> !inBytes && operation.getSettle().getKind() == SettleRequest.Kind.DONE ? -1 : 0;
+                case SETTLE -> -freed(operation.getSettle(), quota);
                 case TXN -> growth(operation.getTxn(), quota);
                 case DELETE_RANGE, RANGE, OPERATION_NOT_SET -> 0;
             };
         }
         return sum;
+    }
+
+    private long freed(SettleRequest settlement, ActiveQuota quota) {
+        if (settlement.getKind() != SettleRequest.Kind.DONE) {
+            return 0;
+        }
+        return quota.resource() == Quota.Resource.BYTES ? facts.bytesOf(settlement.getToken(), quota) : 1;
     }
 
     private static long growth(PutRequest put, ActiveQuota quota) {

@@ -38,6 +38,7 @@ public final class GroupSpace {
     private final Map<String, Received> reports = new ConcurrentHashMap<>();
     private volatile Optional<Refusal> closed = Optional.empty();
     private volatile long movableBytes = SpaceReport.ANY;
+    private volatile boolean allowsOverdraft;
     private volatile boolean pressed;
     private volatile long compactRevisionNeeded;
 
@@ -55,6 +56,8 @@ public final class GroupSpace {
         reports.keySet().retainAll(voters);
         reports.put(self, new Received(own, nanoTime.getAsLong()));
         closed = evaluate(self, own, voters.size());
+        allowsOverdraft = own.limits().isWithinOverdraft(own.figures().usedBytes())
+                && fresh().noneMatch(t -> t.report().diskLevel().isAtLeast(SpaceLevel.CRITICAL));
         movableBytes = fresh().mapToLong(t -> t.report().movableBytes()).min().orElse(SpaceReport.ANY);
         pressed = fresh().anyMatch(t -> t.report().level().isAtLeast(SpaceLevel.PRESSED));
         compactRevisionNeeded =
@@ -64,6 +67,14 @@ public final class GroupSpace {
     /** Why a leader takes no writes that grow the data now, if so. */
     public Optional<Refusal> closed() {
         return closed;
+    }
+
+    /**
+     * Whether consumers may add data although other writes are refused: the leader's store is not far beyond its quota,
+     * and no responsive member's disk is critical.
+     */
+    boolean allowsOverdraft() {
+        return allowsOverdraft;
     }
 
     /** The bytes that deletes may move into history on every responsive member. */
@@ -119,8 +130,8 @@ public final class GroupSpace {
         return refusal(
                 "storage.quota-bytes",
                 "the database takes " + ByteText.of(used) + " of the " + ByteText.of(quota)
-                        + " that storage.quota-bytes allows: delete keys, which is still allowed and reclaims space"
-                        + " automatically, or raise the quota on every member",
+                        + " that storage.quota-bytes allows: delete keys or consume messages, which is still allowed"
+                        + " and reclaims space automatically, or raise the quota on every member",
                 quota,
                 used);
     }
@@ -136,8 +147,8 @@ public final class GroupSpace {
                 setting,
                 "the disk of member " + MemberId.parse(memberId).name() + " has " + ByteText.of(free)
                         + " of space left, less than " + setting + " (" + ByteText.of(required)
-                        + "): delete keys, which is still allowed and reclaims space automatically, or free space"
-                        + " on its disk",
+                        + "): delete keys or consume messages, which is still allowed and reclaims space"
+                        + " automatically, or free space on its disk",
                 required,
                 free);
     }

@@ -1,11 +1,13 @@
 package io.ratiskv.server.space;
 
+import io.ratiskv.protocol.TopicBinding;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The facts about the applied queues that {@link MessageAdmission} needs. Thread: any; no method waits for an entry.
+ * The facts about the applied queues that admission needs. Thread: any; no method waits for an entry.
  */
 public interface QueueFacts {
     /**
@@ -37,6 +39,15 @@ public interface QueueFacts {
 
     /** The queues that get a copy of a message with this routing key. */
     List<String> queuesOf(String topic, String routingKey);
+
+    /** Whether this binding exists. */
+    boolean isBound(TopicBinding binding);
+
+    /**
+     * The bytes of headers and body that acknowledging a delivery frees; empty if there is no such delivery. The copies
+     * of a topic's message share one body, and each counts with its part.
+     */
+    OptionalInt bytesFreedBy(long token);
 
     /** Why the queue accepts no messages, if its dead letters have reached their bound. */
     Optional<String> closedByDeadLetters(String queue);

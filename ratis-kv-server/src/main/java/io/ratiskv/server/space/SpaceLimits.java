@@ -13,6 +13,11 @@ public record SpaceLimits(long quotaBytes, long minFreeBytes, long criticalFreeB
 
     private static final int SLACK_SHARE = 16;
 
+    /** The overdraft is a tenth of the quota, and at least 4 MiB, as for the quotas of users. */
+    private static final int OVERDRAFT_SHARE = 10;
+
+    private static final long OVERDRAFT_BYTES_MIN = 4L << 20;
+
     public SpaceLimits {
         criticalFreeBytes = Math.min(criticalFreeBytes, minFreeBytes / 2);
     }
@@ -25,6 +30,11 @@ public record SpaceLimits(long quotaBytes, long minFreeBytes, long criticalFreeB
             return SpaceLevel.FULL;
         }
         return usedBytes >= quotaBytes - quotaBytes / PRESSED_SHARE ? SpaceLevel.PRESSED : SpaceLevel.ROOMY;
+    }
+
+    /** Whether a store of this size exceeds its quota by less than consumers may add. */
+    boolean isWithinOverdraft(long usedBytes) {
+        return quotaBytes == 0 || usedBytes - quotaBytes < Math.max(quotaBytes / OVERDRAFT_SHARE, OVERDRAFT_BYTES_MIN);
     }
 
     SpaceLevel ofDisk(long freeBytes) {

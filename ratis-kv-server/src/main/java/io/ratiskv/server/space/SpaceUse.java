@@ -1,82 +1,165 @@
 package io.ratiskv.server.space;
 
+import io.ratiskv.protocol.DeleteRangeRequest;
 import io.ratiskv.protocol.Operation;
+import io.ratiskv.protocol.PutRequest;
+import io.ratiskv.protocol.QueueRequest;
+import io.ratiskv.protocol.SendRequest;
+import io.ratiskv.protocol.SettleRequest;
 import io.ratiskv.protocol.TxnRequest;
 import io.ratiskv.server.command.Command;
 import io.ratiskv.server.command.RangeMessages;
 import io.ratiskv.server.mvcc.KeyInterval;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
- * The effect that a command may have on space. It is judged from the command alone, not from the state: a transaction
- * with a put in either branch grows the data.
+ * The effect that a command may have on space. Comparisons are not evaluated: a transaction counts as the worse of its
+ * branches.
  *
- * @param grows whether it may add lasting data
- * @param deletes the keys whose values it moves into history, until that space is reclaimed
+ * @param writtenBytes the approximate size of the keys, messages and failure reasons that it writes
+ * @param superseded the keys whose values it moves into history, until that space is reclaimed
  */
-record SpaceUse(boolean grows, List<KeyInterval> deletes) {
-    /** What keeps clients and leases alive, ends them, or forgets: small, bounded, and needed to free space. */
-    private static final SpaceUse SMALL = new SpaceUse(false, List.of());
+record SpaceUse(Growth growth, long writtenBytes, List<KeyInterval> superseded) {
+    /** Whether a command adds lasting data, from best to worst. */
+    enum Growth {
+        /** It frees at least what it adds, or adds to a table with a small, fixed limit. */
+        NONE,
+        /** It may add data, but a consumer needs it in order to drain a queue. */
+        FOR_CONSUMER,
+        ANY
+    }
 
-    private static final SpaceUse GROWS = new SpaceUse(true, List.of());
+    /** The approximate size of the rows of a key or a message, without its own bytes. */
+    static final int ROW_BYTES = 128;
 
-    static SpaceUse of(Command command) {
+    private static final SpaceUse SMALL = new SpaceUse(Growth.NONE, 0, List.of());
+    private static final SpaceUse GROWS = new SpaceUse(Growth.ANY, 0, List.of());
+
+    static SpaceUse of(Command command, QueueFacts queues) {
         return switch (command.getBodyCase()) {
-            case PUT, LEASE_GRANT, PROTECT -> GROWS;
-            case DELETE_RANGE ->
-                new SpaceUse(
-                        false,
-                        List.of(RangeMessages.interval(
-                                command.getDeleteRange().getKey(),
-                                command.getDeleteRange().getRangeEnd())));
-            case TXN -> {
-                List<KeyInterval> deletes = new ArrayList<>();
-                yield puts(command.getTxn(), deletes) || onlyStoresKey(command.getTxn(), deletes)
-                        ? GROWS
-                        : new SpaceUse(false, deletes);
-            }
-            case COMMIT -> {
-                List<KeyInterval> deletes = new ArrayList<>();
-                yield puts(command.getCommit().getWritesList(), deletes) ? GROWS : new SpaceUse(false, deletes);
-            }
-            case QUEUE -> command.getQueue().hasDefine() || command.getQueue().hasBind() ? GROWS : SMALL;
+            case PUT -> GROWS;
+            // Every consumer needs a lease. Detached ones are those of the etcd protocol, which refuses them too.
+            case LEASE_GRANT -> command.getLeaseGrant().getDetached() ? GROWS : SMALL;
+            case DELETE_RANGE -> new SpaceUse(Growth.NONE, 0, List.of(interval(command.getDeleteRange())));
+            case TXN -> of(command.getTxn(), queues);
+            case COMMIT -> of(command.getCommit().getWritesList(), queues);
+            case QUEUE ->
+                creates(command.getQueue(), queues)
+                        ? new SpaceUse(
+                                Growth.FOR_CONSUMER,
+                                (long) ROW_BYTES + command.getQueue().getSerializedSize(),
+                                List.of())
+                        : SMALL;
             case CONSUMER,
                     COMPACT,
                     OPEN_SESSION,
                     CLOSE_SESSION,
                     LEASE_KEEP_ALIVE,
                     LEASE_REVOKE,
+                    PROTECT,
                     ACCESS,
                     DENIED,
                     BODY_NOT_SET -> SMALL;
         };
     }
 
-    /** The rows of an idempotency key are accepted without space only from a transaction that may free some. */
-    private static boolean onlyStoresKey(TxnRequest txn, List<KeyInterval> deletes) {
-        return !txn.getIdempotencyKey().isEmpty()
-                && deletes.isEmpty()
+    /** Applications repeat their definitions and bindings at every start, before they consume. */
+    private static boolean creates(QueueRequest request, QueueFacts queues) {
+        if (!request.hasDefine()) {
+            return request.hasBind() && !queues.isBound(request.getBind());
+        }
+        String letters = request.getIfAbsent() ? "" : request.getDefine().getDeadLetterQueue();
+        return queues.deadLetterRoute(request.getDefine().getName()) == null
+                || (!letters.isEmpty() && queues.deadLetterRoute(letters) == null);
+    }
+
+    private static SpaceUse of(TxnRequest txn, QueueFacts queues) {
+        SpaceUse success = of(txn.getSuccessList(), queues);
+        SpaceUse failure = of(txn.getFailureList(), queues);
+        SpaceUse worse = new SpaceUse(
+                success.growth.compareTo(failure.growth) >= 0 ? success.growth : failure.growth,
+                Math.max(success.writtenBytes, failure.writtenBytes),
+                Stream.concat(success.superseded.stream(), failure.superseded.stream())
+                        .toList());
+        // The rows of an idempotency key are accepted without space only from a transaction that may free some.
+        boolean onlyStoresKey = !txn.getIdempotencyKey().isEmpty()
+                && worse.superseded.isEmpty()
                 && txn.getSuccessList().stream().noneMatch(Operation::hasSettle);
+        return onlyStoresKey ? GROWS : worse;
     }
 
-    private static boolean puts(TxnRequest txn, List<KeyInterval> deletes) {
-        return puts(txn.getSuccessList(), deletes) || puts(txn.getFailureList(), deletes);
+    /** For operations that are applied together or not at all. */
+    private static SpaceUse of(List<Operation> operations, QueueFacts queues) {
+        Writes writes = new Writes(queues);
+        writes.add(operations);
+        List<SettleRequest> settlements = operations.stream()
+                .filter(Operation::hasSettle)
+                .map(Operation::getSettle)
+                .toList();
+        Growth growth;
+        if (writes.addedBytes == 0 || writes.addedBytes <= freedBytes(settlements, queues)) {
+            growth = Growth.NONE;
+        } else {
+            growth = settlements.isEmpty() ? Growth.ANY : Growth.FOR_CONSUMER;
+        }
+        return new SpaceUse(growth, writes.addedBytes + writes.reasonBytes, writes.superseded);
     }
 
-    private static boolean puts(List<Operation> operations, List<KeyInterval> deletes) {
-        for (Operation operation : operations) {
-            if (operation.hasPut()
-                    || operation.hasSend()
-                    || (operation.hasTxn() && puts(operation.getTxn(), deletes))) {
-                return true;
-            }
-            if (operation.hasDeleteRange()) {
-                deletes.add(RangeMessages.interval(
-                        operation.getDeleteRange().getKey(),
-                        operation.getDeleteRange().getRangeEnd()));
+    /** A message is acknowledged once: any other commit with the same token is rejected as a whole. */
+    private static long freedBytes(List<SettleRequest> settlements, QueueFacts queues) {
+        return settlements.stream()
+                .filter(settlement -> settlement.getKind() == SettleRequest.Kind.DONE)
+                .flatMapToInt(settlement -> queues.bytesFreedBy(settlement.getToken()).stream())
+                .mapToLong(bytes -> (long) ROW_BYTES + bytes)
+                .sum();
+    }
+
+    private static KeyInterval interval(DeleteRangeRequest delete) {
+        return RangeMessages.interval(delete.getKey(), delete.getRangeEnd());
+    }
+
+    /** Adds up what operations write, including both branches of nested transactions. */
+    private static final class Writes {
+        private final QueueFacts queues;
+        private final List<KeyInterval> superseded = new ArrayList<>();
+        private long addedBytes;
+
+        /** Not lasting growth: a message keeps only its last reason. */
+        private long reasonBytes;
+
+        Writes(QueueFacts queues) {
+            this.queues = queues;
+        }
+
+        void add(List<Operation> operations) {
+            for (Operation operation : operations) {
+                switch (operation.getOperationCase()) {
+                    case PUT -> add(operation.getPut());
+                    case SEND -> add(operation.getSend());
+                    case DELETE_RANGE -> superseded.add(interval(operation.getDeleteRange()));
+                    case SETTLE ->
+                        reasonBytes += operation.getSettle().getReasonBytes().size();
+                    case TXN -> {
+                        add(operation.getTxn().getSuccessList());
+                        add(operation.getTxn().getFailureList());
+                    }
+                    case RANGE, OPERATION_NOT_SET -> {}
+                }
             }
         }
-        return false;
+
+        private void add(PutRequest put) {
+            addedBytes += (long) ROW_BYTES + put.getKey().size() + put.getValue().size();
+            superseded.add(KeyInterval.single(put.getKey().toByteArray()));
+        }
+
+        private void add(SendRequest send) {
+            long copies = send.getTopic().isEmpty()
+                    ? 1
+                    : queues.queuesOf(send.getTopic(), send.getRoutingKey()).size();
+            addedBytes += copies * ROW_BYTES + send.getSerializedSize();
+        }
     }
 }

@@ -5,7 +5,6 @@ import io.ratiskv.server.command.Command;
 import io.ratiskv.server.consensus.Refusal;
 import io.ratiskv.server.mvcc.KeyInterval;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.ToLongFunction;
@@ -16,6 +15,11 @@ import java.util.function.ToLongFunction;
  * within seconds. On a nearly full disk, deletes therefore share a budget until the next refill, and the first small
  * delete after each refill is accepted. No delete may use the reserve, which the log and the already applied data need.
  *
+ * <p>Consumers free space too, but write with their acknowledgements. A commit that adds no more than it acknowledges
+ * is treated like a delete, with a budget of its own so that neither starves the other. One that adds more is accepted
+ * only within the {@linkplain GroupSpace#allowsOverdraft overdraft}, and never uses the disk space that a compaction
+ * needs, so deletes can still recover the cluster afterwards.
+ *
  * <p>Thread: {@link #refusal} on any; {@link #refill} on one.
  */
 public final class WriteAdmission {
@@ -25,7 +29,9 @@ public final class WriteAdmission {
     private static final Duration RETRY_STEP = Duration.ofMillis(250);
 
     private final GroupSpace group;
+    private final QueueFacts queues;
     private final ToLongFunction<KeyInterval> sizeOf;
+    private final AtomicLong writtenByConsumers = new AtomicLong();
     private final AtomicLong left = new AtomicLong(SpaceReport.ANY);
     private volatile long share = SpaceReport.ANY;
 
@@ -33,20 +39,22 @@ public final class WriteAdmission {
      * @param sizeOf returns the approximate bytes of the newest states of these keys; called only while a disk is
      *     nearly full
      */
-    public WriteAdmission(GroupSpace group, ToLongFunction<KeyInterval> sizeOf) {
+    public WriteAdmission(GroupSpace group, QueueFacts queues, ToLongFunction<KeyInterval> sizeOf) {
         this.group = group;
+        this.queues = queues;
         this.sizeOf = sizeOf;
     }
 
     /**
-     * Refills the budget for deletes. The members' reports are up to half a second old, and this is called at the same
-     * interval, so it is safe to grant half of the reported amount each time.
+     * Refills the budgets. The members' reports are up to half a second old, and this is called at the same interval,
+     * so deletes get only half of the reported amount each time, and consumers a quarter.
      */
     public void refill() {
         long movable = group.movableBytes();
         // One step stays one.
         share = movable == SpaceReport.ANY ? movable : (movable + 1) / 2;
         left.set(share);
+        writtenByConsumers.set(0);
     }
 
     /** Why the command is not taken, if so. */
@@ -56,18 +64,30 @@ public final class WriteAdmission {
         if (closed.isEmpty() && !steps) {
             return Optional.empty();
         }
-        SpaceUse use = SpaceUse.of(command);
-        if (use.grows()) {
-            return closed;
-        }
-        return steps ? step(use.deletes()) : Optional.empty();
-    }
-
-    private Optional<Refusal> step(List<KeyInterval> deletes) {
-        if (deletes.isEmpty()) {
+        SpaceUse use = SpaceUse.of(command, queues);
+        if (closed.isEmpty() && use.writtenBytes() > 0) {
             return Optional.empty();
         }
-        long moves = deletes.stream().mapToLong(sizeOf).sum();
+        return switch (use.growth()) {
+            case NONE -> steps ? step(use) : Optional.empty();
+            case FOR_CONSUMER ->
+                group.allowsOverdraft()
+                                && (!steps || takeForConsumer(use.writtenBytes() + movedBytes(use), share / 2))
+                        ? Optional.empty()
+                        : closed;
+            case ANY -> closed;
+        };
+    }
+
+    private long movedBytes(SpaceUse use) {
+        return use.superseded().stream().mapToLong(sizeOf).sum();
+    }
+
+    private Optional<Refusal> step(SpaceUse use) {
+        if (use.superseded().isEmpty() && use.writtenBytes() == 0) {
+            return Optional.empty();
+        }
+        long moves = movedBytes(use);
         if (share == SpaceReport.NOTHING) {
             return Optional.of(refusal(
                     "a member's disk has only the reserve for the log left: free space on it, or retry when"
@@ -83,12 +103,26 @@ public final class WriteAdmission {
                     Math.max(share, SMALL_BYTES),
                     moves));
         }
+        if (use.writtenBytes() > 0) {
+            long bytes = use.writtenBytes() + moves;
+            return takeForConsumer(bytes, Math.max(share / 2, SMALL_BYTES))
+                    ? Optional.empty()
+                    : Optional.of(refusal(
+                            "the writes of consumers are throttled because very little space is left: try again",
+                            0,
+                            bytes));
+        }
         return take(moves)
                 ? Optional.empty()
                 : Optional.of(refusal(
                         "deletes are throttled because very little space is left: try again",
                         Math.max(0, left.get()),
                         moves));
+    }
+
+    /** The last command before a refill may exceed the budget. */
+    private boolean takeForConsumer(long bytes, long budget) {
+        return writtenByConsumers.getAndUpdate(written -> written < budget ? written + bytes : written) < budget;
     }
 
     private boolean take(long bytes) {

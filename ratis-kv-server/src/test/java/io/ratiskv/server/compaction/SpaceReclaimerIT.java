@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.TextFormat;
 import io.ratiskv.protocol.CompactRequest;
 import io.ratiskv.protocol.DeleteRangeRequest;
 import io.ratiskv.protocol.PutRequest;
@@ -118,6 +119,42 @@ class SpaceReclaimerIT {
             }
             assertThat(faults).isEmpty();
         }
+    }
+
+    @Test
+    void the_space_of_deleted_messages_is_reclaimed_without_waiting_for_the_next_timed_round() throws Exception {
+        ExitUtils.disableSystemExit();
+        try (DataDirectory directory = DataDirectory.open(root, "test", "n1");
+                RatisMember member = start(directory);
+                SpaceReclaimer reclaimer = new SpaceReclaimer(
+                        member.state(), member.snapshots(), () -> FULL, (sentence, cause) -> faults.add(sentence))) {
+            await().atMost(TIMEOUT).until(() -> member.log().status().leaderReady());
+            propose(member, parsed("queue { define { name: 'jobs' } }"));
+            byte[] body = new byte[1 << 19];
+            new Random(1).nextBytes(body);
+            for (int i = 0; i < 8; i++) {
+                Command.Builder send = parsed("commit { writes { send { queue: 'jobs' } } }");
+                send.getCommitBuilder().getWritesBuilder(0).getSendBuilder().setBody(ByteString.copyFrom(body));
+                propose(member, send);
+            }
+            member.state().get().flush();
+            reclaimer.start();
+            await().atMost(TIMEOUT).until(() -> reclaimer.rounds() > 0);
+
+            // Beside these rows, the deletions are too few for RocksDB to compact their table by itself.
+            for (int i = 0; i < 50; i++) {
+                propose(member, parsed("lease_grant { ttl_ms: 3600000 }"));
+            }
+            propose(member, parsed("queue { purge: 'jobs' }"));
+
+            await().atMost(Duration.ofNanos(ReclaimPace.UNCONDITIONAL_NANOS).minusSeconds(10))
+                    .until(() -> member.state().get().space().size().usedBytes() < body.length);
+            assertThat(faults).isEmpty();
+        }
+    }
+
+    private static Command.Builder parsed(String command) throws TextFormat.ParseException {
+        return TextFormat.parse(command, Command.class).toBuilder();
     }
 
     /** With values that cannot be compressed. */

@@ -96,6 +96,16 @@ class StorageAdmissionTest {
         assertThat(admit(storeAndAcknowledge)).isInstanceOf(Admission.Refused.class);
     }
 
+    @Test
+    void beyond_the_overdraft_a_consumer_may_write_as_many_bytes_as_it_acknowledges() throws Exception {
+        bytes = 1L << 30;
+        String store = "commit { writes { " + TEN_BYTES + " } ";
+        assertThat(admit(store + "writes { settle { token: 10 } } }")).isInstanceOf(Admission.Granted.class);
+        assertThat(admit(store + "writes { settle { token: 9 } } }")).isInstanceOf(Admission.Refused.class);
+        assertThat(admit(store + "writes { settle { token: 10 kind: EXTEND } } }"))
+                .isInstanceOf(Admission.Refused.class);
+    }
+
     private Admission admit(String command) throws TextFormat.ParseException {
         long ann = permissions.idOf(Caller.certificate("ann"));
         return admission.admit(TextFormat.parse(command + " user: " + ann, Command.class));
@@ -115,6 +125,12 @@ class StorageAdmissionTest {
         @Override
         public int copies(SendRequest send) {
             return send.getTopic().isEmpty() ? 1 : 3;
+        }
+
+        /** A token is a delivery of that many bytes. */
+        @Override
+        public long bytesOf(long token, ActiveQuota quota) {
+            return token;
         }
 
         @Override

@@ -29,6 +29,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -423,6 +424,16 @@ class MessageAdmissionTest {
         @Override
         public List<String> queuesOf(String topic, String routingKey) {
             return Collections.nCopies(fanOuts.getOrDefault(topic + routingKey, 0), "subscriber");
+        }
+
+        @Override
+        public boolean isBound(TopicBinding binding) {
+            return false;
+        }
+
+        @Override
+        public OptionalInt bytesFreedBy(long token) {
+            return OptionalInt.empty();
         }
 
         @Override

@@ -4,20 +4,60 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.TextFormat;
 import io.ratiskv.server.command.Command;
+import io.ratiskv.server.space.SpaceUse.Growth;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class SpaceUseTest {
+    private static final String TEN_BYTES = "put { key: 'k' value: '123456789' }";
+
     @ParameterizedTest
     @CsvSource({
-        "compare { key: 'k' }, true",
-        "success { delete_range { key: 'k' } }, false",
-        "success { settle { token: 1 } }, false"
+        "compare { key: 'k' }, ANY",
+        "success { delete_range { key: 'k' } }, NONE",
+        "success { settle { token: 1 } }, NONE"
     })
-    void an_idempotency_key_needs_space_unless_its_transaction_may_free_some(String part, boolean grows)
+    void an_idempotency_key_needs_space_unless_its_transaction_may_free_some(String part, Growth growth)
             throws Exception {
-        Command command = TextFormat.parse("txn { idempotency_key: 'a' " + part + " }", Command.class);
+        assertThat(growthOf("txn { idempotency_key: 'a' " + part + " }")).isEqualTo(growth);
+    }
 
-        assertThat(SpaceUse.of(command).grows()).isEqualTo(grows);
+    @ParameterizedTest
+    @CsvSource({
+        "lease_grant {}, NONE",
+        "lease_grant { detached: true }, ANY",
+        "protect { remove: true }, NONE",
+        "queue { define { name: 'jobs' } }, NONE",
+        "queue { define { name: 'jobs' dead_letter_queue: 'new' } if_absent: true }, NONE",
+        "queue { define { name: 'jobs' dead_letter_queue: 'new' } }, FOR_CONSUMER",
+        "queue { define { name: 'new' } }, FOR_CONSUMER",
+        "queue { bind { topic: 'news' queue: 'jobs' } }, NONE",
+        "queue { bind { topic: 'new' queue: 'jobs' } }, FOR_CONSUMER"
+    })
+    void what_a_restarted_consumer_repeats_needs_no_space(String command, Growth growth) throws Exception {
+        assertThat(growthOf(command)).isEqualTo(growth);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "success { settle { token: 10 } }, NONE",
+        "success { settle { token: 9 } }, FOR_CONSUMER",
+        "success { settle { token: 1 } } success { settle { token: 2 } }, NONE",
+        "success { settle { token: -1 } }, FOR_CONSUMER",
+        "success { settle { token: 1000 kind: EXTEND } }, FOR_CONSUMER",
+        "success { settle { token: 1000 kind: DEAD } }, FOR_CONSUMER",
+        "success { settle { token: 10 } } success { send { queue: 'jobs' } }, FOR_CONSUMER",
+        "failure { settle { token: 1000 } }, ANY",
+        "success { txn { failure { settle { token: 1000 } } } }, ANY"
+    })
+    void a_put_needs_no_space_if_it_is_certain_to_be_committed_with_the_acknowledgement_of_as_many_bytes(
+            String part, Growth growth) throws Exception {
+        assertThat(growthOf("txn { success { " + TEN_BYTES + " } " + part + " }"))
+                .isEqualTo(growth);
+    }
+
+    private static Growth growthOf(String command) throws TextFormat.ParseException {
+        return SpaceUse.of(TextFormat.parse(command, Command.class), new OneQueue())
+                .growth();
     }
 }

@@ -16,6 +16,7 @@ import io.ratiskv.protocol.Operation;
 import io.ratiskv.protocol.ProtectRequest;
 import io.ratiskv.protocol.PutRequest;
 import io.ratiskv.protocol.RangeRequest;
+import io.ratiskv.protocol.SettleRequest;
 import io.ratiskv.protocol.TxnRequest;
 import io.ratiskv.server.command.Command;
 import io.ratiskv.server.fakes.ManualClock;
@@ -41,9 +42,8 @@ class WriteAdmissionTest {
     private static final List<Command> GROWING = List.of(
             Command.newBuilder().setPut(PUT.getPut()).build(),
             Command.newBuilder()
-                    .setLeaseGrant(LeaseGrantRequest.getDefaultInstance())
+                    .setLeaseGrant(LeaseGrantRequest.newBuilder().setDetached(true))
                     .build(),
-            Command.newBuilder().setProtect(ProtectRequest.getDefaultInstance()).build(),
             txn(TxnRequest.newBuilder().addSuccess(DELETE).addFailure(PUT)),
             txn(TxnRequest.newBuilder()
                     .addSuccess(Operation.newBuilder()
@@ -54,6 +54,10 @@ class WriteAdmissionTest {
 
     private static final List<Command> FREEING = List.of(
             Command.newBuilder().setDeleteRange(DELETE.getDeleteRange()).build(),
+            Command.newBuilder()
+                    .setLeaseGrant(LeaseGrantRequest.getDefaultInstance())
+                    .build(),
+            Command.newBuilder().setProtect(ProtectRequest.getDefaultInstance()).build(),
             Command.newBuilder().setCompact(CompactRequest.getDefaultInstance()).build(),
             Command.newBuilder()
                     .setOpenSession(OpenSessionRequest.getDefaultInstance())
@@ -74,7 +78,7 @@ class WriteAdmissionTest {
 
     private final GroupSpace group = new GroupSpace(new ManualClock());
     private long deleted = 1;
-    private final WriteAdmission admission = new WriteAdmission(group, keys -> deleted);
+    private final WriteAdmission admission = new WriteAdmission(group, new OneQueue(), keys -> deleted);
 
     @Test
     void with_space_everything_goes() {
@@ -158,10 +162,86 @@ class WriteAdmissionTest {
                 .isEmpty();
     }
 
+    @Test
+    void a_consumer_that_adds_data_stops_a_tenth_beyond_the_quota_and_one_that_frees_space_never_does() {
+        SpacePolicy policy = new SpacePolicy(new SpaceLimits(100 * MIB, 0, 0), 0);
+        group.look("n1", policy.evaluate(new SpaceMeasurement(109 * MIB, 0, 0, 0, 0)), List.of("n1"));
+        assertThat(admission.refusal(consumes(100, 1_000))).isEmpty();
+
+        group.look("n1", policy.evaluate(new SpaceMeasurement(110 * MIB, 0, 0, 0, 0)), List.of("n1"));
+        assertThat(admission.refusal(consumes(100, 1_000)))
+                .hasValueSatisfying(refusal -> assertThat(refusal.field()).isEqualTo("storage.quota-bytes"));
+        assertThat(admission.refusal(consumes(1_000, 100))).isEmpty();
+    }
+
+    @Test
+    void a_consumer_that_adds_data_never_uses_the_disk_space_that_a_compaction_needs() {
+        look(100 * MIB, COMPACTION);
+        assertThat(admittedOf(consumes(100, MIB))).as("a quarter of 64 MiB").isEqualTo(16);
+
+        look(100 * MIB, 68 * MIB);
+        assertThat(admittedOf(consumes(100, 1_000))).isZero();
+
+        look(60 * MIB, COMPACTION);
+        assertThat(admittedOf(consumes(100, 1_000))).as("on a critical disk").isZero();
+    }
+
+    @Test
+    void a_consumer_that_frees_space_is_throttled_beside_deletes_and_leaves_the_reserve() {
+        for (int look = 0; look < 2; look++) {
+            look(35 * MIB);
+            assertThat(admittedOf(consumes(MIB, MIB / 16))).isEqualTo(32);
+            assertThat(admission.refusal(delete())).isEmpty();
+        }
+
+        look(32 * MIB);
+        assertThat(admittedOf(consumes(MIB, 1))).isZero();
+        assertThat(admission.refusal(txn(TxnRequest.newBuilder().addSuccess(settle(SettleRequest.newBuilder())))))
+                .as("a plain acknowledgement")
+                .isEmpty();
+    }
+
+    @Test
+    void the_failure_reasons_of_a_consumer_do_not_use_the_reserve() {
+        Command fails = txn(TxnRequest.newBuilder()
+                .addSuccess(settle(SettleRequest.newBuilder()
+                        .setKind(SettleRequest.Kind.RETRY)
+                        .setReason("failed"))));
+        look(35 * MIB);
+        assertThat(admission.refusal(fails)).isEmpty();
+        look(32 * MIB);
+        assertThat(admission.refusal(fails)).isPresent();
+    }
+
+    /** How often the command is admitted before the next refill, up to 100 times. */
+    private int admittedOf(Command command) {
+        int admitted = 0;
+        while (admitted < 100 && admission.refusal(command).isEmpty()) {
+            admitted++;
+        }
+        return admitted;
+    }
+
+    /** Acknowledges a message and puts a value. */
+    private static Command consumes(long messageBytes, long valueBytes) {
+        return txn(TxnRequest.newBuilder()
+                .addSuccess(settle(SettleRequest.newBuilder().setToken(messageBytes)))
+                .addSuccess(Operation.newBuilder()
+                        .setPut(PUT.getPut().toBuilder().setValue(ByteString.copyFrom(new byte[(int) valueBytes])))));
+    }
+
+    private static Operation settle(SettleRequest.Builder settlement) {
+        return Operation.newBuilder().setSettle(settlement).build();
+    }
+
     private void look(long freeBytes) {
+        look(freeBytes, COMPACTION);
+    }
+
+    private void look(long freeBytes, long compactionBytes) {
         group.look(
                 "n1",
-                new SpacePolicy(DISK, COMPACTION).evaluate(new SpaceMeasurement(0, 0, 0, freeBytes, 1_000 * MIB)),
+                new SpacePolicy(DISK, compactionBytes).evaluate(new SpaceMeasurement(0, 0, 0, freeBytes, 1_000 * MIB)),
                 List.of("n1"));
         admission.refill();
     }
