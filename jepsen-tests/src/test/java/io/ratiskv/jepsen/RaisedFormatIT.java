@@ -50,7 +50,7 @@ class RaisedFormatIT {
             restartAs(cluster, back, ServerCommand.PREVIOUS_MAIN);
             write(client, "one went back", past);
 
-            cluster.members().forEach(member -> member.set("raft.log-format", "5"));
+            cluster.members().forEach(member -> member.set("raft.log-format", "6"));
             restartAll(cluster);
             awaitRaised(cluster, cluster.follower(), client);
             write(client, "raised", past);
@@ -107,7 +107,7 @@ class RaisedFormatIT {
             cluster.awaitServing(member, TIMEOUT);
             return exit == EXIT_OTHER_FORMAT ? Optional.of(exit) : Optional.empty();
         });
-        assertThat(member.process().log()).contains("has format 5, but this build reads formats 2 to 4 only");
+        assertThat(member.process().log()).contains("has format 6, but this build reads formats 2 to 5 only");
     }
 
     private static void write(KvClient client, String what, Map<Long, String> past) {

@@ -278,6 +278,16 @@ class DoctorTest {
     }
 
     @Test
+    void log_format_5_is_reported_without_the_risks_of_format_4() {
+        assertThat(Doctor.diagnose(List.of(formats("n1", 5, 6), formats("n2", 5, 6), formats("n3", 5, 6))))
+                .singleElement()
+                .satisfies(finding -> {
+                    assertThat(finding.what()).isEqualTo("the cluster uses log format 5, and every member reads format 6");
+                    assertThat(finding.advice()).contains("raft.log-format=6");
+                });
+    }
+
+    @Test
     void the_log_format_is_not_reported_during_an_upgrade_or_once_it_is_raised() {
         assertThat(Doctor.diagnose(List.of(formats("n1", 4, 5), formats("n2", 4, 5), member("n3", false))))
                 .isEmpty();

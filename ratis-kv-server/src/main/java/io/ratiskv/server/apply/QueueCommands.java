@@ -55,6 +55,7 @@ final class QueueCommands {
     void begin(long millis) {
         nowMillis = millis;
         running = null;
+        queues.groupSuspects(storeFormat.getAsInt() >= LogFormat.GROUPED_SUSPECTS);
     }
 
     void expire() {

@@ -29,9 +29,10 @@ public final class LogFormat {
      * lease grants, so that a keep-alive or revocation can name its grant. Clients learn the number from the response,
      * so none sends one before the format is in use.
      *
-     * <p>For format 5, see {@link #BOUNDED_APPLY}, {@link #OWNED_GRANTS} and {@link #GATEWAY}.
+     * <p>For format 5, see {@link #BOUNDED_APPLY}, {@link #OWNED_GRANTS} and {@link #GATEWAY}. For format 6, see
+     * {@link #GROUPED_SUSPECTS}.
      */
-    public static final int VERSION = 5;
+    public static final int VERSION = 6;
 
     /**
      * The first format that bounds the work of applying one entry. It also has routing keys, patterns, and more
@@ -49,6 +50,12 @@ public final class LogFormat {
 
     /** The first format with what a gateway needs: etcd's comparisons, detached leases, tokens and the epoch. */
     public static final int GATEWAY = 5;
+
+    /**
+     * The first format in which a consumer that has survived suspect messages gets several of them at a time. Compared
+     * as {@link #BOUNDED_APPLY} is.
+     */
+    public static final int GROUPED_SUSPECTS = 6;
 
     /** The first with queues. */
     private static final int QUEUES = 4;

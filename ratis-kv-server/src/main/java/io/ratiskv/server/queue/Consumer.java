@@ -23,6 +23,12 @@ final class Consumer {
 
     int prefetch;
 
+    /**
+     * How many suspects it may hold together. From log format 6 on, each suspect that it survives adds one, so the
+     * number doubles with each round of attempts. A crash ends the consumer, and its successor begins with one again.
+     */
+    int suspectsMax = 1;
+
     /** Set if it has ended while the messages that it holds are still to be taken back. */
     @Nullable
     Ending ending;
@@ -39,6 +45,9 @@ final class Consumer {
     /** The least token that is not running. */
     private long firstBuffered = NO_TOKEN;
 
+    /** Either none of the held messages are suspects, or all. A message does not become one while it is held. */
+    private int suspects;
+
     Consumer(long id, MessageQueue queue, long lease, int workers, int prefetch, String name) {
         this.id = id;
         this.queue = queue;
@@ -53,8 +62,18 @@ final class Consumer {
     }
 
     boolean hasCapacity() {
-        boolean hasIsolated = held.size() == 1 && held.firstEntry().getValue().isIsolated();
-        return held.size() < prefetch && !hasIsolated;
+        return held.size() < prefetch && suspects < suspectsMax;
+    }
+
+    /** Whether the message may join those that it holds: suspects run apart from all other messages. */
+    boolean accepts(QueuedMessage message) {
+        if (!message.isSuspect()) {
+            return suspects == 0;
+        }
+        return held.isEmpty()
+                || (suspects > 0
+                        && !message.mustRunAlone()
+                        && !held.firstEntry().getValue().mustRunAlone());
     }
 
     boolean isRunning(QueuedMessage message) {
@@ -64,6 +83,7 @@ final class Consumer {
     /** Tokens come in any order while the rows are loaded. */
     void add(QueuedMessage message) {
         held.put(message.token, message);
+        suspects += message.isSuspect() ? 1 : 0;
         if (held.size() > workers && message.token < firstBuffered) {
             firstBuffered = held.lowerKey(firstBuffered);
         }
@@ -73,6 +93,7 @@ final class Consumer {
     @Nullable
     QueuedMessage remove(QueuedMessage message) {
         held.remove(message.token);
+        suspects -= message.isSuspect() ? 1 : 0;
         if (firstBuffered == NO_TOKEN || message.token > firstBuffered) {
             return null;
         }

@@ -14,6 +14,9 @@ final class EntryBudget {
     /** Whether the store has log format 5 or later. In older formats nothing is counted or limited. */
     private boolean bounded;
 
+    /** Whether the store has log format 6 or later. Set before each command, and therefore not stored. */
+    boolean groupsSuspects;
+
     private int handedOut;
     private int takenBack;
     private boolean unsaved;

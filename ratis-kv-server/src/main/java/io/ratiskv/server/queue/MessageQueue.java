@@ -352,23 +352,23 @@ final class MessageQueue {
         return waiting;
     }
 
-    /**
-     * The consumer that gets this message, in turn; null if none can take it. An isolated message needs an idle
-     * consumer.
-     */
+    /** The consumer that gets this message, in turn; null if none {@linkplain Consumer#accepts accepts} it. */
     @Nullable
     Consumer consumerFor(QueuedMessage message) {
-        if (message.isIsolated()) {
-            return Stream.concat(
-                            withCapacity.tailMap(lastServed, false).values().stream(),
-                            withCapacity.headMap(lastServed, true).values().stream())
-                    .filter(consumer -> consumer.held.isEmpty())
-                    .findFirst()
-                    .orElse(null);
-        }
         Map.Entry<Long, Consumer> next = withCapacity.higherEntry(lastServed);
         Map.Entry<Long, Consumer> first = next == null ? withCapacity.firstEntry() : next;
-        return first == null ? null : first.getValue();
+        if (first == null) {
+            return null;
+        }
+        if (first.getValue().accepts(message)) {
+            return first.getValue();
+        }
+        return Stream.concat(
+                        withCapacity.tailMap(lastServed, false).values().stream(),
+                        withCapacity.headMap(lastServed, true).values().stream())
+                .filter(consumer -> consumer.accepts(message))
+                .findFirst()
+                .orElse(null);
     }
 
     /** Whether a message and a consumer that can take it are waiting for each other. */

@@ -208,6 +208,10 @@ final class MessageTable {
             rows.changed(message);
             return;
         }
+        Consumer consumer = message.consumer;
+        if (budget.groupsSuspects && consumer != null && message.isSuspect() && !settlement.isPlainRelease()) {
+            setSuspectsMax(consumer, Math.min(consumer.suspectsMax + 1, consumer.workers));
+        }
         QueuedMessage started = takeBack(message);
         if (started != null && budget.isBounded()) {
             startHandlerTime(started, nowMillis);
@@ -217,6 +221,14 @@ final class MessageTable {
             message.crashes = 0;
         }
         conclude(message, settlement, nowMillis);
+    }
+
+    /** The caller updates the consumer's capacity. */
+    private void setSuspectsMax(Consumer consumer, int suspectsMax) {
+        if (consumer.suspectsMax != suspectsMax) {
+            consumer.suspectsMax = suspectsMax;
+            rows.changed(consumer);
+        }
     }
 
     /** The message has left its consumer's prefetch buffer; the time that it spent there does not count. */
@@ -561,6 +573,10 @@ final class MessageTable {
         MessageQueue queue = message.queue;
         last.token++;
         message.consumer = consumer;
+        if (!message.isSuspect()) {
+            // The next suspects will be those of other crashes.
+            setSuspectsMax(consumer, 1);
+        }
         deliver(message, last.token, queue.settings.handlerMillis(), nowMillis);
         consumer.add(message);
         woken.add(consumer.id);
@@ -602,7 +618,7 @@ final class MessageTable {
             }
             bytes += message.bytes;
             // One that has failed comes alone, so that it cannot fail the others of its batch again.
-            isolated = message.isIsolated() || message.failures > 0;
+            isolated = message.isSuspect() || message.failures > 0;
             if (count > 0 && (isolated || bytes > QueueBounds.RECEIVED_BYTES_MAX)) {
                 break;
             }

@@ -59,7 +59,7 @@ public final class QueueBounds {
     /** Below log format 5, after so many deliveries a message is dead, although no handler reported a failure. */
     public static final int DELIVERIES_MAX = 1_000;
 
-    /** A message that was being handled when so many consumers died is delivered alone, from log format 5 on. */
+    /** A message that was being handled when so many consumers died is a suspect, from log format 5 on. */
     static final int CRASHES_BEFORE_ISOLATION = 2;
 
     /** Characters of a message id that take up to as much heap as the rest of its record. */

@@ -148,6 +148,7 @@ final class QueueLoader {
         Consumer consumer = new Consumer(
                 id, table.queues.numbered(row.readLong()), row.readLong(), row.readInt(), row.readInt(), row.readUTF());
         if (key.length == NAME_AT) {
+            consumer.suspectsMax = row.available() > 0 ? row.readInt() : 1;
             table.consumers.add(consumer);
             return;
         }

@@ -92,6 +92,10 @@ public final class QueueTable {
         queue.settings = settings;
         routes.update(queue);
         rows.changed(queue);
+        if (budget.groupsSuspects) {
+            // The limit of failures decides whether a waiting suspect must run alone.
+            queues.updateBacklog(queue);
+        }
         if (!settings.holdsDeadLetters()) {
             queues.deadLettersOf(queue);
         }
@@ -291,6 +295,11 @@ public final class QueueTable {
             budget.countTakenBack(messages.takeBackAll(consumers.takeEnded(), nowMillis));
         }
         queues.resumeBacklog();
+    }
+
+    /** Selects the rules for {@linkplain Consumer#accepts suspects}. Called before each entry and each command. */
+    public void groupSuspects(boolean isFormat6) {
+        budget.groupsSuspects = isFormat6;
     }
 
     /** Starts the queue operations of one command. They are checked while it runs, and performed when it commits. */

@@ -113,8 +113,18 @@ final class QueuedMessage {
         return token != 0;
     }
 
-    /** Whether it may be what crashes consumers. It is then delivered alone, so that a further crash identifies it. */
-    boolean isIsolated() {
+    /** Whether it may be what crashes consumers. It is then kept apart, so that further crashes identify it. */
+    boolean isSuspect() {
         return crashes >= QueueBounds.CRASHES_BEFORE_ISOLATION;
+    }
+
+    /**
+     * Whether a suspect may not even run beside other suspects: its crashes have been counted as its own failures, or
+     * one more would reach the limit of failures. Sharing a consumer thus adds at most one crash to that limit.
+     */
+    boolean mustRunAlone() {
+        return failures >= crashes
+                || (crashes > QueueBounds.CRASHES_BEFORE_ISOLATION
+                        && crashes + 1 >= Math.min(queue.settings.failuresMax(), Byte.MAX_VALUE));
     }
 }

@@ -52,6 +52,7 @@ final class PlainQueues {
         long lease;
         int workers;
         int prefetch;
+        int suspectsMax = 1;
     }
 
     /** What is settled, and how. */
@@ -73,9 +74,11 @@ final class PlainQueues {
     private long lastId;
     private long lastToken;
     private final boolean isFormat5;
+    private final boolean isFormat6;
 
-    PlainQueues(boolean isFormat5) {
-        this.isFormat5 = isFormat5;
+    PlainQueues(int format) {
+        this.isFormat5 = format >= 5;
+        this.isFormat6 = format >= 6;
     }
 
     void define(QueueSettings settings) {
@@ -255,6 +258,9 @@ final class PlainQueues {
         Taker taker = takers.get(message.consumer);
         List<Message> before = running(taker);
         if (how.kind() != Settlement.Kind.EXTEND && !how.equals(Settlement.RELEASE)) {
+            if (isFormat6 && message.crashes >= 2) {
+                taker.suspectsMax = Math.min(taker.suspectsMax + 1, taker.workers);
+            }
             message.crashes = 0;
         }
         conclude(message, how, now);
@@ -444,6 +450,9 @@ final class PlainQueues {
                 message.state = MessageState.OUT;
                 message.token = ++lastToken;
                 message.consumer = taker.get().id;
+                if (message.crashes < 2) {
+                    taker.get().suspectsMax = 1;
+                }
                 message.wake = now + queues.get(queue).handlerMillis();
                 lastServed.put(queue, taker.get().id);
             }
@@ -466,12 +475,22 @@ final class PlainQueues {
                 || (other.state == MessageState.READY && other.id < message.id);
     }
 
+    /** Whether it is a suspect that may run beside other suspects. */
+    private boolean mayShare(Message message) {
+        return message.crashes >= 2
+                && message.failures < message.crashes
+                && (message.crashes == 2
+                        || message.crashes + 1 < queues.get(message.queue).failuresMax());
+    }
+
     private Optional<Taker> nextTaker(Message message) {
         String queue = message.queue;
         List<Taker> free = takers.values().stream()
                 .filter(t -> t.queue.equals(queue))
                 .filter(t -> heldBy(t).size() < t.prefetch)
-                .filter(t -> heldBy(t).stream().allMatch(held -> held.crashes < 2 && message.crashes < 2))
+                .filter(t -> heldBy(t).stream()
+                        .allMatch(held -> (held.crashes < 2 && message.crashes < 2)
+                                || (mayShare(held) && mayShare(message) && heldBy(t).size() < t.suspectsMax)))
                 .toList();
         long last = lastServed.getOrDefault(queue, 0L);
         return free.stream()

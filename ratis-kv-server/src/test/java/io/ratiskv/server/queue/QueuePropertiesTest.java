@@ -36,22 +36,23 @@ class QueuePropertiesTest {
     Path directory;
 
     private boolean isFormat5;
-    private PlainQueues plain = new PlainQueues(false);
+    private PlainQueues plain = new PlainQueues(4);
     private QueueTable table = QueueTable.empty();
     private long now;
 
     @ParameterizedTest
-    @CsvSource({"4, 1", "5, 1", "5, 10000"})
+    @CsvSource({"4, 1", "5, 1", "6, 1", "6, 10000"})
     void messages_go_where_they_go_in_a_plain_list_also_after_restarts(int format, int head) {
-        isFormat5 = format == 5;
+        isFormat5 = format >= 5;
         for (int seed = 0; seed < SEEDS; seed++) {
             Random random = new Random(seed);
-            plain = new PlainQueues(isFormat5);
+            plain = new PlainQueues(format);
             now = 0;
             try (RocksStore store = RocksStore.open(directory.resolve("db" + seed), StoreConfig.defaults())) {
                 load(store, head);
                 QUEUES.forEach(queue -> define(queue, random));
                 for (int i = 0; i < STEPS; i++) {
+                    table.groupSuspects(format >= 6);
                     table.beginEntry(isFormat5, now);
                     String step = "seed " + seed + ", step " + i + ", " + step(random);
                     table.handOut(now, effect -> {});
