@@ -6,6 +6,7 @@ import io.ratiskv.client.KeyRange;
 import io.ratiskv.client.KeyValue;
 import io.ratiskv.client.KvClient;
 import io.ratiskv.client.KvException;
+import io.ratiskv.client.OutOfSpaceException;
 import io.ratiskv.client.Outcome;
 import io.ratiskv.client.Range;
 import io.ratiskv.client.RequestId;
@@ -139,16 +140,23 @@ final class TransactionMaintenance implements AutoCloseable {
      * Decides the transactions whose outcome is unknown, and verifies that their commit requests are no longer in
      * flight.
      */
-    private void resolve() {
+    void resolve() {
         unresolved.forEach((id, request) -> {
-            store.txn(decisions.resolve(id, List.of(), System.currentTimeMillis()));
+            try {
+                store.txn(decisions.resolve(id, List.of(), System.currentTimeMillis()));
+            } catch (OutOfSpaceException noRoomForTheDecision) {
+                // Resolving the request needs no space, and lets old decisions be deleted, which frees some.
+                Transactions.LOG.log(
+                        Level.INFO,
+                        () -> "transaction " + id + " is left to recovery: " + noRoomForTheDecision.getMessage());
+            }
             if (store.resolve(request).outcome() != Outcome.UNKNOWN || !names.isCurrent(id)) {
                 unresolved.remove(id);
             }
         });
     }
 
-    private void deleteOldDecisions() {
+    void deleteOldDecisions() {
         long now = System.nanoTime();
         names.newest().ifPresent(id -> marks.add(new Mark(id, now)));
         while (!marks.isEmpty()

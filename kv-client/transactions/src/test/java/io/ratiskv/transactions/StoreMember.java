@@ -12,6 +12,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.apache.ratis.util.ExitUtils;
 
 /** A cluster of one member in this JVM: the real store, ready within about two seconds. */
@@ -26,7 +27,7 @@ public final class StoreMember implements AutoCloseable {
         server = start();
     }
 
-    private KvServer start() throws IOException, InterruptedException {
+    private KvServer start(String... more) throws IOException, InterruptedException {
         String[] settings = {
             "--member.id=n1",
             "--cluster.id=test",
@@ -34,7 +35,8 @@ public final class StoreMember implements AutoCloseable {
             "--cluster.peers=n1=127.0.0.1:" + ports.get(0) + "/" + endpoint(),
             "--http.listen=127.0.0.1:" + ports.get(2),
         };
-        return KvServer.start(ServerConfig.parse(settings, Map.of()), ServerParts.STANDARD, (sentence, cause) -> {
+        String[] all = Stream.concat(Stream.of(settings), Stream.of(more)).toArray(String[]::new);
+        return KvServer.start(ServerConfig.parse(all, Map.of()), ServerParts.STANDARD, (sentence, cause) -> {
             throw new AssertionError(sentence, cause);
         });
     }
@@ -65,10 +67,10 @@ public final class StoreMember implements AutoCloseable {
         server.close();
     }
 
-    /** Ends the member and starts it again with its data. */
-    public void restart() throws IOException, InterruptedException {
+    /** Ends the member and starts it again with its data, and with these additional settings. */
+    public void restart(String... settings) throws IOException, InterruptedException {
         server.close();
-        server = start();
+        server = start(settings);
     }
 
     @Override

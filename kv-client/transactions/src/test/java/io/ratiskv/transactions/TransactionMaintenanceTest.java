@@ -4,10 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.ratiskv.client.KvClient;
+import io.ratiskv.client.KvException;
+import io.ratiskv.client.OutOfSpaceException;
+import io.ratiskv.client.OutcomeUnknownException;
 import io.ratiskv.client.Range;
+import io.ratiskv.client.RequestId;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.logging.Logger;
@@ -92,6 +97,43 @@ final class TransactionMaintenanceTest {
         maintenance.close();
 
         assertThat(List.of(live, old, young, other)).filteredOn(this::isDecided).containsExactly(live, young);
+    }
+
+    @Test
+    void a_commit_without_a_response_does_not_keep_old_decisions_in_a_full_store() throws Exception {
+        ProcessLease names = new ProcessLease(db, KEYS, "shop");
+        TransactionId old = names.next();
+        TransactionId lost = names.next();
+        db.txn(DECISIONS.abort(old, List.of(), "", 0));
+        member.restart("--storage.quota-bytes=1");
+        KvClient hasty = db.withDeadline(Duration.ofSeconds(2));
+        RequestId request = await().atMost(Duration.ofSeconds(60))
+                .until(() -> refusedRequest(hasty), Optional::isPresent)
+                .orElseThrow();
+
+        try (TransactionMaintenance maintenance =
+                new TransactionMaintenance(hasty, KEYS, names, new PendingRecordDeleter(db), Duration.ZERO)) {
+            maintenance.unresolved(lost, new OutcomeUnknownException("no response", request, List.of(), null));
+            names.next();
+            await().atMost(Duration.ofSeconds(60))
+                    .ignoreExceptionsInstanceOf(KvException.class)
+                    .until(() -> {
+                        maintenance.resolve();
+                        maintenance.deleteOldDecisions();
+                        return !isDecided(old);
+                    });
+        }
+        assertThat(names.isCurrent(lost)).isTrue();
+    }
+
+    /** The id of a put that was refused for lack of space; empty if it had another outcome. */
+    private static Optional<RequestId> refusedRequest(KvClient client) {
+        try {
+            client.put("probe", "");
+            return Optional.empty();
+        } catch (KvException failure) {
+            return failure instanceof OutOfSpaceException ? failure.requestId() : Optional.empty();
+        }
     }
 
     @Test

@@ -36,8 +36,23 @@ final class SagaInputs {
 
     /** Repeating a pending command, or retrying a saga that is not stuck, only sends a turn. */
     void command(String id, Command command) {
-        boolean unused = queues.recreating(() -> db.transact(tx -> {
+        try {
+            boolean unused = queues.recreating(() -> command(id, command, true));
+        } catch (QueueFullException full) {
+            // Compensation is the way to end the sagas that fill the queue. Each finds it with its next turn.
+            if (command != Command.COMPENSATE || !command(id, command, false)) {
+                throw full;
+            }
+        }
+    }
+
+    /** Returns false, and changes nothing, if the saga would have no turn. */
+    private boolean command(String id, Command command, boolean withTurn) {
+        return db.transact(tx -> {
             SagaRecord saga = record(tx, id);
+            if (!withTurn && !Transitions.isLive(saga)) {
+                return false;
+            }
             if (command != Command.RETRY || !Transitions.isLive(saga)) {
                 PendingInputs pending = PendingInputs.read(keys, id, saga, tx::get);
                 check(id, saga, pending, command);
@@ -45,9 +60,11 @@ final class SagaInputs {
                     tx.put(keys.input(id, Names.COMMAND), input(command, Bytes.EMPTY));
                 }
             }
-            tx.send(turn(id, saga));
+            if (withTurn) {
+                tx.send(turn(id, saga));
+            }
             return true;
-        }));
+        });
     }
 
     /** Returns false if the signal was sent before, or its step is skipped. */

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ratiskv.client.Codec;
 import io.ratiskv.client.KvClient;
+import io.ratiskv.client.QueueSpec;
 import io.ratiskv.transactions.Namespace;
 import io.ratiskv.transactions.StoreMember;
 import io.ratiskv.transactions.saga.SagaStatus.Phase;
@@ -66,6 +67,20 @@ final class SagaInputsTest {
     private SagaStatus run(Saga<String> saga) throws InterruptedException {
         sagas.run(saga);
         return sagas.start(saga, saga.name(), "").await(TIMEOUT);
+    }
+
+    @Test
+    void a_saga_that_fills_its_queue_can_be_compensated() throws Exception {
+        Saga<String> saga = Saga.named("crowded", 1, Codec.TEXT)
+                .signal("approved", Duration.ofDays(1))
+                .build();
+        SagaHandle started = sagas.start(saga, "crowded", "");
+        db.queues().define(QueueSpec.of(KEYS.queue(saga)).messagesMax(1));
+
+        sagas.compensate("crowded");
+        sagas.run(saga);
+
+        assertThat(started.await(TIMEOUT).phase()).isEqualTo(Phase.UNDONE);
     }
 
     @Test

@@ -1,0 +1,38 @@
+package io.ratiskv.transactions.saga;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.ratiskv.client.Codec;
+import io.ratiskv.client.KvClient;
+import io.ratiskv.transactions.StoreMember;
+import io.ratiskv.transactions.saga.SagaStatus.Phase;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+final class FullStoreTest {
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
+
+    @Test
+    void a_runner_starts_and_finishes_sagas_while_the_store_is_at_its_quota(@TempDir Path directory) throws Exception {
+        Saga<String> saga = Saga.named("buy", 1, Codec.TEXT)
+                .step("note", step -> step.reply("noted"))
+                .harmless()
+                .build();
+        try (StoreMember store = new StoreMember(directory);
+                KvClient db = store.client();
+                Sagas sagas = Sagas.of(db)) {
+            SagaHandle started = sagas.start(saga, "first", "");
+            store.restart("--storage.quota-bytes=1");
+            await().atMost(TIMEOUT)
+                    .ignoreExceptions()
+                    .until(() -> !db.admin().status(store.endpoint()).alarms().isEmpty());
+
+            sagas.run(saga);
+
+            assertThat(started.await(TIMEOUT).phase()).isEqualTo(Phase.DONE);
+        }
+    }
+}
