@@ -282,7 +282,8 @@ class DoctorTest {
         assertThat(Doctor.diagnose(List.of(formats("n1", 5, 6), formats("n2", 5, 6), formats("n3", 5, 6))))
                 .singleElement()
                 .satisfies(finding -> {
-                    assertThat(finding.what()).isEqualTo("the cluster uses log format 5, and every member reads format 6");
+                    assertThat(finding.what())
+                            .isEqualTo("the cluster uses log format 5, and every member reads format 6");
                     assertThat(finding.advice()).contains("raft.log-format=6");
                 });
     }

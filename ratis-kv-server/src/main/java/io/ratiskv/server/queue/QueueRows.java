@@ -109,7 +109,9 @@ final class QueueRows {
     }
 
     void changed(Consumer consumer) {
-        rows.put(ByteBuffer.wrap(KeyLayout.row(CONSUMER, consumer.id)), store -> encoded(row -> {
+        rows.put(
+                ByteBuffer.wrap(KeyLayout.row(CONSUMER, consumer.id)),
+                store -> encoded(row -> {
                     write(consumer, row);
                     // Only from log format 6 on.
                     if (consumer.suspectsMax > 1) {

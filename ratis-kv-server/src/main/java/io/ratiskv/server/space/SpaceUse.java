@@ -151,7 +151,8 @@ record SpaceUse(Growth growth, long writtenBytes, List<KeyInterval> superseded) 
         }
 
         private void add(PutRequest put) {
-            addedBytes += (long) ROW_BYTES + put.getKey().size() + put.getValue().size();
+            addedBytes +=
+                    (long) ROW_BYTES + put.getKey().size() + put.getValue().size();
             superseded.add(KeyInterval.single(put.getKey().toByteArray()));
         }
 

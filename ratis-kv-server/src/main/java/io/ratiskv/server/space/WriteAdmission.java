@@ -71,8 +71,7 @@ public final class WriteAdmission {
         return switch (use.growth()) {
             case NONE -> steps ? step(use) : Optional.empty();
             case FOR_CONSUMER ->
-                group.allowsOverdraft()
-                                && (!steps || takeForConsumer(use.writtenBytes() + movedBytes(use), share / 2))
+                group.allowsOverdraft() && (!steps || takeForConsumer(use.writtenBytes() + movedBytes(use), share / 2))
                         ? Optional.empty()
                         : closed;
             case ANY -> closed;

@@ -45,7 +45,8 @@ class SuspectMessagesTest extends QueueScenario {
 
     @ParameterizedTest
     @CsvSource({"1, 1, 3", "3, 1, 3", "3, 63, 4", "10, 2, 10", "10, 31, 10", "10, 63, 10"})
-    void the_message_that_causes_the_crashes_becomes_the_only_dead_letter(int failuresMax, long poison, int crashesExpected) {
+    void the_message_that_causes_the_crashes_becomes_the_only_dead_letter(
+            int failuresMax, long poison, int crashesExpected) {
         crashTwice(failuresMax, WORKERS);
 
         int crashes = 2;

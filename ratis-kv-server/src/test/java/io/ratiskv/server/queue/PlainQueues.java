@@ -490,7 +490,9 @@ final class PlainQueues {
                 .filter(t -> heldBy(t).size() < t.prefetch)
                 .filter(t -> heldBy(t).stream()
                         .allMatch(held -> (held.crashes < 2 && message.crashes < 2)
-                                || (mayShare(held) && mayShare(message) && heldBy(t).size() < t.suspectsMax)))
+                                || (mayShare(held)
+                                        && mayShare(message)
+                                        && heldBy(t).size() < t.suspectsMax)))
                 .toList();
         long last = lastServed.getOrDefault(queue, 0L);
         return free.stream()
