@@ -6,9 +6,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.ratiskv.client.AsyncKv;
+import io.ratiskv.client.AsyncQueues;
+import io.ratiskv.client.Bytes;
+import io.ratiskv.client.Consume;
+import io.ratiskv.client.ConsumeHandle;
 import io.ratiskv.client.KvClient;
+import io.ratiskv.client.Message;
 import io.ratiskv.client.OutOfSpaceException;
 import io.ratiskv.client.Put;
+import io.ratiskv.client.QueueSpec;
 import io.ratiskv.jepsen.cluster.ClusterSpec;
 import io.ratiskv.jepsen.cluster.Directories;
 import io.ratiskv.jepsen.cluster.LocalCluster;
@@ -36,7 +42,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The cluster runs out of space and recovers through client deletes alone. */
+/** The cluster runs out of space and recovers through client deletes or consumers alone. */
 class SpaceIT {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final Duration REFUSED_FOR = Duration.ofSeconds(4);
@@ -71,6 +77,50 @@ class SpaceIT {
             fillAndRecover(spec);
         } finally {
             disks.forEach(SmallDisk::close);
+        }
+    }
+
+    @Test
+    @Tag("soak")
+    void a_backlog_that_has_filled_the_disk_is_drained_by_a_new_consumer_that_stores_half_of_each_message() {
+        try (SmallDisk disk = disk("space-backlog")) {
+            ClusterSpec spec = spec("space-backlog")
+                    .members(1)
+                    .setting("storage.min-free-bytes", DISK_MIB / 4 + "MiB")
+                    .setting("storage.critical-free-bytes", DISK_MIB / 8 + "MiB")
+                    .setting("storage.write-buffer-bytes", DISK_MIB / 48 + "MiB");
+            spec.dataDirectory("n1", disk.path().resolve("data"));
+            try (LocalCluster cluster = LocalCluster.start(spec);
+                    KvClient client = open(cluster);
+                    KvClient hasty = Clients.builder(cluster.endpoints(), "sender")
+                            .deadline(REFUSED_FOR)
+                            .build()) {
+                client.queues().define(QueueSpec.of("orders"));
+                AsyncQueues sender = hasty.async().queues();
+                try (Load fill = Load.concurrent(
+                        WRITERS,
+                        Load.UNLIMITED,
+                        n -> sender.send(Message.to("orders").body(Bytes.of(Load.value(n, VALUE_BYTES)))))) {
+                    await("sends to be rejected")
+                            .atMost(TIMEOUT.multipliedBy(2))
+                            .until(() -> fill.resultSoFar().failed(OutOfSpaceException.class) >= WRITERS);
+                }
+
+                ConsumeHandle consumer = client.queues()
+                        .consume(
+                                Consume.from("orders").workers(WRITERS),
+                                (message, tx) -> tx.put(
+                                        Bytes.of("half/" + message.id()),
+                                        Bytes.of(Load.value(message.id(), VALUE_BYTES / 2))));
+                try (consumer) {
+                    await("the backlog to be drained")
+                            .atMost(TIMEOUT.multipliedBy(2))
+                            .until(() ->
+                                    client.queues().details("orders").info().messages() == 0);
+                }
+                client.put("after", "1");
+                cluster.requireAlive();
+            }
         }
     }
 

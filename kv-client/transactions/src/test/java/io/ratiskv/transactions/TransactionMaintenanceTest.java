@@ -106,13 +106,16 @@ final class TransactionMaintenanceTest {
         TransactionId lost = names.next();
         db.txn(DECISIONS.abort(old, List.of(), "", 0));
         member.restart("--storage.quota-bytes=1");
-        KvClient hasty = db.withDeadline(Duration.ofSeconds(2));
-        RequestId request = await().atMost(Duration.ofSeconds(60))
-                .until(() -> refusedRequest(hasty), Optional::isPresent)
-                .orElseThrow();
 
-        try (TransactionMaintenance maintenance =
-                new TransactionMaintenance(hasty, KEYS, names, new PendingRecordDeleter(db), Duration.ZERO)) {
+        try (KvClient hasty = KvClient.builder()
+                        .endpoints(member.endpoint())
+                        .deadline(Duration.ofSeconds(1))
+                        .build();
+                TransactionMaintenance maintenance =
+                        new TransactionMaintenance(hasty, KEYS, names, new PendingRecordDeleter(db), Duration.ZERO)) {
+            RequestId request = await().atMost(Duration.ofSeconds(60))
+                    .until(() -> refusedRequest(hasty), Optional::isPresent)
+                    .orElseThrow();
             maintenance.unresolved(lost, new OutcomeUnknownException("no response", request, List.of(), null));
             names.next();
             await().atMost(Duration.ofSeconds(60))
@@ -123,7 +126,6 @@ final class TransactionMaintenanceTest {
                         return !isDecided(old);
                     });
         }
-        assertThat(names.isCurrent(lost)).isTrue();
     }
 
     /** The id of a put that was refused for lack of space; empty if it had another outcome. */

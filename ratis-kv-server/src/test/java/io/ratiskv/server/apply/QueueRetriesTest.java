@@ -120,8 +120,12 @@ class QueueRetriesTest extends QueueScenario {
                 .containsExactly(tuple(3L, 0));
     }
 
-    @Test
-    void a_message_that_crashes_its_consumers_becomes_a_dead_letter_without_its_neighbours() {
+    /** On log format 6 its third crash is beside another suspect, and does not identify it. */
+    @ParameterizedTest
+    @CsvSource({"5, 3", "6, 4"})
+    void a_message_that_crashes_its_consumers_becomes_a_dead_letter_without_its_neighbours(
+            int logFormat, int crashesExpected) {
+        format = logFormat;
         start(spec("jobs").setFailuresMax(3), 12, 8, 4);
 
         int crashes = 0;
@@ -142,7 +146,7 @@ class QueueRetriesTest extends QueueScenario {
         assertThat(peek("jobs.dead"))
                 .extracting(PeekedMessage::getId, PeekedMessage::getReason)
                 .containsExactly(tuple(POISON, "its consumer died"));
-        assertThat(crashes).isEqualTo(3);
+        assertThat(crashes).isEqualTo(crashesExpected);
     }
 
     @Test
