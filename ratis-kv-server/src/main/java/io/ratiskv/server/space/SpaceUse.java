@@ -99,7 +99,7 @@ record SpaceUse(Growth growth, long writtenBytes, List<KeyInterval> superseded) 
                 .map(Operation::getSettle)
                 .toList();
         Growth growth;
-        if (writes.addedBytes == 0 || writes.addedBytes <= freedBytes(settlements, queues)) {
+        if (writes.addedBytes == 0 || (!writes.copiesValue && writes.addedBytes <= freedBytes(settlements, queues))) {
             growth = Growth.NONE;
         } else {
             growth = settlements.isEmpty() ? Growth.ANY : Growth.FOR_CONSUMER;
@@ -125,6 +125,9 @@ record SpaceUse(Growth growth, long writtenBytes, List<KeyInterval> superseded) 
         private final QueueFacts queues;
         private final List<KeyInterval> superseded = new ArrayList<>();
         private long addedBytes;
+
+        /** A put that keeps its value also leaves a copy in history, whose size is not known here. */
+        private boolean copiesValue;
 
         /** Not lasting growth: a message keeps only its last reason. */
         private long reasonBytes;
@@ -153,6 +156,7 @@ record SpaceUse(Growth growth, long writtenBytes, List<KeyInterval> superseded) 
         private void add(PutRequest put) {
             addedBytes +=
                     (long) ROW_BYTES + put.getKey().size() + put.getValue().size();
+            copiesValue |= put.getIgnoreValue();
             superseded.add(KeyInterval.single(put.getKey().toByteArray()));
         }
 

@@ -47,6 +47,7 @@ class SpaceUseTest {
         "success { settle { token: 1000 kind: EXTEND } }, FOR_CONSUMER",
         "success { settle { token: 1000 kind: DEAD } }, FOR_CONSUMER",
         "success { settle { token: 10 } } success { send { queue: 'jobs' } }, FOR_CONSUMER",
+        "success { settle { token: 1000 } } success { put { key: 'm' ignore_value: true } }, FOR_CONSUMER",
         "failure { settle { token: 1000 } }, ANY",
         "success { txn { failure { settle { token: 1000 } } } }, ANY"
     })
