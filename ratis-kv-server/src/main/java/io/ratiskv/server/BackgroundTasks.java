@@ -12,6 +12,7 @@ import io.ratiskv.server.failover.LaggingMembers;
 import io.ratiskv.server.failover.LeaderlessWatches;
 import io.ratiskv.server.failover.RaftLinks;
 import io.ratiskv.server.failover.SlowLeader;
+import io.ratiskv.server.failover.StalledLeader;
 import io.ratiskv.server.membership.MemberFormats;
 import io.ratiskv.server.monitoring.LeaderLog;
 import io.ratiskv.server.monitoring.SilentMembers;
@@ -27,6 +28,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -58,7 +60,10 @@ final class BackgroundTasks {
         LaggingMembers lagging = lagging();
         HangingConnections hanging = hanging();
         FastFailover fastFailover = fastFailover();
-        SlowLeader slowLeader = slowLeader();
+        Executor handOvers = on.executor("hand-over");
+        SlowLeader slowLeader = slowLeader(handOvers);
+        StalledLeader stalledLeader =
+                new StalledLeader(on.log()::status, () -> on.member().handOver().resign(KvServer.HAND_OVER), handOvers);
         Duration election = on.config().raft().electionTimeoutMax().multipliedBy(2);
         LeaderLog leaderLog = new LeaderLog(on.log()::status, election, System::nanoTime);
         SilentMembers silent = new SilentMembers(on.member()::silences, election, System::nanoTime);
@@ -76,6 +81,7 @@ final class BackgroundTasks {
         PeriodicTask.every(timer, LAG_CHECK_MILLIS, "check for lagging members", lagging::check);
         PeriodicTask.every(timer, LAG_CHECK_MILLIS, "check for stalled Raft connections", hanging::check);
         PeriodicTask.every(timer, LAG_CHECK_MILLIS, "check for a slow leader disk", slowLeader::check);
+        PeriodicTask.every(timer, LAG_CHECK_MILLIS, "check that the leader applies entries", stalledLeader::check);
         PeriodicTask.every(timer, LAG_CHECK_MILLIS, "check for unresponsive members", silent::check);
         PeriodicTask.every(timer, LAG_CHECK_MILLIS, "log leader changes", leaderLog::check);
         MemberFormats others = new MemberFormats(
@@ -209,12 +215,12 @@ final class BackgroundTasks {
                 member.leadership(), others, raft, on.executor("succeed"), electionTimeout, System::nanoTime);
     }
 
-    private SlowLeader slowLeader() {
+    private SlowLeader slowLeader(Executor handOvers) {
         RatisMember member = on.member();
         return new SlowLeader(
                 member::diskHoldsUp,
                 () -> member.handOver().toAnother(KvServer.HAND_OVER),
-                on.executor("hand-over"),
+                handOvers,
                 System::nanoTime);
     }
 

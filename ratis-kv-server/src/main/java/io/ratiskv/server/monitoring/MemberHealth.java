@@ -1,5 +1,6 @@
 package io.ratiskv.server.monitoring;
 
+import io.ratiskv.server.consensus.ApplyProgress;
 import io.ratiskv.server.consensus.LogStatus;
 import io.ratiskv.server.consensus.MemberId;
 import io.ratiskv.server.consensus.NotAppendedException;
@@ -18,11 +19,7 @@ import java.util.function.Supplier;
  * <p>Thread: {@link #check} runs on {@code timer}; the other methods on any thread.
  */
 public final class MemberHealth implements Health.Source {
-    /**
-     * Applying is stuck after this many consecutive checks without progress while entries are pending. Checks are
-     * counted instead of seconds, because a suspended machine runs none. Applying may legitimately pause while a
-     * snapshot is installed or a very large entry is applied.
-     */
+    /** Applying is stuck, and needs a restart, after this many checks without {@link ApplyProgress}. */
     static final int STUCK_CHECKS = 240;
 
     /** A disk that takes longer for one write is considered hung, and clients would wait for this member in vain. */
@@ -30,8 +27,7 @@ public final class MemberHealth implements Health.Source {
 
     private final Facts facts;
     private final long lagMax;
-    private long lastApplied = -1;
-    private volatile int checksWithoutProgress;
+    private final ApplyProgress progress = new ApplyProgress();
 
     /** The state that the checks examine. No method may block. */
     interface Facts {
@@ -109,17 +105,13 @@ public final class MemberHealth implements Health.Source {
     /** Called twice a second. */
     public void check() {
         facts.unfinishedLogWrite(); // A write's age is measured from the first call that sees it.
-        LogStatus log = facts.log();
-        boolean moved = log.appliedIndex() != lastApplied;
-        boolean waiting = log.commitIndex() > log.appliedIndex();
-        lastApplied = log.appliedIndex();
-        checksWithoutProgress = moved || !waiting || !facts.hasState() ? 0 : checksWithoutProgress + 1;
+        progress.check(facts.log(), facts.hasState());
     }
 
     @Override
     public List<Check> liveness() {
         boolean stopped = facts.stopped();
-        boolean stuck = checksWithoutProgress >= STUCK_CHECKS;
+        boolean stuck = progress.checksWithoutProgress() >= STUCK_CHECKS;
         LogStatus log = facts.log();
         return List.of(
                 Check.of(
@@ -141,6 +133,7 @@ public final class MemberHealth implements Health.Source {
         long lag = Math.max(log.commitIndex(), facts.knownCommitIndex()) - log.appliedIndex();
         List<String> alarms = facts.alarms();
         boolean member = facts.inConfiguration();
+        boolean stalled = progress.isStalled();
         Duration hanging = facts.unfinishedLogWrite();
         return List.of(
                 Check.of(
@@ -155,6 +148,13 @@ public final class MemberHealth implements Health.Source {
                                 : MemberId.nameOf(log.leaderId()) + " leads term " + log.term()),
                 Check.of("store", facts.hasState(), facts.hasState() ? "open" : "a snapshot is being installed"),
                 Check.of("apply-lag", lag <= lagMax, Math.max(0, lag) + " entries behind; the limit is " + lagMax),
+                Check.of(
+                        "apply-progress",
+                        !stalled,
+                        stalled
+                                ? "entry " + (log.appliedIndex() + 1) + " is committed and has not been applied for "
+                                        + progress.checksWithoutProgress() / 2 + " s"
+                                : "committed entries are applied"),
                 Check.of(
                         "log-disk",
                         hanging.compareTo(LOG_WRITE_MAX) < 0,

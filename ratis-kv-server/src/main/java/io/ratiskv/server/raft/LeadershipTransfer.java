@@ -71,6 +71,39 @@ public final class LeadershipTransfer {
         return false;
     }
 
+    /**
+     * Like {@link #toAnother}, but also works for a leader that has not applied an entry of its term, whose transfer
+     * Ratis refuses. It then tells a follower to start an election. Stepping down would not do: the former leader's
+     * election timer expires first, and it is elected again.
+     *
+     * @return whether another member leads or has started an election
+     */
+    public boolean resign(Duration atMost) throws InterruptedException {
+        if (toAnother(atMost)) {
+            return true;
+        }
+        for (RaftPeerId successor : successors(division.getInfo().getRoleInfoProto(), silenceMillis)) {
+            // A member that is still being added would shut itself down.
+            if (division.getRaftConf().getPeer(successor) != null && startsElection(successor)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** A follower declines if it lacks an entry. The call has Raft's request timeout. */
+    private boolean startsElection(RaftPeerId follower) {
+        try {
+            return server.getServerRpc()
+                    .startLeaderElection(electionRequest(division.getId(), follower))
+                    .getServerReply()
+                    .getSuccess();
+        } catch (IOException | RuntimeException e) {
+            LOG.info("{} did not start an election: {}", MemberId.nameOf(follower.toString()), e.toString());
+            return false;
+        }
+    }
+
     /** The voters that have recently responded to this leader, most recent first. */
     static List<RaftPeerId> successors(RoleInfoProto role, long silenceMillis) {
         return role.getLeaderInfo().getFollowerInfoList().stream()
@@ -107,19 +140,19 @@ public final class LeadershipTransfer {
     }
 
     private boolean startElection(String leaderId) throws IOException {
-        LogPosition last = lastEntry.get();
         return ((RaftServerProtocol) division)
-                .startLeaderElection(StartLeaderElectionRequestProto.newBuilder()
-                        .setServerRequest(ClientProtoUtils.toRaftRpcRequestProtoBuilder(
-                                RaftGroupMemberId.valueOf(
-                                        RaftPeerId.valueOf(leaderId),
-                                        division.getGroup().getGroupId()),
-                                division.getId()))
-                        .setLeaderLastEntry(
-                                TermIndex.valueOf(last.term(), last.index()).toProto())
-                        .build())
+                .startLeaderElection(electionRequest(RaftPeerId.valueOf(leaderId), division.getId()))
                 .getServerReply()
                 .getSuccess();
+    }
+
+    private StartLeaderElectionRequestProto electionRequest(RaftPeerId leader, RaftPeerId candidate) {
+        LogPosition last = lastEntry.get();
+        return StartLeaderElectionRequestProto.newBuilder()
+                .setServerRequest(ClientProtoUtils.toRaftRpcRequestProtoBuilder(
+                        RaftGroupMemberId.valueOf(leader, division.getGroup().getGroupId()), candidate))
+                .setLeaderLastEntry(TermIndex.valueOf(last.term(), last.index()).toProto())
+                .build();
     }
 
     private boolean transferTo(RaftPeerId peer, long millis) throws InterruptedException {

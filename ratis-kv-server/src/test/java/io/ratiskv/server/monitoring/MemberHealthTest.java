@@ -2,6 +2,7 @@ package io.ratiskv.server.monitoring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ratiskv.server.consensus.ApplyProgress;
 import io.ratiskv.server.consensus.LogStatus;
 import io.ratiskv.server.consensus.LogStatus.Role;
 import io.ratiskv.server.http.Check;
@@ -71,6 +72,21 @@ class MemberHealthTest {
         facts.log = stalled(Role.FOLLOWER, "n2", 6, 6);
         health.check();
         assertThat(failed(health.liveness())).isEmpty();
+    }
+
+    @Test
+    void a_leader_that_does_not_apply_one_committed_entry_is_not_ready_until_it_does() {
+        facts.log = stalled(Role.LEADER, "n1", 6, 5);
+        for (int i = 0; i < ApplyProgress.STALLED_CHECKS; i++) {
+            health.check();
+        }
+        assertThat(failed(health.readiness())).isEmpty();
+        health.check();
+        assertThat(failed(health.readiness())).containsExactly("apply-progress");
+        assertThat(failed(health.liveness())).isEmpty();
+        facts.log = stalled(Role.LEADER, "n1", 7, 6);
+        health.check();
+        assertThat(failed(health.readiness())).isEmpty();
     }
 
     @Test
