@@ -37,7 +37,7 @@ class DiskFullIT {
                 Scenario scenario = new Scenario()) {
             KvClient client = scenario.client(cluster);
             client.put("before", "1");
-            Path filler = fillUpTo(disk, 8);
+            Path filler = disk.fillUpTo(8);
             // Until the guard looks, writes go through: each try has a key of its own, and the last one was refused.
             AtomicInteger tries = new AtomicInteger();
             await().atMost(TIMEOUT)
@@ -63,7 +63,7 @@ class DiskFullIT {
                 Scenario scenario = new Scenario()) {
             KvClient client = scenario.client(cluster);
             client.put("before", "1");
-            Path filler = fillUpTo(disk, 4);
+            Path filler = disk.fillUpTo(4);
             Set<String> acknowledged = new TreeSet<>();
             Optional<KvException> failure = Optional.empty();
             for (int i = 0; i < DISK_MIB * 16 && failure.isEmpty(); i++) {
@@ -110,18 +110,5 @@ class DiskFullIT {
                 .setting("storage.min-free-bytes", minFree)
                 .setting("raft.log-segment-bytes", "8MiB")
                 .dataDirectory("n1", disk.path().resolve("data"));
-    }
-
-    /** Writes a file that leaves so many MiB. */
-    private static Path fillUpTo(SmallDisk disk, int leftMebibytes) throws IOException {
-        Path filler = disk.path().resolve("filler");
-        long free = Files.getFileStore(disk.path()).getUsableSpace();
-        try (var out = Files.newOutputStream(filler)) {
-            byte[] chunk = new byte[1 << 16];
-            for (long left = free - ((long) leftMebibytes << 20); left > 0; left -= chunk.length) {
-                out.write(chunk);
-            }
-        }
-        return filler;
     }
 }

@@ -42,6 +42,19 @@ public final class SmallDisk implements AutoCloseable {
         return mountPoint;
     }
 
+    /** Writes a file that leaves so many MiB free, and returns it. */
+    public Path fillUpTo(int leftMebibytes) throws IOException {
+        Path filler = mountPoint.resolve("filler");
+        long free = Files.getFileStore(mountPoint).getUsableSpace();
+        try (var out = Files.newOutputStream(filler)) {
+            byte[] chunk = new byte[1 << 16];
+            for (long left = free - ((long) leftMebibytes << 20); left > 0; left -= chunk.length) {
+                out.write(chunk);
+            }
+        }
+        return filler;
+    }
+
     /** Makes it larger (or smaller) without touching its files. */
     public void resize(int mebibytes) {
         if (run("mount", "-o", "remount,size=" + mebibytes + "m", mountPoint.toString()) != 0) {

@@ -218,10 +218,13 @@ public final class MvccStore {
         };
     }
 
-    /** The approximate stored size of the newest states of these keys, estimated from the tables' indexes. */
+    /**
+     * The approximate stored size of the newest states of these keys, estimated from the tables' indexes. Never waits
+     * for a write, because admission calls it on an event loop.
+     */
     public long approximateBytes(KeyInterval interval) {
         byte[] to = interval.to();
-        return store.space().approximateBytes(Family.LATEST, interval.from(), to == null ? AFTER_EVERY_KEY : to);
+        return store.space().approximateWrittenBytes(Family.LATEST, interval.from(), to == null ? AFTER_EVERY_KEY : to);
     }
 
     /** The key's newest state, tombstones included; it may be newer than what the caller reads at. */

@@ -10,6 +10,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Lets a compaction start only if a second copy of all its input would fit into the free disk space. A compaction frees
  * nothing until it has finished, and one that fills the disk also fails a concurrent flush, which stops the store.
+ * Very small compactions may use the reserve, because every snapshot adds tiny tables that would otherwise accumulate.
  *
  * <p>Before each compaction, RocksDB asks its {@link SstFileManager} whether the tables, the input of running
  * compactions, this compaction's input and a buffer stay within a limit. The limit is therefore set out of reach, and
@@ -22,6 +23,11 @@ import org.slf4j.LoggerFactory;
 final class CompactionGate implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(CompactionGate.class);
     private static final long BOUND_BYTES = 1L << 60;
+
+    /** A compaction is very small if it is within both this size and this fraction of the free space. */
+    private static final long SMALL_BYTES = 1 << 20;
+
+    private static final long SMALL_SHARE = 64;
 
     private final SstFileManager tables;
     private final FreeSpace free;
@@ -45,7 +51,8 @@ final class CompactionGate implements AutoCloseable {
     synchronized void leave(long bytes, long runningBytes) {
         long left;
         try {
-            left = Math.max(0, free.bytes() - bytes - runningBytes);
+            long unused = Math.max(0, free.bytes() - runningBytes);
+            left = Math.max(unused - bytes, Math.min(SMALL_BYTES, unused / SMALL_SHARE));
         } catch (IOException e) {
             LOG.warn("The space for compactions is unknown, so none starts: {}", e.toString());
             left = 0;

@@ -11,6 +11,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.Checkpoint;
 import org.rocksdb.ColumnFamilyHandle;
@@ -51,6 +52,7 @@ public final class RocksStore implements StoreReader, AutoCloseable {
     private final OpenReaders readers;
     private final AtomicReference<byte @Nullable []> spareBuffer = new AtomicReference<>();
     private final StoreSpace space;
+    private final WriteThrottle throttle;
     private final Backlog backlog;
 
     private RocksStore(
@@ -73,6 +75,7 @@ public final class RocksStore implements StoreReader, AutoCloseable {
         }
         this.readers = new OpenReaders(this, database, gate.shared());
         this.space = new StoreSpace(this, database, options);
+        this.throttle = new WriteThrottle(space::writeRateMax, System::nanoTime, LockSupport::parkNanos);
         this.backlog = new Backlog(config.backlogBytes(), this::newBatch, this::writeNow, rowWriter());
     }
 
@@ -168,6 +171,7 @@ public final class RocksStore implements StoreReader, AutoCloseable {
     }
 
     private void writeNow(StoreBatch batch) {
+        throttle.pass(batch.sizeBytes());
         enter();
         try (WriteBatch nativeBatch = new WriteBatch(batch.encoded())) {
             database.write(writeOptions, nativeBatch);

@@ -6,6 +6,7 @@ import org.rocksdb.AbstractNativeReference;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
 import org.rocksdb.Cache;
+import org.rocksdb.ChecksumType;
 import org.rocksdb.ColumnFamilyDescriptor;
 import org.rocksdb.ColumnFamilyOptions;
 import org.rocksdb.CompactRangeOptions;
@@ -22,6 +23,17 @@ import org.rocksdb.WriteOptions;
 
 /** Holds RocksDB's options, and all native objects that must outlive the open store. */
 final class StoreOptions implements AutoCloseable {
+    /**
+     * The {@code format_version} that every release has written. Older members must be able to read the tables, in
+     * snapshots and after a rollback, so it does not follow RocksDB's default.
+     */
+    private static final int TABLE_FORMAT = 7;
+
+    /** Thresholds that disable RocksDB's write stalls; see {@link WriteThrottle}. */
+    private static final int STALL_TABLES = 1 << 24;
+
+    private static final long STALL_PENDING_BYTES = 1L << 60;
+
     private static final int BLOOM_BITS_PER_KEY = 10;
     /** Of the memtable's memory. */
     private static final double MEMTABLE_FILTER_RATIO = 0.02;
@@ -126,8 +138,11 @@ final class StoreOptions implements AutoCloseable {
         gate.close();
     }
 
-    private ColumnFamilyOptions options(Family family) {
-        BlockBasedTableConfig table = new BlockBasedTableConfig()
+    /** The layout of tables, without their filter. */
+    static BlockBasedTableConfig tables(Cache cache) {
+        return new BlockBasedTableConfig()
+                .setFormatVersion(TABLE_FORMAT)
+                .setChecksumType(ChecksumType.kXXH3)
                 .setBlockCache(cache)
                 .setBlockSize(BLOCK_BYTES)
                 // A read loads one partition of an index or filter, so they need not fit into the cache as a whole.
@@ -138,6 +153,10 @@ final class StoreOptions implements AutoCloseable {
                 .setPinTopLevelIndexAndFilter(true)
                 .setCacheIndexAndFilterBlocks(true)
                 .setPinL0FilterAndIndexBlocksInCache(true);
+    }
+
+    private ColumnFamilyOptions options(Family family) {
+        BlockBasedTableConfig table = tables(cache);
         if (family == Family.LATEST || family == Family.LEASES) {
             // Most writes ask for one key first, and new keys are on no disk. The same holds for message ids.
             table.setFilterPolicy(keep(new BloomFilter(BLOOM_BITS_PER_KEY)));
@@ -149,6 +168,10 @@ final class StoreOptions implements AutoCloseable {
         return options.setTableFormatConfig(table)
                 .setWriteBufferSize(Math.max(1, config.writeBufferBytes() / MEMTABLES_PER_BUFFER))
                 .setLevel0FileNumCompactionTrigger(FIRST_LEVEL_TABLES)
+                .setLevel0SlowdownWritesTrigger(STALL_TABLES)
+                .setLevel0StopWritesTrigger(STALL_TABLES)
+                .setSoftPendingCompactionBytesLimit(STALL_PENDING_BYTES)
+                .setHardPendingCompactionBytesLimit(STALL_PENDING_BYTES)
                 .setTargetFileSizeBase(Math.max(1, config.writeBufferBytes() / TABLES_PER_BUFFER))
                 .setMaxCompactionBytes(config.compactionBytes() / 2)
                 .setMaxBytesForLevelBase(LEVEL_BUFFERS * config.writeBufferBytes())

@@ -55,7 +55,7 @@ public final class StoreSpace {
         try {
             long levelZero = 0;
             for (ColumnFamilyHandle family : store.handles()) {
-                levelZero += Long.parseLong(database.getProperty(family, "rocksdb.num-files-at-level0"));
+                levelZero += levelZeroTables(family);
             }
             return new StoreStatistics(
                     currentSize(),
@@ -65,7 +65,7 @@ public final class StoreSpace {
                     database.getLongProperty("rocksdb.num-running-compactions"),
                     levelZero,
                     database.getLongProperty("rocksdb.is-write-stopped") != 0
-                            || database.getLongProperty("rocksdb.actual-delayed-write-rate") != 0);
+                            || currentWriteRateMax() != WriteThrottle.UNLIMITED);
         } catch (RocksDBException e) {
             throw store.fault("inspect", e);
         } finally {
@@ -76,6 +76,14 @@ public final class StoreSpace {
     /** The approximate size of the rows in [from, to), flushed or not, estimated from the tables' indexes. */
     public long approximateBytes(Family family, byte[] from, byte[] to) {
         store.settle();
+        return approximateWrittenBytes(family, from, to);
+    }
+
+    /**
+     * Like {@link #approximateBytes}, but never waits for a write. It omits the buffered batches, which hold about twice
+     * {@link StoreConfig#backlogBytes} at most.
+     */
+    public long approximateWrittenBytes(Family family, byte[] from, byte[] to) {
         store.enter();
         try (Slice begin = new Slice(from);
                 Slice end = new Slice(to)) {
@@ -162,6 +170,33 @@ public final class StoreSpace {
         } finally {
             store.exit();
         }
+    }
+
+    /** See {@link WriteThrottle#rate}. */
+    long writeRateMax() {
+        store.enter();
+        try {
+            return currentWriteRateMax();
+        } catch (RocksDBException e) {
+            throw store.fault("inspect", e);
+        } finally {
+            store.exit();
+        }
+    }
+
+    private long currentWriteRateMax() throws RocksDBException {
+        long tables = 0;
+        long pendingBytes = 0;
+        for (ColumnFamilyHandle family : store.handles()) {
+            tables = Math.max(tables, levelZeroTables(family));
+            pendingBytes = Math.max(
+                    pendingBytes, database.getLongProperty(family, "rocksdb.estimate-pending-compaction-bytes"));
+        }
+        return WriteThrottle.rate(tables, pendingBytes);
+    }
+
+    private long levelZeroTables(ColumnFamilyHandle family) throws RocksDBException {
+        return Long.parseLong(database.getProperty(family, "rocksdb.num-files-at-level0"));
     }
 
     private StoreSize currentSize() throws RocksDBException {

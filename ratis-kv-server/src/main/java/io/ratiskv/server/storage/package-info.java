@@ -27,7 +27,8 @@
  * </table>
  *
  * <p>Invariant: a batch is on disk completely or not at all, and a block with a wrong checksum is never returned. Every
- * cursor has bounds, so a read does not step over deleted rows outside its range.
+ * cursor has bounds, so a read does not step over deleted rows outside its range. No operation waits for a
+ * compaction, which a short disk may prevent ({@link WriteThrottle}).
  *
  * <p>Not here: what a key or a revision means ({@code mvcc}).
  */

@@ -61,8 +61,8 @@ class DeletedRowsCostTest {
         delete(Family.VERSIONS, i -> KeyLayout.version(bytes("a"), i));
         delete(Family.VERSIONS, i -> KeyLayout.version(bytes("z"), i));
 
-        assertThat(deletedRowsPassedBy(() ->
-                        assertThat(mvcc.viewAt(first).get(bytes("m"))).isNotNull()))
+        assertThat(deletedRowsPassedBy(
+                        () -> assertThat(mvcc.viewAt(first).get(bytes("m"))).isNotNull()))
                 .isZero();
     }
 

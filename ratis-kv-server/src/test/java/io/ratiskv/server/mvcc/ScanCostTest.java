@@ -3,7 +3,9 @@ package io.ratiskv.server.mvcc;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ratiskv.server.storage.Family;
 import io.ratiskv.server.storage.RocksStore;
+import io.ratiskv.server.storage.StoreBatch;
 import io.ratiskv.server.storage.StoreConfig;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -106,6 +108,17 @@ class ScanCostTest {
                 }
             }
         }
+    }
+
+    @Test
+    void the_size_estimate_for_admission_does_not_write_the_buffered_batches() {
+        StoreBatch batch = store.newBatch();
+        batch.put(Family.META, key(0), new byte[1]);
+        store.writeLater(batch, () -> {});
+
+        mvcc.approximateBytes(keys(0, KEYS));
+
+        assertThat(store.getWritten(Family.META, key(0))).isNull();
     }
 
     private WriteTxn begin() {

@@ -3,6 +3,7 @@ package io.ratiskv.server.storage;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
 import java.nio.file.Path;
 import java.time.Duration;
@@ -72,6 +73,48 @@ class CompactionGateTest {
         free.set(0);
         tablesOf(Family.VERSIONS, 3);
         assertThat(store.space().compact(Family.VERSIONS)).isTrue();
+    }
+
+    @Test
+    void writes_flushes_and_checkpoints_finish_although_no_compaction_may_start() {
+        free.set(0);
+        store.space().leaveFree(0);
+
+        // RocksDB's defaults would block a flush at 19 tables, and writes at 36.
+        assertTimeoutPreemptively(Duration.ofSeconds(60), () -> {
+            for (int i = 0; i < 40; i++) {
+                tinyTable(i);
+            }
+            writeTinyRow(40);
+            store.checkpoint(parent.resolve("checkpoint"));
+        });
+
+        assertThat(store.space().figures().levelZeroFiles()).isGreaterThan(40);
+        assertThat(store.space().figures().stalled()).isTrue();
+    }
+
+    @Test
+    void a_very_small_compaction_may_use_the_reserve() {
+        free.set(10 << 20);
+        store.space().leaveFree(64 << 20);
+        tinyTable(1);
+        tinyTable(2);
+        tablesOf(Family.CHANGES, 4);
+        store.space().leaveFree(64 << 20);
+
+        assertThat(store.space().compact(Family.VERSIONS)).isTrue();
+        assertThat(store.space().compact(Family.CHANGES)).isFalse();
+    }
+
+    private void tinyTable(int number) {
+        writeTinyRow(number);
+        store.flush();
+    }
+
+    private void writeTinyRow(int number) {
+        StoreBatch batch = store.newBatch();
+        batch.put(Family.VERSIONS, new byte[] {'k'}, new byte[] {(byte) number});
+        store.write(batch);
     }
 
     /** Tables of the same keys, which do not compress. */
