@@ -16,6 +16,8 @@ import io.ratiskv.server.mvcc.WriteTxn;
 import io.ratiskv.server.storage.Family;
 import io.ratiskv.server.storage.RocksStore;
 import io.ratiskv.server.storage.StoreBatch;
+import io.ratiskv.server.storage.StoreDamage;
+import io.ratiskv.server.storage.StoreException;
 import io.ratiskv.server.storage.StoreStatistics;
 import java.nio.file.Path;
 import java.util.List;
@@ -30,8 +32,8 @@ import java.util.concurrent.locks.ReentrantLock;
  *
  * <p>Thread: {@link #apply} and {@link #applyNothing} on one thread, the only writer; everything else on any.
  *
- * <p>A {@link io.ratiskv.server.storage.StoreException} from any method is a local fault, after which the process must
- * stop. A {@link io.ratiskv.server.storage.StoreClosedException} means that the state is closed or closing.
+ * <p>A {@link StoreException} is a local fault, after which the process must stop, unless a read has only met a damaged
+ * block (see {@link #damage}). A {@link io.ratiskv.server.storage.StoreClosedException} means that the state is closed or closing.
  */
 public final class ReplicatedState implements AutoCloseable {
     private final RocksStore store;
@@ -177,6 +179,10 @@ public final class ReplicatedState implements AutoCloseable {
                     new Applied(
                             term, index, 0, now, hash.value(), tables.sessions().opened()));
             return answers;
+        } catch (StoreException e) {
+            // Otherwise every start would fail at this entry again.
+            store.damage().discardAfter(e);
+            throw e;
         } finally {
             writer.unlock();
         }
@@ -405,6 +411,11 @@ public final class ReplicatedState implements AutoCloseable {
     /** Measures and reclaims the state's disk space. */
     public StateSpace space() {
         return space;
+    }
+
+    /** Whether a file of the store was found damaged. */
+    public StoreDamage damage() {
+        return store.damage();
     }
 
     /** Flushes everything applied so far to disk. Applying continues meanwhile. */

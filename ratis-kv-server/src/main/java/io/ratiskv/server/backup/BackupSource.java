@@ -31,4 +31,7 @@ public interface BackupSource {
 
     /** The CRC-32C of those files of a copy that need not be read to compute it. Blocks. */
     Map<Path, Integer> knownChecksums(List<Path> files) throws IOException;
+
+    /** Fails if another file of a copy was already damaged when its CRC-32C was computed. Blocks. */
+    void verify(Path file) throws IOException;
 }

@@ -42,7 +42,7 @@ final class OpenBackup {
         this.usedNanos = nowNanos;
     }
 
-    /** Describes the files of a copy that was just made; reads those whose checksums the source does not know. */
+    /** Describes the files of a new copy; reads and verifies those whose checksums the source does not know. */
     static OpenBackup of(
             Path directory, BackupManifest.Builder manifest, BackupSource source, BackupTime time, Pace pace)
             throws IOException {
@@ -51,10 +51,14 @@ final class OpenBackup {
             Map<Path, Integer> known = source.knownChecksums(files);
             for (Path file : files) {
                 Integer crc = known.get(file);
+                if (crc == null) {
+                    crc = checksum(file, pace);
+                    source.verify(file);
+                }
                 manifest.addFiles(BackupFile.newBuilder()
                         .setName(file.getFileName().toString())
                         .setSize(Files.size(file))
-                        .setCrc32C(crc != null ? crc : checksum(file, pace)));
+                        .setCrc32C(crc));
             }
         }
         return new OpenBackup(directory, manifest.build(), time.nanos());

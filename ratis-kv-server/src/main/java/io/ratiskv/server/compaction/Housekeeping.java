@@ -120,7 +120,22 @@ public final class Housekeeping implements AutoCloseable {
         } catch (NotAppendedException | StoreClosedException e) {
             LOG.debug("Nothing to scrub now: {}", e.toString());
         } catch (StoreException e) {
-            faults.halt("The store could not free compacted history. Repair the disk, then restart this member.", e);
+            if (isKnownDamage(e)) {
+                LOG.debug("Scrubbing cannot pass a damaged block: {}", e.toString());
+            } else {
+                faults.halt(
+                        "The store could not free compacted history. Repair the disk, then restart this member.", e);
+            }
+        }
+    }
+
+    /** The store has logged it. Other members may have the same damage, and scrub it at the same time. */
+    private boolean isKnownDamage(StoreException fault) {
+        try {
+            return fault.kind() == StoreException.Kind.CORRUPT
+                    && live.get().damage().found().isPresent();
+        } catch (NotAppendedException beingReplaced) {
+            return true;
         }
     }
 

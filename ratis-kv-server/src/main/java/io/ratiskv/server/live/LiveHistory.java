@@ -18,7 +18,10 @@ import io.ratiskv.server.watch.HistorySource;
 import io.ratiskv.server.watch.HistoryUnavailableException;
 import java.util.function.Function;
 
-/** Reads history for watches from the live store. A read failure of the store terminates the process. */
+/**
+ * Reads history for watches from the live store. Damaged data fails the watch, which its client resumes on another
+ * member. Any other failure of the disk terminates the process.
+ */
 public final class LiveHistory implements HistorySource {
     private final LiveState live;
     private final FatalFaultHandler faults;
@@ -49,7 +52,9 @@ public final class LiveHistory implements HistorySource {
         } catch (NotAppendedException | StoreClosedException e) {
             throw new HistoryUnavailableException();
         } catch (StoreException e) {
-            faults.halt("The store cannot be read. If it happens again after a restart, the disk is damaged.", e);
+            if (e.kind() != StoreException.Kind.CORRUPT) {
+                faults.halt("The store cannot be read. If it happens again after a restart, the disk is damaged.", e);
+            }
             throw e;
         }
     }

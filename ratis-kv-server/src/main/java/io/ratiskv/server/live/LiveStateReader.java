@@ -48,8 +48,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serves reads from the live store. A request that the store cannot serve is rejected. If the store cannot be read, for
- * example because of a checksum mismatch, the process terminates rather than return wrong data.
+ * Serves reads from the live store. A request that the store cannot serve is rejected. That includes a read of
+ * damaged data: the client retries on the next member, which may have the same damage, so it must not stop them in turn.
+ * Any other failure of the disk terminates the process.
  */
 public final class LiveStateReader implements StateReader {
     /**
@@ -183,6 +184,11 @@ public final class LiveStateReader implements StateReader {
             throw new ReadRefusedException(
                     Refusal.of(ErrorCode.UNAVAILABLE, "this member is stopping or installing a snapshot"));
         } catch (StoreException e) {
+            if (e.kind() == StoreException.Kind.CORRUPT) {
+                throw new ReadRefusedException(Refusal.of(
+                        ErrorCode.UNAVAILABLE,
+                        "this member's copy of the data is damaged; use another member: " + e.getMessage()));
+            }
             faults.halt("The store cannot be read. If it happens again after a restart, the disk is damaged.", e);
             throw e;
         }

@@ -1,5 +1,7 @@
 package io.ratiskv.server.live;
 
+import static java.util.Objects.requireNonNull;
+
 import io.ratiskv.protocol.BackupManifest;
 import io.ratiskv.server.apply.ReplicatedState;
 import io.ratiskv.server.apply.StateCopy;
@@ -15,8 +17,11 @@ import io.ratiskv.server.raft.disk.DataDirectory;
 import io.ratiskv.server.raft.disk.SnapshotChecksums;
 import io.ratiskv.server.read.ReadService;
 import io.ratiskv.server.runtime.Version;
+import io.ratiskv.server.storage.DamagedFileException;
 import io.ratiskv.server.storage.StoreClosedException;
+import io.ratiskv.server.storage.StoreDamage;
 import io.ratiskv.server.storage.StoreException;
+import io.ratiskv.server.storage.StoreFiles;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -29,6 +34,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** Creates copies of this member's live state for backups. */
 public final class MemberBackups implements BackupSource {
@@ -41,6 +47,8 @@ public final class MemberBackups implements BackupSource {
     private final SnapshotTaker snapshots;
     private final ReadService reads;
     private final Supplier<Optional<Refusal>> diskFull;
+    /** Belongs to the store of the latest copy, which may have been replaced since. Thread: {@code backup}. */
+    private @Nullable StoreDamage damageOfCopied;
 
     private MemberBackups(
             DataDirectory directory,
@@ -122,8 +130,24 @@ public final class MemberBackups implements BackupSource {
     }
 
     @Override
+    public void verify(Path file) throws IOException {
+        String name = file.getFileName().toString();
+        try {
+            if (StoreFiles.isTable(name)) {
+                StoreFiles.verifyTable(file);
+            } else if (name.startsWith("MANIFEST-")) {
+                StoreFiles.verifyTableList(requireNonNull(file.getParent()));
+            }
+        } catch (DamagedFileException e) {
+            requireNonNull(damageOfCopied).report(String.valueOf(e.getMessage()));
+            throw e;
+        }
+    }
+
+    @Override
     public BackupManifest.Builder copy(Path target) throws IOException {
         ReplicatedState state = live.get();
+        damageOfCopied = state.damage();
         StateCopy copy;
         try {
             // Do most of the work before applying is paused.

@@ -416,10 +416,7 @@ final class KvStateMachine extends BaseStateMachine implements ElectionFence.Own
         return verifier;
     }
 
-    /**
-     * Damage to a table of the live store does not stop the member, because the majority may depend on its vote and it
-     * could not start again. RocksDB detects the damage before it is read.
-     */
+    /** Damage to a table of the live store is left to {@link StoreRepair}. */
     private void snapshotDamaged(Path file, String sentence) {
         observer.snapshotDamaged();
         try {
@@ -429,11 +426,11 @@ final class KvStateMachine extends BaseStateMachine implements ElectionFence.Own
             storeIsDamaged = true;
         }
         if (storeIsDamaged) {
-            LOG.error(
-                    "{} The store uses the same file. This member sends no snapshot, and stops if it reads the damaged"
-                            + " part. Check the disk; {}.",
-                    sentence,
-                    StoreException.REFILL);
+            LOG.error("{} The store uses the same file, so this member sends no snapshot.", sentence);
+            ReplicatedState state = live.orNull();
+            if (state != null) {
+                state.damage().report(sentence);
+            }
         } else {
             replaceable = archive.latest();
             LOG.error("{} The store does not use that file, so a new snapshot is taken. Check the disk.", sentence);

@@ -136,7 +136,8 @@ public final class RatisMember implements AutoCloseable {
                     archive,
                     logTail,
                     new CommittedLog(division, machine, new UnarchivedLog(directory.unarchived())),
-                    observer);
+                    observer,
+                    faults);
             RatisLog log = new RatisLog(division, machine, config.log().entryBytesMax());
             RatisMember member = new RatisMember(
                     server,

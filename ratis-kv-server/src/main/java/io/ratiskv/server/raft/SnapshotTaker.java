@@ -5,6 +5,9 @@ import io.ratiskv.server.command.LogPosition;
 import io.ratiskv.server.consensus.NotAppendedException;
 import io.ratiskv.server.raft.disk.SnapshotArchive;
 import io.ratiskv.server.raft.disk.SnapshotChecksums;
+import io.ratiskv.server.runtime.FatalFaultHandler;
+import io.ratiskv.server.storage.DamagedFileException;
+import io.ratiskv.server.storage.StoreFiles;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
@@ -16,7 +19,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Takes snapshots while entries continue to be applied. It flushes the store, takes a checkpoint between two entries
- * (the only pause, of milliseconds), and then computes checksums and fsyncs. Only then does it delete what the snapshot
+ * (the only pause, of milliseconds), and then verifies the new files, computes checksums and fsyncs. Only then does it delete what the snapshot
  * replaces: older snapshots and the log that it covers. Log that is retained for other members (see {@link LogTail})
  * is dropped as soon as they no longer need it, or the disk is short.
  *
@@ -39,6 +42,9 @@ public final class SnapshotTaker implements AutoCloseable {
     /** How often retained log is checked, which lists all segments. */
     private static final long RETAINED_CHECK_NANOS = TimeUnit.SECONDS.toNanos(5);
 
+    /** Damage persists, and each attempt adds a table to the store and reads all new ones. */
+    private static final long DAMAGE_PAUSE_NANOS = TimeUnit.MINUTES.toNanos(1);
+
     /** The other steps of a stop may take 18 of its 30 s. */
     private static final long CLOSE_SECONDS = 5;
 
@@ -49,6 +55,7 @@ public final class SnapshotTaker implements AutoCloseable {
     private final LogTail logTail;
     private final CommittedLog log;
     private final RaftObserver observer;
+    private final StoreRepair repair;
     private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor(task -> {
         Thread t = new Thread(task, "snapshot");
         t.setDaemon(true);
@@ -62,6 +69,7 @@ public final class SnapshotTaker implements AutoCloseable {
     private long replacedIndex = -1;
     private long retainedCheckNanos;
     private boolean diskWasShort;
+    private long pausedUntilNanos = System.nanoTime();
 
     /**
      * The newest snapshot, and how the last one that was taken here went.
@@ -81,7 +89,9 @@ public final class SnapshotTaker implements AutoCloseable {
             SnapshotArchive archive,
             LogTail logTail,
             CommittedLog log,
-            RaftObserver observer) {
+            RaftObserver observer,
+            FatalFaultHandler faults) {
+        this.repair = new StoreRepair(live, archive, log::start, observer, faults);
         this.observer = observer;
         this.logTail = logTail;
         this.config = config;
@@ -160,20 +170,47 @@ public final class SnapshotTaker implements AutoCloseable {
     }
 
     private void check() {
+        checkDamage();
+        if (repair.needsLog()) {
+            return;
+        }
         try {
             releaseRetainedLog();
             archive.received().deleteUpTo(machine.getLastAppliedTermIndex().getIndex());
         } catch (IOException | RuntimeException | Error e) {
             LOG.warn("Files that are no longer needed could not be deleted; this will be retried: {}", e.toString());
         }
-        takeIfDue(false);
+        if (!isPaused()) {
+            takeIfDue(false);
+        }
+    }
+
+    private void checkDamage() {
+        try {
+            if (!repair.needsLog() || isPaused()) {
+                return;
+            }
+            repair.check();
+        } catch (IOException | RuntimeException | Error e) {
+            pause();
+            observer.snapshotFailed();
+            LOG.warn("The repair of the damaged store could not be prepared; this will be retried: {}", e.toString());
+        }
+    }
+
+    private void pause() {
+        pausedUntilNanos = System.nanoTime() + DAMAGE_PAUSE_NANOS;
+    }
+
+    private boolean isPaused() {
+        return System.nanoTime() - pausedUntilNanos < 0;
     }
 
     private void releaseRetainedLog() {
         boolean isShort = diskIsShort;
         SnapshotArchive.Stored latest = archive.latest();
-        if (isShort && !diskWasShort && latest != null) {
-            // Includes what an earlier process has retained.
+        if (isShort && !diskWasShort && latest != null && archive.checksums().areVerified()) {
+            // Includes what an earlier process has retained. An unverified snapshot does not replace any log.
             dropLog(latest.position().getIndex());
         } else if (droppedIndex < replacedIndex && System.nanoTime() - retainedCheckNanos >= RETAINED_CHECK_NANOS) {
             dropUnneededLog();
@@ -221,6 +258,10 @@ public final class SnapshotTaker implements AutoCloseable {
         if (latest != null && latest.position().getIndex() >= applied && !machine.mustReplace(latest)) {
             return latest.position().getIndex();
         }
+        if (repair.needsLog()) {
+            throw new IOException(
+                    "the store is damaged: " + state.damage().found().orElse(""));
+        }
         long bytes = machine.logBytesSinceSnapshot();
         state.flush();
         Path tmp = archive.temporary();
@@ -229,7 +270,7 @@ public final class SnapshotTaker implements AutoCloseable {
         long pauseEnd = System.nanoTime();
         // If this fails, the log is kept and the snapshot is tried again.
         machine.storeConfigurationUpTo(at.index());
-        archive.publish(tmp, at.term(), at.index());
+        publish(state, tmp, at);
         machine.forgetLogBytes(bytes);
         boolean logStays = stopping && !spaceIsShort;
         dropReplaced(
@@ -237,6 +278,24 @@ public final class SnapshotTaker implements AutoCloseable {
         last = new Times((System.nanoTime() - start) / 1000, (pauseEnd - pauseStart) / 1000);
         observer.snapshotTaken(at.index(), last.durationMicros(), last.pauseMicros());
         return at.index();
+    }
+
+    private void publish(ReplicatedState state, Path checkpoint, LogPosition at) throws IOException {
+        // Damage that is already in the latest snapshot, and that the log cannot repair, must not make the log grow.
+        boolean beyondRepair = repair.isBeyondRepair(state);
+        if (!beyondRepair && !archive.checksums().areVerified()) {
+            LOG.info("This snapshot reads all tables once, because their blocks have not been verified yet.");
+        }
+        try {
+            StoreFiles.verifyTableList(checkpoint);
+            archive.publish(checkpoint, at.term(), at.index(), !beyondRepair);
+        } catch (DamagedFileException e) {
+            state.damage().report(String.valueOf(e.getMessage()));
+            if (beyondRepair) {
+                pause();
+            }
+            throw e;
+        }
     }
 
     /** @param upTo the log behind this entry is no longer needed */

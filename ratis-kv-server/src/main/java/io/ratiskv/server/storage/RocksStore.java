@@ -289,6 +289,10 @@ public final class RocksStore implements StoreReader, AutoCloseable {
         return space;
     }
 
+    public StoreDamage damage() {
+        return directory.damage();
+    }
+
     /** Bytes of the files on disk. */
     public long diskBytes() {
         return directory.sizeBytes();
@@ -334,7 +338,7 @@ public final class RocksStore implements StoreReader, AutoCloseable {
         try {
             return database.get(handle(family), at, key);
         } catch (RocksDBException e) {
-            throw fault("read", e);
+            throw readFault(e);
         } finally {
             exit();
         }
@@ -367,6 +371,10 @@ public final class RocksStore implements StoreReader, AutoCloseable {
 
     StoreException fault(String doing, RocksDBException cause) {
         return directory.fault(doing, cause);
+    }
+
+    StoreException readFault(RocksDBException cause) {
+        return directory.readFault(cause);
     }
 
     Collection<ColumnFamilyHandle> handles() {

@@ -105,7 +105,7 @@ public final class StoreCursor implements AutoCloseable {
             // Not valid is either the end or a block that could not be read: only the status shows which.
             iterator.status();
         } catch (RocksDBException e) {
-            throw store.fault("read", e);
+            throw store.readFault(e);
         }
         return false;
     }

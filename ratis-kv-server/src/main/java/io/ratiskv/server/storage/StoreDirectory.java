@@ -18,17 +18,23 @@ import org.slf4j.LoggerFactory;
 final class StoreDirectory {
     private static final Logger LOG = LoggerFactory.getLogger(StoreDirectory.class);
 
-    /** Holds the reason. Made when damage is first seen, so that a restart does not serve what is left. */
+    /** Holds the reason. See {@link StoreDamage}. */
     static final String CORRUPT_FLAG = "CORRUPT";
 
     private static final String WHAT_TO_DO = ": " + StoreException.REFILL;
 
     private final Path path;
+    private final StoreDamage damage;
     private final TableSum size = new TableSum(System::nanoTime);
     private volatile @Nullable FileStore disk;
 
     StoreDirectory(Path path) {
         this.path = path;
+        this.damage = new StoreDamage(path.resolve(CORRUPT_FLAG));
+    }
+
+    StoreDamage damage() {
+        return damage;
     }
 
     Path path() {
@@ -75,19 +81,26 @@ final class StoreDirectory {
         return known.getUsableSpace();
     }
 
+    /** A failure after which the store cannot continue. */
     StoreException fault(String doing, RocksDBException cause) {
+        StoreException fault = describe(doing, cause, WHAT_TO_DO);
+        damage.discardAfter(fault);
+        return fault;
+    }
+
+    /** A failure of one read. */
+    StoreException readFault(RocksDBException cause) {
+        return describe("read", cause, "");
+    }
+
+    private StoreException describe(String doing, RocksDBException cause, String remedyForDamage) {
         String sentence = "cannot " + doing + " the store in " + path + ": " + cause.getMessage();
         StoreException.Kind kind = kindOf(cause);
         if (kind != StoreException.Kind.CORRUPT) {
             return new StoreException(kind, sentence, cause);
         }
-        StoreException fault = new StoreException(kind, sentence + WHAT_TO_DO, cause);
-        try {
-            Files.writeString(path.resolve(CORRUPT_FLAG), cause.getMessage() + "\n");
-        } catch (IOException e) {
-            fault.addSuppressed(e);
-        }
-        return fault;
+        damage.report(String.valueOf(cause.getMessage()));
+        return new StoreException(kind, sentence + remedyForDamage, cause);
     }
 
     private static StoreException.Kind kindOf(RocksDBException cause) {

@@ -3,8 +3,8 @@ package io.ratiskv.server.storage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Signals a local fault: the store could not be read or written. The message is addressed to the operator. The member
- * must stop, because it could diverge from the others if it continued.
+ * Signals a local fault: the store could not be read or written. The message is addressed to the operator. A member that
+ * cannot apply an entry must stop, because it could diverge from the others if it continued.
  */
 public final class StoreException extends RuntimeException {
     /** The remedy for a store that cannot be used. It deletes nothing, because this may be the last copy of the data. */
@@ -16,7 +16,7 @@ public final class StoreException extends RuntimeException {
 
     /** What kind of fault. */
     public enum Kind {
-        /** Bytes on disk are not what was written. The store is flagged and will not open again. */
+        /** Bytes on disk are not what was written. See {@link StoreDamage}. */
         CORRUPT,
         /** The store was written by a build that this one does not understand. */
         FORMAT,

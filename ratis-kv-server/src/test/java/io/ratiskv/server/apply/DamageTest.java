@@ -1,6 +1,7 @@
 package io.ratiskv.server.apply;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ratiskv.server.command.Command;
 import io.ratiskv.server.mvcc.KeyInterval;
@@ -10,6 +11,7 @@ import io.ratiskv.server.mvcc.RangePage;
 import io.ratiskv.server.mvcc.RangeQuery;
 import io.ratiskv.server.mvcc.ReadView;
 import io.ratiskv.server.storage.StoreException;
+import io.ratiskv.server.storage.TestTables;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -60,19 +62,40 @@ class DamageTest {
     }
 
     @Test
-    void a_store_in_which_damage_was_seen_does_not_open_again() throws IOException {
-        Path path = parent.resolve("db");
-        write(path);
-        Path file = largestTable(path);
-        for (long bit = 8 * 100; bit < Files.size(file) * 8; bit += 8 * 400) {
-            flip(file, bit);
-        }
+    void a_store_in_which_only_a_read_met_damage_opens_again() throws IOException {
+        Path path = damagedStore();
+
         StoreException first = faultOf(path);
         assertThat(first.kind()).isEqualTo(StoreException.Kind.CORRUPT);
         assertThat(first).hasMessageContaining(path.toString()).hasMessageContaining(".sst");
+        ReplicatedState.open(path, Requests.SMALL).close();
+    }
+
+    @Test
+    void a_store_in_which_an_entry_met_damage_does_not_open_again() throws IOException {
+        Path path = damagedStore();
+
+        try (ReplicatedState state = ReplicatedState.open(path, Requests.SMALL)) {
+            assertThatThrownBy(() -> state.apply(1, 2, Requests.entry(Requests.put("key0", "new"))))
+                    .isInstanceOf(StoreException.class);
+        }
         assertThat(faultOf(path))
                 .hasMessageContaining("was found damaged earlier")
                 .hasMessageContaining(".sst");
+    }
+
+    /** Damages the first block of the newest states. A table contains the name of its column family. */
+    private Path damagedStore() throws IOException {
+        Path path = parent.resolve("db");
+        write(path);
+        try (Stream<Path> files = Files.list(path)) {
+            for (Path file : files.filter(f -> f.toString().endsWith(".sst")).toList()) {
+                if (Files.readString(file, StandardCharsets.ISO_8859_1).contains("latest")) {
+                    TestTables.damage(file);
+                }
+            }
+        }
+        return path;
     }
 
     private static StoreException faultOf(Path path) {

@@ -59,6 +59,7 @@ class BackupServiceTest {
     private Optional<Refusal> notFresh = Optional.empty();
     private Map<Path, Integer> known = Map.of();
     private int copies;
+    private boolean isDamaged;
     private @Nullable Error fault;
     private BackupLimits limits = LIMITS;
     private Runnable duringPause = () -> {};
@@ -125,6 +126,23 @@ class BackupServiceTest {
         public Map<Path, Integer> knownChecksums(List<Path> files) {
             return known;
         }
+
+        @Override
+        public void verify(Path file) throws IOException {
+            if (isDamaged && file.endsWith("b.sst")) {
+                throw new IOException(file + " is damaged");
+            }
+        }
+    }
+
+    @Test
+    void a_copy_with_a_damaged_table_is_refused_and_deleted() {
+        isDamaged = true;
+        CompletableFuture<BackupResponse> answer = open(service(), "one");
+        copier.runAll();
+
+        assertThatThrownBy(answer::join).hasMessageContaining("b.sst is damaged");
+        assertThat(directory.resolve("one")).doesNotExist();
     }
 
     @Test

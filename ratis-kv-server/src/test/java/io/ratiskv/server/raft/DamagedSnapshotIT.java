@@ -1,9 +1,11 @@
 package io.ratiskv.server.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.ratiskv.server.raft.disk.DurableFiles;
+import io.ratiskv.server.raft.disk.OldSnapshots;
 import io.ratiskv.server.raft.disk.SnapshotArchive;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -78,6 +80,56 @@ class DamagedSnapshotIT {
             group.awaitAllApplied();
             assertThat(newest.resolveSibling("damaged." + newest.getFileName())).exists();
             assertThat(group.member("n1").state().get().revision()).isEqualTo(revision);
+            assertThat(group.faults).isEmpty();
+        }
+    }
+
+    @Test
+    void a_table_that_is_damaged_before_its_snapshot_keeps_the_log_and_is_rebuilt_at_the_next_start() throws Exception {
+        try (LocalGroup group = new LocalGroup(root, 1)) {
+            RatisMember member = group.start("n1");
+            Path intact = snapshotThatReplacesTheLog(group);
+            group.putIncompressible("new", 8);
+            member.state().get().flush();
+            long revision = member.state().get().revision();
+            long logStart = member.division().getRaftLog().getStartIndex();
+            flipBit(largest(group.directoryOf("n1").resolve("store"), ".*\\.sst"));
+
+            assertThatThrownBy(() -> snapshot(group)).hasMessageContaining("damaged");
+            await().atMost(LocalGroup.TIMEOUT).until(() -> !group.faults.isEmpty());
+            assertThat(group.faults).singleElement().asString().contains("rebuilds the store");
+            assertThat(member.division().getRaftLog().getStartIndex()).isEqualTo(logStart);
+            assertThat(intact).exists();
+
+            group.stop("n1");
+            member = group.start("n1");
+            group.awaitAllApplied();
+            assertThat(member.state().get().revision()).isEqualTo(revision);
+            assertThat(snapshot(group)).isNotEqualTo(intact);
+        }
+    }
+
+    @Test
+    void a_member_that_cannot_rebuild_its_store_keeps_running_starts_again_and_purges_its_log() throws Exception {
+        try (LocalGroup group = new LocalGroup(root, 1)) {
+            group.start("n1");
+            group.putIncompressible("old", 8);
+            Path snapshot = snapshotThatReplacesTheLog(group);
+            group.stop("n1");
+            flipBit(largest(snapshot, ".*\\.sst"));
+            OldSnapshots.certify(snapshot);
+
+            RatisMember member = group.start("n1");
+            group.putIncompressible("z", 8);
+            long logStart = member.division().getRaftLog().getStartIndex();
+            assertThatThrownBy(() -> snapshot(group)).hasMessageContaining("damaged");
+            await().atMost(LocalGroup.TIMEOUT).ignoreExceptions().until(() -> snapshot(group) != null);
+            await().atMost(LocalGroup.TIMEOUT)
+                    .until(() -> member.division().getRaftLog().getStartIndex() > logStart);
+
+            group.stop("n1");
+            group.start("n1");
+            group.put("zz", 1);
             assertThat(group.faults).isEmpty();
         }
     }

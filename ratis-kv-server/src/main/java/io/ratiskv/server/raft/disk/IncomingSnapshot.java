@@ -1,10 +1,14 @@
 package io.ratiskv.server.raft.disk;
 
+import io.ratiskv.server.storage.DamagedFileException;
+import io.ratiskv.server.storage.StoreFiles;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.zip.CRC32C;
 import org.apache.ratis.proto.RaftProtos.FileChunkProto;
@@ -12,7 +16,8 @@ import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 
 /**
  * Compares the files of one transfer with the manifest, which arrives last, before the snapshot replaces anything. A
- * file counts if it was kept (see {@link KeptTables}), or if its chunks had the size and checksum in the manifest.
+ * file counts if it was kept (see {@link KeptTables}), or if its chunks had the size and checksum in the manifest. The blocks
+ * of each table are verified too, because a leader of an older release may have computed that checksum from damaged data.
  *
  * <p>Thread: one at a time.
  */
@@ -21,6 +26,8 @@ public final class IncomingSnapshot {
     private final Set<SnapshotFile> files;
     private final CRC32C checksum = new CRC32C();
     private final ByteArrayOutputStream manifest = new ByteArrayOutputStream();
+    /** The tables that the previous piece has completed. */
+    private final List<Path> written = new ArrayList<>();
 
     /** @param kept the verified tables that are already in the transfer's directory */
     IncomingSnapshot(Path directory, Set<SnapshotFile> kept) {
@@ -31,9 +38,11 @@ public final class IncomingSnapshot {
     /**
      * Accounts for the next piece, before Ratis writes it.
      *
-     * @throws IOException if it is the last piece, and a file is missing or differs from the manifest
+     * @throws IOException if the previous piece has completed a damaged table, or if this is the last piece and a file
+     *     is missing or differs from the manifest
      */
     public void add(InstallSnapshotRequestProto piece) throws IOException {
+        verifyWrittenTables();
         for (FileChunkProto chunk : piece.getSnapshotChunk().getFileChunksList()) {
             String name = String.valueOf(Path.of(chunk.getFilename()).getFileName());
             if (chunk.getOffset() == 0) {
@@ -49,10 +58,27 @@ public final class IncomingSnapshot {
                         .setSize(chunk.getOffset() + chunk.getData().size())
                         .setCrc32C((int) checksum.getValue())
                         .build());
+                if (SnapshotChecksums.isTable(name)) {
+                    written.add(directory.resolve(name));
+                }
             }
         }
         if (piece.getSnapshotChunk().getDone()) {
             requireComplete();
+        }
+    }
+
+    private void verifyWrittenTables() throws IOException {
+        try {
+            for (Path table : written) {
+                StoreFiles.verifyTable(table);
+            }
+            written.clear();
+        } catch (DamagedFileException e) {
+            throw new IOException(
+                    "the leader's snapshot is not installed, because " + e.getMessage() + " If this happens again,"
+                            + " the leader's copy is damaged: run kvctl member move-leader, and replace that member.",
+                    e);
         }
     }
 

@@ -216,10 +216,18 @@ public final class SnapshotArchive implements StateMachineStorage {
 
     /**
      * Makes a checkpoint durable under its final name, with its manifest, and then the latest snapshot. Reads every new
-     * file once; runs while entries are applied.
+     * file; runs while entries are applied.
+     *
+     * @throws io.ratiskv.server.storage.DamagedFileException if a table that was not verified before is damaged
      */
     public void publish(Path checkpoint, long term, long index) throws IOException {
-        SnapshotManifest manifest = SnapshotManifests.describe(checkpoint, checksums(), clusterId, term, index);
+        publish(checkpoint, term, index, true);
+    }
+
+    /** @param verifiesKnown if false, the unverified tables of the latest snapshot are taken over as unverified */
+    public void publish(Path checkpoint, long term, long index, boolean verifiesKnown) throws IOException {
+        SnapshotManifest manifest =
+                SnapshotManifests.describe(checkpoint, checksums(), clusterId, term, index, verifiesKnown);
         SnapshotManifests.write(checkpoint, manifest);
         Path target = home().resolve("snapshot." + term + "_" + index);
         // A damaged snapshot may be replaced at the same index. Renaming it keeps the time without one short.
@@ -291,6 +299,30 @@ public final class SnapshotArchive implements StateMachineStorage {
                     + " cluster has not run yet, empty the data directory and restore into it again.");
         }
         return null;
+    }
+
+    /**
+     * Whether a start could rebuild the store from an intact snapshot and the log, or from the log alone. Reads the
+     * snapshots that {@link #loadVerified} would read, but changes nothing.
+     *
+     * @param logStart the first entry of the log; -1 if it is empty
+     */
+    public boolean canRebuildStore(long logStart) throws IOException {
+        List<Path> candidates = snapshots();
+        for (int i = candidates.size() - 1; i >= 0; i--) {
+            Path candidate = candidates.get(i);
+            boolean logFollows = logStart < 0 ? i == candidates.size() - 1 : logStart <= indexOf(candidate) + 1;
+            if (!logFollows) {
+                return false;
+            }
+            try {
+                SnapshotManifests.verify(candidate, clusterId);
+                return true;
+            } catch (SnapshotDamagedException e) {
+                LOG.warn("{} The store cannot be rebuilt from that snapshot.", e.getMessage());
+            }
+        }
+        return logStart == 0 && beginning == null;
     }
 
     /** Records that a snapshot must not be sent. Returns false if it is not the latest. */

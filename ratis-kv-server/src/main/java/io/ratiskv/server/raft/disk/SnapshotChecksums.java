@@ -1,5 +1,6 @@
 package io.ratiskv.server.raft.disk;
 
+import io.ratiskv.server.storage.StoreFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -7,9 +8,12 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.BitSet;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -26,16 +30,22 @@ public final class SnapshotChecksums {
     static final SnapshotChecksums NONE = new SnapshotChecksums(Path.of(""), SnapshotManifest.getDefaultInstance());
 
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotChecksums.class);
-    private static final int BUFFER_BYTES = 1 << 20;
+    private static final int BUFFER_BYTES = 128 << 10;
 
     private final Path snapshot;
     private final Map<String, SnapshotFile> tables = new HashMap<>();
+    private final Set<String> unverified = new HashSet<>();
 
     SnapshotChecksums(Path snapshot, SnapshotManifest manifest) {
         this.snapshot = snapshot;
-        for (SnapshotFile file : manifest.getFilesList()) {
+        BitSet verified = BitSet.valueOf(manifest.getVerified().toByteArray());
+        for (int i = 0; i < manifest.getFilesCount(); i++) {
+            SnapshotFile file = manifest.getFiles(i);
             if (isTable(file.getName())) {
                 tables.put(file.getName(), file);
+                if (!verified.get(i)) {
+                    unverified.add(file.getName());
+                }
             }
         }
     }
@@ -55,7 +65,7 @@ public final class SnapshotChecksums {
     }
 
     static boolean isTable(String fileName) {
-        return fileName.endsWith(".sst");
+        return StoreFiles.isTable(fileName);
     }
 
     /** The manifest's entry for a file, if that is a hard link to one of the snapshot's tables; otherwise null. */
@@ -69,18 +79,28 @@ public final class SnapshotChecksums {
         }
     }
 
-    /** The CRC-32C of a file, if that is a hard link to one of the snapshot's tables. */
+    /** Whether the checksum of one of the snapshot's tables is known to be that of intact blocks. */
+    boolean isVerified(SnapshotFile table) {
+        return !unverified.contains(table.getName());
+    }
+
+    /** Whether the checksums of all tables are known to be those of intact blocks. */
+    public boolean areVerified() {
+        return unverified.isEmpty();
+    }
+
+    /** The CRC-32C of a file, if that is a hard link to one of the snapshot's verified tables. */
     public OptionalInt checksumOf(Path file) throws IOException {
         SnapshotFile table = find(file);
-        return table == null ? OptionalInt.empty() : OptionalInt.of(table.getCrc32C());
+        return table == null || !isVerified(table) ? OptionalInt.empty() : OptionalInt.of(table.getCrc32C());
     }
 
     /** Reads a whole file and returns its CRC-32C. */
     static int read(Path file) throws IOException {
         CRC32C crc = new CRC32C();
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
-            // Most files of a checkpoint are small, and Java fills what it allocates with zeros first.
-            ByteBuffer buffer = ByteBuffer.allocateDirect((int) Math.max(1, Math.min(channel.size(), BUFFER_BYTES)));
+            // On the heap, because only a garbage collection frees a direct buffer, and a quiet member runs none.
+            ByteBuffer buffer = ByteBuffer.allocate((int) Math.max(1, Math.min(channel.size(), BUFFER_BYTES)));
             while (channel.read(buffer) >= 0) {
                 buffer.flip();
                 crc.update(buffer);

@@ -1,11 +1,15 @@
 package io.ratiskv.server.raft.disk;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.ratiskv.server.storage.DamagedFileException;
+import io.ratiskv.server.storage.StoreFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.List;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
@@ -18,8 +22,20 @@ final class SnapshotManifests {
 
     private SnapshotManifests() {}
 
-    /** Describes a checkpoint. Reads and syncs every file except the tables that {@code known} has. */
+    /**
+     * Describes a checkpoint. Reads and syncs every file except the tables that {@code known} has, and verifies the
+     * blocks of every table that it has not verified.
+     *
+     * @throws DamagedFileException if such a table is damaged
+     */
     static SnapshotManifest describe(Path checkpoint, SnapshotChecksums known, String clusterId, long term, long index)
+            throws IOException {
+        return describe(checkpoint, known, clusterId, term, index, true);
+    }
+
+    /** @param verifiesKnown if false, the unverified tables of {@code known} remain unverified */
+    static SnapshotManifest describe(
+            Path checkpoint, SnapshotChecksums known, String clusterId, long term, long index, boolean verifiesKnown)
             throws IOException {
         SnapshotManifest.Builder manifest = SnapshotManifest.newBuilder()
                 .setFormat(FORMAT)
@@ -27,20 +43,30 @@ final class SnapshotManifests {
                 .setClusterId(clusterId)
                 .setTerm(term)
                 .setIndex(index);
+        BitSet verified = new BitSet();
         for (Path file : files(checkpoint)) {
             SnapshotFile table = known.find(file);
             if (table != null) {
+                if (verifiesKnown && !known.isVerified(table)) {
+                    StoreFiles.verifyTable(file);
+                }
+                verified.set(manifest.getFilesCount(), verifiesKnown || known.isVerified(table));
                 manifest.addFiles(table);
                 continue;
             }
             int crc = SnapshotChecksums.read(file);
+            if (SnapshotChecksums.isTable(file.getFileName().toString())) {
+                // Afterwards, so that damage between the two reads cannot become part of the checksum.
+                StoreFiles.verifyTable(file);
+                verified.set(manifest.getFilesCount());
+            }
             DurableFiles.syncFile(file);
             manifest.addFiles(SnapshotFile.newBuilder()
                     .setName(file.getFileName().toString())
                     .setSize(Files.size(file))
                     .setCrc32C(crc));
         }
-        return manifest.build();
+        return manifest.setVerified(ByteString.copyFrom(verified.toByteArray())).build();
     }
 
     static void write(Path snapshot, SnapshotManifest manifest) throws IOException {
@@ -56,7 +82,7 @@ final class SnapshotManifests {
         DurableFiles.syncDirectory(snapshot);
     }
 
-    /** As {@link #check}, and also reads every file and compares its checksum. */
+    /** As {@link #check}, and also reads every file as {@link #verifyFile} does. */
     static SnapshotManifest verify(Path snapshot, String clusterId) throws IOException, SnapshotDamagedException {
         SnapshotManifest manifest = check(snapshot, clusterId);
         for (SnapshotFile file : manifest.getFilesList()) {
@@ -65,10 +91,30 @@ final class SnapshotManifests {
         return manifest;
     }
 
+    /** Compares a file's checksum, and verifies the blocks of a table: an older release may have described it. */
     static void verifyFile(Path snapshot, SnapshotFile file) throws IOException, SnapshotDamagedException {
+        verifyFile(snapshot, file, false);
+    }
+
+    /** @param onDisk whether the blocks are read from the disk even if the page cache has them */
+    static void verifyFile(Path snapshot, SnapshotFile file, boolean onDisk)
+            throws IOException, SnapshotDamagedException {
         checkSize(snapshot, file);
-        if (SnapshotChecksums.read(snapshot.resolve(file.getName())) != file.getCrc32C()) {
+        Path path = snapshot.resolve(file.getName());
+        if (SnapshotChecksums.read(path) != file.getCrc32C()) {
             throw mismatch(snapshot, file);
+        }
+        if (!SnapshotChecksums.isTable(file.getName())) {
+            return;
+        }
+        try {
+            if (onDisk) {
+                StoreFiles.verifyTableOnDisk(path);
+            } else {
+                StoreFiles.verifyTable(path);
+            }
+        } catch (DamagedFileException e) {
+            throw new SnapshotDamagedException("Snapshot file " + e.getMessage());
         }
     }
 

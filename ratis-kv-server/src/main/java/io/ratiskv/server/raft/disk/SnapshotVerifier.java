@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Compares the files of the latest snapshot with their checksums while the member runs: at full speed before the
  * snapshot is sent, and slowly once a week. The store shares these tables, so the weekly pass also finds damage in data
- * that no client reads.
+ * that no client reads. It reads their blocks from the disk, not from the page cache.
  *
  * <p>A pass reads the tables in the order of their numbers, each from the snapshot that is the latest at that time. It
  * records its {@link VerificationProgress} after each table, and continues there after a restart.
@@ -131,7 +131,7 @@ public final class SnapshotVerifier implements AutoCloseable {
             return false;
         }
         for (SnapshotFile table : tables(snapshot)) {
-            if (!trusted.contains(table) && !matches(snapshot, table)) {
+            if (!trusted.contains(table) && !matches(snapshot, table, false)) {
                 return false;
             }
             trusted.add(table);
@@ -180,7 +180,7 @@ public final class SnapshotVerifier implements AutoCloseable {
         Optional<SnapshotFile> next = tables.stream()
                 .filter(table -> numberOf(table) > done && numberOf(table) <= last)
                 .min(Comparator.comparingLong(SnapshotVerifier::numberOf));
-        if (next.isPresent() && !matches(snapshot, next.get())) {
+        if (next.isPresent() && !matches(snapshot, next.get(), true)) {
             return IDLE; // The table is read again if the next snapshot still has it.
         }
         progress = new VerificationProgress(
@@ -209,11 +209,11 @@ public final class SnapshotVerifier implements AutoCloseable {
         return passes(snapshot, SnapshotManifests.FILE_NAME, () -> SnapshotManifests.read(snapshot.directory()))
                 && snapshot.manifest().getFilesList().stream()
                         .filter(file -> !SnapshotChecksums.isTable(file.getName()))
-                        .allMatch(file -> matches(snapshot, file));
+                        .allMatch(file -> matches(snapshot, file, false));
     }
 
-    private boolean matches(Stored snapshot, SnapshotFile file) {
-        return passes(snapshot, file.getName(), () -> SnapshotManifests.verifyFile(snapshot.directory(), file));
+    private boolean matches(Stored snapshot, SnapshotFile file, boolean onDisk) {
+        return passes(snapshot, file.getName(), () -> SnapshotManifests.verifyFile(snapshot.directory(), file, onDisk));
     }
 
     private boolean passes(Stored snapshot, String fileName, Check check) {

@@ -3,6 +3,7 @@ package io.ratiskv.server.raft.disk;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.ratiskv.server.storage.TestTables;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -60,7 +61,8 @@ class KeptTablesTest {
 
         assertThat(names(snapshot, response)).containsExactly("2.sst");
         assertThat(directory(response, 200).resolve("1.sst")).doesNotExist();
-        assertThat(directory(response, 200).resolve("2.sst")).hasContent("two");
+        assertThat(directory(response, 200).resolve("2.sst"))
+                .hasSameBinaryContentAs(leader.resolve("snapshot.3_200/2.sst"));
     }
 
     @Test
@@ -120,7 +122,7 @@ class KeptTablesTest {
     private static void write(Path directory, Map<String, String> files) throws IOException {
         Files.createDirectories(directory);
         for (Map.Entry<String, String> file : files.entrySet()) {
-            Files.writeString(directory.resolve(file.getKey()), file.getValue());
+            TestTables.write(directory.resolve(file.getKey()), file.getValue());
         }
     }
 }

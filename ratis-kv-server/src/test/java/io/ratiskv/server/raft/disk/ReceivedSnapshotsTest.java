@@ -2,6 +2,7 @@ package io.ratiskv.server.raft.disk;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ratiskv.server.storage.TestTables;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -58,7 +59,7 @@ class ReceivedSnapshotsTest {
 
     private Path snapshot(String home, long index) throws IOException {
         Path snapshot = Files.createDirectories(group.resolve(home).resolve("snapshot.3_" + index));
-        Files.writeString(snapshot.resolve("000007.sst"), "state at " + index);
+        TestTables.write(snapshot.resolve("000007.sst"), "state at " + index);
         SnapshotManifests.write(
                 snapshot, SnapshotManifests.describe(snapshot, SnapshotChecksums.NONE, "shop", 3, index));
         return snapshot;

@@ -1,8 +1,10 @@
 package io.ratiskv.server.raft.disk;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ratiskv.server.storage.TestTables;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
@@ -105,7 +107,7 @@ class SnapshotArchiveTest {
                 .isInstanceOf(DataDirectoryException.class)
                 .hasMessageContaining("has format 7, written by version 9.1.0")
                 .hasMessageContaining("start this member with the version that wrote it");
-        assertThat(later.resolve("000007.sst")).hasContent("written by a later build");
+        assertThat(later.resolve("000007.sst")).content(ISO_8859_1).contains("written by a later build");
         assertThat(root.resolve("snapshot.3_100")).exists();
     }
 
@@ -142,7 +144,7 @@ class SnapshotArchiveTest {
 
     private void take(long term, long index, String content) throws IOException {
         Path checkpoint = Files.createDirectories(archive.temporary());
-        Files.writeString(checkpoint.resolve("000007.sst"), content);
+        TestTables.write(checkpoint.resolve("000007.sst"), content);
         Files.writeString(checkpoint.resolve("CURRENT"), "MANIFEST-000005");
         archive.publish(checkpoint, term, index);
     }

@@ -3,6 +3,7 @@ package io.ratiskv.server.raft.disk;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ratiskv.server.raft.disk.SnapshotArchive.Stored;
+import io.ratiskv.server.storage.TestTables;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,8 +20,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class SnapshotVerifierTest {
-    private static final int TABLE_BYTES = 8192;
-
     @TempDir
     Path root;
 
@@ -41,8 +40,8 @@ class SnapshotVerifierTest {
     }
 
     @Test
-    void a_pass_pauses_after_each_table_in_proportion_to_its_size() {
-        Duration pause = Duration.ofSeconds(TABLE_BYTES).dividedBy(SnapshotVerifier.PASS_BYTES_PER_SECOND);
+    void a_pass_pauses_after_each_table_in_proportion_to_its_size() throws IOException {
+        Duration pause = Duration.ofSeconds(Files.size(table(1))).dividedBy(SnapshotVerifier.PASS_BYTES_PER_SECOND);
 
         assertThat(List.of(verifier.step(), verifier.step(), verifier.step(), verifier.step()))
                 .containsExactly(pause, pause, pause, SnapshotVerifier.IDLE);
@@ -151,6 +150,26 @@ class SnapshotVerifierTest {
         assertThat(damaged).isEmpty();
     }
 
+    @Test
+    void a_table_that_an_older_release_certified_with_its_damage_is_not_sent() throws Exception {
+        TestTables.damage(table(2));
+        OldSnapshots.certify(archive.latest().directory());
+        restart();
+
+        assertThat(maySend(archive.latest())).isFalse();
+        assertThat(damaged).containsExactly("000002.sst");
+    }
+
+    @Test
+    void a_pass_finds_a_table_that_an_older_release_certified_with_its_damage() throws Exception {
+        TestTables.damage(table(2));
+        OldSnapshots.certify(archive.latest().directory());
+        restart();
+        steps(2);
+
+        assertThat(damaged).containsExactly("000002.sst");
+    }
+
     private boolean maySend(Stored snapshot) throws Exception {
         return verifier.verify(snapshot).get(1, TimeUnit.MINUTES);
     }
@@ -180,7 +199,7 @@ class SnapshotVerifierTest {
         Path checkpoint = Files.createDirectories(archive.temporary());
         for (int number : tables) {
             if (!Files.exists(table(number))) {
-                Files.write(table(number), new byte[TABLE_BYTES]);
+                TestTables.write(table(number), "row");
             }
             Files.createLink(checkpoint.resolve(table(number).getFileName()), table(number));
         }

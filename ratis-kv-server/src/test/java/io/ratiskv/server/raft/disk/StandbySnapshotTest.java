@@ -3,6 +3,7 @@ package io.ratiskv.server.raft.disk;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ratiskv.server.storage.TestTables;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,13 +23,13 @@ class StandbySnapshotTest {
     void describeOneTable() throws IOException {
         snapshot = root.resolve("standby/snapshot");
         table = Files.createDirectories(root.resolve("standby/store")).resolve("000001.sst");
-        Files.writeString(table, "first");
+        TestTables.write(table, "first");
         StandbySnapshot.replace(checkpoint(), snapshot, "shop", 1, 10);
     }
 
     @Test
     void aTableThatIsTheSameFileKeepsItsChecksum() throws IOException {
-        Files.writeString(table, "fir5t");
+        TestTables.write(table, "fir5t");
 
         StandbySnapshot.replace(checkpoint(), snapshot, "shop", 1, 20);
 
@@ -38,7 +39,7 @@ class StandbySnapshotTest {
     @Test
     void anotherFileOfTheSameNameAndSizeIsRead() throws Exception {
         Files.delete(table);
-        Files.writeString(table, "other");
+        TestTables.write(table, "other");
 
         StandbySnapshot.replace(checkpoint(), snapshot, "shop", 1, 20);
 
@@ -56,7 +57,7 @@ class StandbySnapshotTest {
 
     @Test
     void aNewMemberTakesOverTheChecksumsOfSharedTables() throws IOException {
-        Files.writeString(table, "fir5t");
+        TestTables.write(table, "fir5t");
 
         new NewMemberDisk(root, "new", "n1", "standby").make(checkpoint(), 0, 0, "origin", true, snapshot);
 
@@ -66,7 +67,7 @@ class StandbySnapshotTest {
 
     @Test
     void aNewMemberIsNotMadeFromACopyOfADamagedTable() throws IOException {
-        Files.writeString(table, "fir5t");
+        TestTables.write(table, "fir5t");
         NewMemberDisk disk = new NewMemberDisk(root, "new", "n1", "standby");
 
         assertThatThrownBy(() -> disk.make(checkpoint(), 0, 0, "origin", false, snapshot))

@@ -3,6 +3,7 @@ package io.ratiskv.server.raft.workaround;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ratiskv.server.raft.disk.SnapshotArchive;
+import io.ratiskv.server.storage.TestTables;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -134,7 +135,7 @@ class CatchUpRetentionTest {
     private long snapshotDrops() throws IOException {
         applied += 100;
         Path checkpoint = Files.createDirectories(archive.temporary());
-        Files.writeString(checkpoint.resolve("000007.sst"), "state at " + applied);
+        TestTables.write(checkpoint.resolve("000007.sst"), "state at " + applied);
         archive.publish(checkpoint, 1, applied);
         long dropped = retention.droppable(applied, applied);
         archive.deleteOlder();
