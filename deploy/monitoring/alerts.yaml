@@ -102,6 +102,38 @@ spec:
           annotations:
             summary: "{{ $labels.instance }} has found a damaged file on its disk."
             runbook_url: docs/alerts.md#ratiskvdamagedfile
+        - alert: RatisKvMemberDiffers
+          expr: max by (job, peer) (ratiskv_compare_outvoted_state) == 1
+          for: 1m
+          labels:
+            severity: critical
+          annotations:
+            summary: "Member {{ $labels.peer }} of {{ $labels.job }} differs from the majority of the members."
+            runbook_url: docs/alerts.md#ratiskvmemberdiffers
+        - alert: RatisKvNoMajorityAgrees
+          expr: max by (job) (ratiskv_compare_undecided_state) == 1
+          for: 1m
+          labels:
+            severity: critical
+          annotations:
+            summary: "The members of {{ $labels.job }} differ, and no majority agrees."
+            runbook_url: docs/alerts.md#ratiskvnomajorityagrees
+        - alert: RatisKvMemberNotCompared
+          expr: min by (job, peer) (ratiskv_compare_hash_age_seconds) > 3600
+          for: 5m
+          labels:
+            severity: warning
+          annotations:
+            summary: "The state hash of member {{ $labels.peer }} of {{ $labels.job }} has not been compared for {{ $value | humanizeDuration }}."
+            runbook_url: docs/alerts.md#ratiskvmembernotcompared
+        - alert: RatisKvRowsNotCompared
+          expr: min by (job, peer) (ratiskv_compare_rows_age_seconds) > 7 * 86400
+          for: 5m
+          labels:
+            severity: warning
+          annotations:
+            summary: "The stored rows of member {{ $labels.peer }} of {{ $labels.job }} have not been compared for {{ $value | humanizeDuration }}."
+            runbook_url: docs/alerts.md#ratiskvrowsnotcompared
         - alert: RatisKvLeasesLate
           expr: ratiskv_lease_lateness_seconds > 10 and increase(ratiskv_lease_expired_leases_total[5m]) > 0
           for: 2m

@@ -257,6 +257,58 @@ tests:
         eval_time: 16m
         exp_samples:
           - {labels: '{alertname="RatisKvDamagedFile"}', value: 1}
+  - name: two members differ, a third decides, and the outvoted member is replaced
+    interval: 1m
+    input_series:
+      - {series: 'ratiskv_compare_undecided_state{job="kv", instance="n1"}', values: '0x9 1x9 0x29'}
+      - {series: 'ratiskv_compare_outvoted_state{job="kv", instance="n1", peer="n1"}', values: '0x49'}
+      - {series: 'ratiskv_compare_outvoted_state{job="kv", instance="n1", peer="n2"}', values: '0x19 1x9 0x19'}
+      - {series: 'ratiskv_compare_undecided_state{job="kv", instance="n2"}', values: '0x9 1x9 0x29'}
+      - {series: 'ratiskv_compare_outvoted_state{job="kv", instance="n2", peer="n1"}', values: '0x49'}
+      - {series: 'ratiskv_compare_outvoted_state{job="kv", instance="n2", peer="n2"}', values: '0x19 1x9 0x19'}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 9m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 15m
+        exp_samples:
+          - {labels: '{alertname="RatisKvNoMajorityAgrees"}', value: 1}
+      - expr: *firing
+        eval_time: 25m
+        exp_samples:
+          - {labels: '{alertname="RatisKvMemberDiffers"}', value: 1}
+      - expr: count by (peer) (ALERTS{alertname="RatisKvMemberDiffers"})
+        eval_time: 25m
+        exp_samples:
+          - {labels: '{peer="n2"}', value: 1}
+      - expr: *firing
+        eval_time: 35m
+        exp_samples: []
+  - name: a member is cut off, so it is not compared and its own findings are outdated
+    interval: 1m
+    input_series:
+      - {series: 'ratiskv_compare_hash_age_seconds{job="kv", instance="n1", peer="n1"}', values: '1x49'}
+      - {series: 'ratiskv_compare_hash_age_seconds{job="kv", instance="n1", peer="n3"}', values: '3000+60x29 1x19'}
+      - {series: 'ratiskv_compare_hash_age_seconds{job="kv", instance="n3", peer="n1"}', values: '3000+60x29 1x19'}
+      - {series: 'ratiskv_compare_rows_age_seconds{job="kv", instance="n1", peer="n1"}', values: '600x49'}
+      - {series: 'ratiskv_compare_rows_age_seconds{job="kv", instance="n1", peer="n3"}', values: '603600+60x39 1x9'}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 9m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 18m
+        exp_samples:
+          - {labels: '{alertname="RatisKvMemberNotCompared"}', value: 1}
+      - expr: *firing
+        eval_time: 28m
+        exp_samples:
+          - {labels: '{alertname="RatisKvMemberNotCompared"}', value: 1}
+          - {labels: '{alertname="RatisKvRowsNotCompared"}', value: 1}
+      - expr: *firing
+        eval_time: 45m
+        exp_samples: []
   - name: leases end late
     interval: 1m
     input_series:

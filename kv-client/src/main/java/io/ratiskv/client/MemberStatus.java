@@ -22,6 +22,7 @@ import java.util.OptionalLong;
  * @param epoch a number that changes when the cluster is restored or a standby is promoted, and once more with the
  *     first log entry after that; 0 if the cluster was never restored. Empty if the member has no state at present, or
  *     is of an earlier version
+ * @param differences the differences between members that this member knows of
  */
 public record MemberStatus(
         String clusterId,
@@ -45,7 +46,58 @@ public record MemberStatus(
         List<Member> members,
         List<String> alarms,
         MemberSpace space,
-        OptionalLong epoch) {
+        OptionalLong epoch,
+        List<MemberDifference> differences) {
+
+    /** Creates a status without differences. */
+    public MemberStatus(
+            String clusterId,
+            String memberId,
+            String version,
+            MemberRole role,
+            long term,
+            String leaderId,
+            long commitIndex,
+            long appliedIndex,
+            long revision,
+            long compactRevision,
+            long storeBytes,
+            long snapshotIndex,
+            long sessions,
+            long keysEstimate,
+            Duration logTime,
+            Duration uptime,
+            Duration snapshotTime,
+            Duration snapshotPause,
+            List<Member> members,
+            List<String> alarms,
+            MemberSpace space,
+            OptionalLong epoch) {
+        this(
+                clusterId,
+                memberId,
+                version,
+                role,
+                term,
+                leaderId,
+                commitIndex,
+                appliedIndex,
+                revision,
+                compactRevision,
+                storeBytes,
+                snapshotIndex,
+                sessions,
+                keysEstimate,
+                logTime,
+                uptime,
+                snapshotTime,
+                snapshotPause,
+                members,
+                alarms,
+                space,
+                epoch,
+                List.of());
+    }
 
     /** Creates a status without an epoch. */
     public MemberStatus(

@@ -31,6 +31,7 @@ final class SampleMessages {
             LoginRequest.getDescriptor().getFile(),
             QueueSpec.getDescriptor().getFile(),
             Quota.getDescriptor().getFile(),
+            ComparisonRequest.getDescriptor().getFile(),
             BackupManifest.getDescriptor().getFile(),
             AccessRequest.getDescriptor().getFile());
 
@@ -46,6 +47,9 @@ final class SampleMessages {
             "AccessQueryResponse.quotas",
             "AccessQueryResponse.salt",
             "LeaseGrantRequest.detached",
+            "HashRequest.comparison",
+            "HashResponse.comparison",
+            "StatusResponse.differences",
             "StatusResponse.epoch",
             "TxnRequest.etcd_compares",
             "TxnRequest.idempotency_key",

@@ -5,6 +5,7 @@ import io.ratiskv.server.backup.BackupLimits;
 import io.ratiskv.server.backup.BackupService;
 import io.ratiskv.server.command.CommandValidator;
 import io.ratiskv.server.compaction.Housekeeping;
+import io.ratiskv.server.compare.MemberComparison;
 import io.ratiskv.server.config.ServerConfig;
 import io.ratiskv.server.consensus.LogClock;
 import io.ratiskv.server.consensus.LogStatus;
@@ -19,6 +20,7 @@ import io.ratiskv.server.membership.FormatCheckingGroup;
 import io.ratiskv.server.membership.GroupMember;
 import io.ratiskv.server.membership.MembershipService;
 import io.ratiskv.server.membership.RejoinRequester;
+import io.ratiskv.server.monitoring.ComparisonMonitoring;
 import io.ratiskv.server.monitoring.MemberHealth;
 import io.ratiskv.server.monitoring.MemberMonitoring;
 import io.ratiskv.server.monitoring.QueueGauges;
@@ -106,6 +108,7 @@ public final class KvServer implements AutoCloseable {
         applied.openWith(now -> requireCertificates(preGroup, now));
         applied.events.relayTo(now -> protect(preGroup, now));
         CoreServices on = CoreServices.lay(config, preGroup, parts, faults, stops, applied);
+        MemberComparison comparison = ComparisonServices.start(on);
         trackMemberHosts(on);
         ownLogTime.relayTo(() -> ownLogTime(on.log(), on.clock()));
         preGroup.console().isOf(on.member().group()::configuration);
@@ -114,9 +117,9 @@ public final class KvServer implements AutoCloseable {
         WriteServices writing = WriteServices.open(on);
         ScheduledExecutorService timer = new BackgroundTasks(on, reading, writing).start();
         startHousekeeping(on, writing);
-        show(on, reading, writing, timer);
+        show(on, reading, writing, comparison, timer);
         BackupService backups = openBackups(on, reading, writing, timer);
-        serve(preGroup, services(on, reading, writing, backups), on.member());
+        serve(preGroup, services(on, reading, writing, backups, comparison), on.member());
         preGroup.monitoring().gauges().of(preGroup.frontEnd());
         preGroup.monitoring().health().started();
         admit(preGroup, on.member(), timer);
@@ -157,14 +160,19 @@ public final class KvServer implements AutoCloseable {
     }
 
     /** Connects probes and metrics to the services. */
-    private void show(CoreServices on, ReadServices reading, WriteServices writing, ScheduledExecutorService timer) {
+    private void show(
+            CoreServices on,
+            ReadServices reading,
+            WriteServices writing,
+            MemberComparison comparison,
+            ScheduledExecutorService timer) {
         LogWrites logWrites = on.member().logWrites(System::nanoTime);
         MemberHealth checks = new MemberHealth(
                 MemberHealth.of(on.member(), logWrites, writing.space()::alarms),
                 config.http().readyLagMax());
         PeriodicTask.every(timer, HEALTH_CHECK_MILLIS, "check that entries are being applied", checks::check);
         MemberMonitoring monitoring = on.preGroup().monitoring();
-        monitoring.health().setSource(checks);
+        monitoring.health().setSource(ComparisonMonitoring.withCheck(checks, comparison));
         monitoring.gauges().of(on.member(), config.raft().electionTimeoutMax().multipliedBy(2));
         monitoring.gauges().of(logWrites);
         monitoring.gauges().of(writing.space());
@@ -207,7 +215,11 @@ public final class KvServer implements AutoCloseable {
     }
 
     private RequestServices services(
-            CoreServices on, ReadServices reading, WriteServices writing, BackupService backups) {
+            CoreServices on,
+            ReadServices reading,
+            WriteServices writing,
+            BackupService backups,
+            MemberComparison comparison) {
         MemberConnections peers = on.preGroup().peers();
         MemberFacts facts = new MemberFacts(
                 config.cluster().id(),
@@ -219,7 +231,8 @@ public final class KvServer implements AutoCloseable {
                 reading.watches()::watches,
                 on.parts().formats().newest(),
                 reading.access(),
-                on.preGroup().monitoring()::figures);
+                on.preGroup().monitoring()::figures,
+                comparison);
         return new RequestServices(
                 config.cluster().id(),
                 on.preGroup().directory().memberId(),

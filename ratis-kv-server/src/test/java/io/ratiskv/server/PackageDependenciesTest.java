@@ -47,6 +47,7 @@ class PackageDependenciesTest {
                             "apply",
                             "backup",
                             "compaction",
+                            "compare",
                             "config",
                             "consensus",
                             "http",
@@ -74,6 +75,7 @@ class PackageDependenciesTest {
                             "backup",
                             "command",
                             "compaction",
+                            "compare",
                             "consensus",
                             "deliver",
                             "membership",
@@ -102,6 +104,7 @@ class PackageDependenciesTest {
                             "runtime",
                             "space",
                             "storage")),
+            entry("compare", Set.of("apply", "command", "config", "consensus", "storage")),
             entry("failover", Set.of("command", "consensus", "peer", "tls")),
             entry(
                     "peer",

@@ -30,6 +30,7 @@ public final class Doctor {
     public static List<Finding> diagnose(List<MemberReport> reports) {
         Doctor doctor = new Doctor(reports);
         doctor.findings.addAll(ClusterFindings.of(reports));
+        doctor.findings.addAll(ComparisonFindings.of(reports));
         reports.forEach(doctor::member);
         doctor.findings.sort(Comparator.comparing(Finding::severity));
         return doctor.findings;

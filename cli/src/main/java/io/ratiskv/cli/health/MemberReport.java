@@ -1,6 +1,7 @@
 package io.ratiskv.cli.health;
 
 import io.ratiskv.client.Member;
+import io.ratiskv.client.MemberDifference;
 import io.ratiskv.client.MemberRole;
 import io.ratiskv.client.MemberStatus;
 import java.util.List;
@@ -17,6 +18,7 @@ import java.util.Optional;
  * @param version its version; empty if unknown
  * @param voters the members in its configuration
  * @param alarms the alarms it reports
+ * @param differences the differences between members that it knows of
  * @param http the URL at which its metrics were requested; empty if they were requested on its client port
  * @param metrics empty if unavailable
  * @param unready the failed checks of its /readyz, as {@code name: detail}
@@ -34,6 +36,7 @@ public record MemberReport(
         String version,
         List<String> voters,
         List<String> alarms,
+        List<MemberDifference> differences,
         String http,
         Optional<MetricsText> metrics,
         List<String> unready,
@@ -58,6 +61,7 @@ public record MemberReport(
                 status.map(s -> s.members().stream().map(Member::id).sorted().toList())
                         .orElse(List.of()),
                 status.map(MemberStatus::alarms).orElse(List.of()),
+                status.map(MemberStatus::differences).orElse(List.of()),
                 http,
                 scrape.metrics(),
                 scrape.unready(),

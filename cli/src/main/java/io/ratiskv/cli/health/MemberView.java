@@ -5,6 +5,7 @@ import io.ratiskv.client.AsyncAdmin;
 import io.ratiskv.client.KvClient;
 import io.ratiskv.client.KvException;
 import io.ratiskv.client.Member;
+import io.ratiskv.client.MemberDifference;
 import io.ratiskv.client.MemberRole;
 import io.ratiskv.client.MemberStatus;
 import io.ratiskv.client.PermissionDeniedException;
@@ -98,6 +99,15 @@ public record MemberView(
                 .filter(view -> view.status().filter(MemberView::leads).isPresent())
                 .max(java.util.Comparator.comparingLong(
                         view -> view.status().map(MemberStatus::term).orElse(0L)));
+    }
+
+    /** Returns the differences between members that any of them knows of, each once. */
+    public static List<MemberDifference> differences(List<MemberView> views) {
+        return views.stream()
+                .flatMap(view -> view.status().stream())
+                .flatMap(status -> status.differences().stream())
+                .distinct()
+                .toList();
     }
 
     private static boolean leads(MemberStatus status) {

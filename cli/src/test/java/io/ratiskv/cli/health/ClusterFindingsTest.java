@@ -75,6 +75,7 @@ final class ClusterFindingsTest {
                 answers ? "0.1.0" : "",
                 voters,
                 List.of(),
+                List.of(),
                 "h:2",
                 Optional.empty(),
                 List.of(),

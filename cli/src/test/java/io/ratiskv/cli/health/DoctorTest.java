@@ -32,6 +32,22 @@ class DoctorTest {
     }
 
     @Test
+    void a_member_that_no_other_has_compared_for_long_is_named() {
+        String ages = """
+            ratiskv_compare_hash_age_seconds{peer="n2"} %d
+            ratiskv_compare_hash_age_seconds{peer="n3"} 7200
+            ratiskv_compare_rows_age_seconds{peer="n2"} 7200
+            ratiskv_compare_rows_age_seconds{peer="n3"} 700000
+            """;
+        MemberReport leader = exam("n1", true, THREE, HEALTHY + ages.formatted(1), List.of(), 0, 0.01);
+        MemberReport outdated = exam("n2", false, THREE, HEALTHY + ages.formatted(9_000), List.of(), 0, 0.01);
+        assertThat(sentences(Doctor.diagnose(List.of(leader, outdated, member("n3", false)))))
+                .containsExactly(
+                        "WARNING n3: its state hash has not been compared with that of another member for 120 minutes",
+                        "WARNING n3: its stored rows have not been compared completely for 8 days");
+    }
+
+    @Test
     void a_member_that_does_not_answer_is_named_and_so_is_what_its_loss_means() {
         MemberReport gone = silent("connection refused", false);
         List<Finding> findings = Doctor.diagnose(List.of(member("n1", true), member("n2", false), gone));
@@ -178,6 +194,7 @@ class DoctorTest {
                 "0.2.0",
                 THREE,
                 List.of(),
+                List.of(),
                 "h:7302",
                 Optional.of(MetricsText.parse(HEALTHY)),
                 List.of(),
@@ -217,6 +234,7 @@ class DoctorTest {
                 "n1",
                 "0.1.0",
                 THREE,
+                List.of(),
                 List.of(),
                 "h:7301",
                 Optional.empty(),
@@ -319,6 +337,7 @@ class DoctorTest {
                 "",
                 List.of(),
                 List.of(),
+                List.of(),
                 "h:7303",
                 Optional.empty(),
                 List.of(),
@@ -348,6 +367,7 @@ class DoctorTest {
                 leads ? id : "",
                 "0.1.0",
                 voters,
+                List.of(),
                 List.of(),
                 "h:2",
                 Optional.of(MetricsText.parse(metrics)),

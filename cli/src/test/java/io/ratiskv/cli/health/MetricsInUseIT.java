@@ -64,6 +64,11 @@ final class MetricsInUseIT {
             "ratiskv_raft_damaged_snapshots_total",
             "ratiskv_member_draining_state",
             "ratiskv_member_live_state",
+            // MembersDifferIT, MemberComparisonTest.
+            "ratiskv_compare_outvoted_state",
+            "ratiskv_compare_undecided_state",
+            "ratiskv_compare_hash_age_seconds",
+            "ratiskv_compare_rows_age_seconds",
             // Members here have no certificates: AuditLogTest, FrontEndTlsTest.
             "ratiskv_audit_lost_events_total",
             "ratiskv_certificate_refused_handshakes_total",

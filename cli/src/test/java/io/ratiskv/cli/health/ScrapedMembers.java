@@ -29,6 +29,7 @@ final class ScrapedMembers implements AutoCloseable {
     private final Map<Integer, KvServer> running = new TreeMap<>();
     private final AtomicIntegerArray applyingHeld = new AtomicIntegerArray(SIZE);
     private final AtomicIntegerArray diskHeld = new AtomicIntegerArray(SIZE);
+    private final AtomicIntegerArray misapplying = new AtomicIntegerArray(SIZE);
 
     ScrapedMembers(Path directory) {
         this.directory = directory;
@@ -75,12 +76,25 @@ final class ScrapedMembers implements AutoCloseable {
         diskHeld.set(member, hold ? 1 : 0);
     }
 
+    /** From now on this member stores other values than the log contains. */
+    void misapplyPuts(int member) {
+        misapplying.set(member, 1);
+    }
+
+    private static CommandBatch withoutValues(CommandBatch batch) {
+        CommandBatch.Builder changed = batch.toBuilder();
+        changed.getCommandsBuilderList().stream()
+                .filter(command -> command.hasPut())
+                .forEach(command -> command.getPutBuilder().clearValue());
+        return changed.build();
+    }
+
     private ServerParts parts(int member) {
         RaftParts raft = new RaftParts() {
             @Override
             public List<byte[]> apply(ReplicatedState state, long term, long index, CommandBatch batch) {
                 awaitRelease(applyingHeld, member);
-                return state.apply(term, index, batch);
+                return state.apply(term, index, misapplying.get(member) == 0 ? batch : withoutValues(batch));
             }
 
             @Override

@@ -53,6 +53,12 @@ public final class OneCluster {
         }
     }
 
+    /** This member reported a difference between members that their own comparison has found. */
+    public synchronized void differed(String member, String description) {
+        reports++;
+        violation(member + " reports that members differ: " + description);
+    }
+
     private void violation(String reason) {
         if (violations.size() < VIOLATIONS_MAX
                 && violations.stream().noneMatch(v -> v.reason().equals(reason))) {

@@ -17,7 +17,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * Polls the role, term and state hash of all members twice a second and passes them to {@link OneCluster}.
+ * Polls the role, term, state hash and known differences of all members twice a second and passes them to {@link OneCluster}.
  *
  * <p>Polls on its own thread. Thread-safe.
  */
@@ -61,6 +61,7 @@ public final class ClusterObserver implements AutoCloseable {
             if (before.getRole() == Role.LEADER && before.getTerm() == after.getTerm()) {
                 seen.led(member.id(), before.getTerm());
             }
+            after.getDifferencesList().forEach(known -> seen.differed(member.id(), known.getDescription()));
             HashResponse hash = connection
                     .callOrThrow(Request.newBuilder().setHash(HashRequest.getDefaultInstance()))
                     .getHash();

@@ -46,6 +46,7 @@ final class LogCheck {
             new Expected("SnapshotArchive .* Set aside as", DISKS, "a damaged snapshot is not used"),
             new Expected("KvStateMachine .* a new snapshot is taken", DISKS, "a damaged snapshot is replaced"),
             new Expected("KvStateMachine .* The store uses the same file", DISKS, "a damaged table is reported"),
+            new Expected("RowDigester Could not read", DISKS, "a damaged table is reported"),
             new Expected("StateLoader The live store cannot be used", DISKS, "a damaged store is rebuilt"),
             new Expected(
                     "i\\.r\\.server\\.KvServerMain .* belongs to member ",

@@ -39,7 +39,7 @@ import java.util.stream.Collectors;
  *   <li>{@code liveness}: soon after the last fault, every member serves a linearizable read and a write succeeds.
  *   <li>{@code same-state}: all members report the same hash at one index; undecided if they do not reach the same
  *       index in time.
- *   <li>{@code one-cluster}: no term had two leaders, and no index two states.
+ *   <li>{@code one-cluster}: no term had two leaders, no index two states, and no member reported a difference.
  *   <li>{@code logs}: the logs contain only expected errors.
  *   <li>{@code faults}: each planned kind left evidence.
  *   <li>{@code enough}: each operation of each workload succeeded often enough for the verdicts to be meaningful.
@@ -124,6 +124,8 @@ public final class Runner {
                 .setting("raft.election-timeout-max", "1400ms")
                 .setting("storage.block-cache-bytes", "8MiB")
                 .setting("storage.write-buffer-bytes", "8MiB")
+                // The members compare their rows throughout the run, not only at its beginning.
+                .setting("compare.rows-pause", "0s")
                 .setting("storage.min-free-bytes", "0");
         if (plan.hosts()) {
             spec.everyFault(plan.seed());

@@ -22,6 +22,14 @@ class OneClusterTest {
     }
 
     @Test
+    void a_difference_that_a_member_reports_is_a_violation() {
+        seen.differed("n1", "n3 differs from the majority");
+        assertThat(seen.verdict().violations())
+                .extracting(Violation::reason)
+                .containsExactly("n1 reports that members differ: n3 differs from the majority");
+    }
+
+    @Test
     void two_leaders_of_one_term_are_two_clusters_and_are_reported_once() {
         seen.led("n1", 4);
         seen.led("n2", 4);

@@ -45,6 +45,14 @@ class LogCheckTest {
     }
 
     @Test
+    void no_fault_excuses_a_difference_between_members() throws IOException {
+        String line = "05:37:09.489 ERROR compare  i.r.s.c.MemberComparison The members differ: n3 differs from the";
+        assertThat(verdict(Set.of("bit-flip", "power-cut", "stale-disk", "swap-disks", "pause-one"), line)
+                        .violations())
+                .hasSize(1);
+    }
+
+    @Test
     void an_unexpected_error_is_reported_with_its_member() throws IOException {
         assertThat(verdict(Set.of("rolling-restart"), "05:37:09.489 ERROR propose  i.r.s.p.WriteBatcher Lost")
                         .violations())

@@ -10,6 +10,7 @@ import io.ratiskv.client.DeleteResult;
 import io.ratiskv.client.GrantResult;
 import io.ratiskv.client.KeyValue;
 import io.ratiskv.client.Member;
+import io.ratiskv.client.MemberDifference;
 import io.ratiskv.client.MemberRole;
 import io.ratiskv.client.MemberSpace;
 import io.ratiskv.client.MemberStatus;
@@ -184,7 +185,10 @@ final class Responses {
                 members(status),
                 List.copyOf(status.getAlarmsList()),
                 space(status.getSpace()),
-                status.hasEpoch() ? OptionalLong.of(status.getEpoch()) : OptionalLong.empty());
+                status.hasEpoch() ? OptionalLong.of(status.getEpoch()) : OptionalLong.empty(),
+                status.getDifferencesList().stream()
+                        .map(known -> new MemberDifference(known.getOutvotedList(), known.getDescription()))
+                        .toList());
     }
 
     private static MemberSpace space(Space space) {

@@ -52,6 +52,8 @@ public final class ReplicatedState implements AutoCloseable {
     private final Epoch epoch;
     // Fair, or the thread that frees history in slices would reacquire it before the apply thread has woken up.
     private final ReentrantLock writer = new ReentrantLock(true);
+    private final AppliedMarks marks = new AppliedMarks();
+    private final RowCapture capture;
     private volatile StateSummary summary;
     private volatile long nextLeaseDeadlineMillis;
     private volatile long nextCleanupMillis;
@@ -78,7 +80,9 @@ public final class ReplicatedState implements AutoCloseable {
         this.accessAnswers = new AccessQueries(tables, writer);
         this.quotaAnswers = new QuotaQueries(tables);
         this.notifications = new Notifications(tables);
+        this.capture = new RowCapture(store, writer, () -> applied);
         this.summary = summarize();
+        markIfComplete();
         publishLeaseDeadline();
         this.figures = count();
     }
@@ -298,6 +302,16 @@ public final class ReplicatedState implements AutoCloseable {
         }
     }
 
+    /** The terms and hashes of the newest entries, for comparing members. */
+    public AppliedMarks marks() {
+        return marks;
+    }
+
+    /** Captures the rows after an entry, for comparing members. */
+    public RowCapture capture() {
+        return capture;
+    }
+
     /** The statistics after the last applied entry. Does not wait for an entry that is being applied. */
     public StateStatistics figures() {
         return figures.withStoreBytes(store.diskBytes());
@@ -476,9 +490,17 @@ public final class ReplicatedState implements AutoCloseable {
         mvcc.write(txn);
         applied = next;
         summary = summarize();
+        markIfComplete();
         figures = count();
         publishLeaseDeadline();
         notifications.written(summary, events.take());
+    }
+
+    private void markIfComplete() {
+        if (applied.commandsBeyond() == 0) {
+            marks.add(summary);
+            capture.entryApplied(applied.index());
+        }
     }
 
     /** What was just changed outside of an entry, by tests, counts too. */

@@ -5,11 +5,16 @@ import com.google.protobuf.UnsafeByteOperations;
 import io.ratiskv.server.storage.Family;
 import io.ratiskv.server.storage.KeyLayout;
 import io.ratiskv.server.storage.RocksStore;
+import io.ratiskv.server.storage.RowRange;
 import io.ratiskv.server.storage.StoreBatch;
 import io.ratiskv.server.storage.StoreCursor;
 import io.ratiskv.server.storage.StoreException;
+import io.ratiskv.server.storage.StoreReader;
+import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
 /** Loads sessions from the store's rows, and saves them there. */
@@ -70,6 +75,49 @@ final class SessionRows {
                     KeyLayout.row(CHUNK, session.id, 0),
                     KeyLayout.row(CHUNK, session.id, session.chunks.next));
         }
+    }
+
+    /**
+     * Passes the sessions from a key on to the visitor until it returns false, in a form that is equal on all members.
+     * Which responses are in chunks depends on the steps in which a member wrote its entries, so they are replaced with
+     * a sum of their hashes.
+     */
+    static void visitComparable(StoreReader store, byte[] from, BiPredicate<byte[], byte[]> visitor) {
+        new RowRange(Family.SESSIONS, KeyLayout.row(SESSION), KeyLayout.row(CHUNK))
+                .visit(store, from, (key, row) -> visitor.test(key, comparable(store, key, row)));
+    }
+
+    private static byte[] comparable(StoreReader store, byte[] key, byte[] bytes) {
+        long id = KeyLayout.numberOfRow(key, 0);
+        try (StoreCursor chunks =
+                store.cursor(Family.SESSIONS, KeyLayout.row(CHUNK, id), KeyLayout.row(CHUNK, id + 1))) {
+            SessionRow row = SessionRow.parseFrom(bytes);
+            long responses = hashOfUnconfirmed(row.getAnswersList(), row);
+            for (boolean valid = chunks.seekToFirst(); valid; valid = chunks.next()) {
+                responses +=
+                        hashOfUnconfirmed(AnswerChunk.parseFrom(chunks.row()).getAnswersList(), row);
+            }
+            byte[] rest =
+                    row.toBuilder().clearAnswers().clearNextChunk().build().toByteArray();
+            return ByteBuffer.allocate(Long.BYTES + rest.length)
+                    .putLong(responses)
+                    .put(rest)
+                    .array();
+        } catch (InvalidProtocolBufferException e) {
+            throw unreadable("a session's row cannot be read", e);
+        }
+    }
+
+    private static long hashOfUnconfirmed(List<StoredAnswer> answers, SessionRow session) {
+        long sum = 0;
+        for (StoredAnswer answer : answers) {
+            if (answer.getSequence() >= session.getConfirmedBelow()) {
+                RollingHash hash = new RollingHash(0);
+                hash.add(answer.toByteArray());
+                sum += hash.value();
+            }
+        }
+        return sum;
     }
 
     private static StoreException unreadable(String what, @Nullable Throwable cause) {

@@ -26,6 +26,7 @@ public record ServerConfig(
         CompactionConfig compaction,
         SnapshotConfig snapshot,
         StorageConfig storage,
+        CompareConfig compare,
         QueueConfig queue,
         BackupConfig backup,
         SecurityConfig security,
@@ -45,6 +46,7 @@ public record ServerConfig(
                     CompactionConfig.SETTINGS,
                     SnapshotConfig.SETTINGS,
                     StorageConfig.SETTINGS,
+                    CompareConfig.SETTINGS,
                     QueueConfig.SETTINGS,
                     BackupConfig.SETTINGS,
                     SecurityConfig.SETTINGS)
@@ -87,6 +89,7 @@ public record ServerConfig(
                 CompactionConfig.from(settings),
                 SnapshotConfig.from(settings),
                 StorageConfig.from(settings),
+                CompareConfig.from(settings),
                 QueueConfig.from(settings),
                 BackupConfig.from(settings),
                 SecurityConfig.from(settings),

@@ -1,5 +1,6 @@
 package io.ratiskv.server.live;
 
+import io.ratiskv.protocol.HashRequest;
 import io.ratiskv.protocol.HashResponse;
 import io.ratiskv.protocol.IdentifyResponse;
 import io.ratiskv.protocol.KnownCommit;
@@ -9,6 +10,7 @@ import io.ratiskv.server.apply.ReplicatedState;
 import io.ratiskv.server.apply.StateStatistics;
 import io.ratiskv.server.apply.StateSummary;
 import io.ratiskv.server.compaction.SpaceMonitor;
+import io.ratiskv.server.compare.MemberComparison;
 import io.ratiskv.server.consensus.FailoverState;
 import io.ratiskv.server.consensus.Leadership.Peer;
 import io.ratiskv.server.consensus.LogStatus;
@@ -41,6 +43,7 @@ public final class MemberFacts implements MemberAdmin {
     private final int logFormatMax;
     private final AccessCheck access;
     private final Supplier<CompletableFuture<StatusResponse>> figures;
+    private final MemberComparison comparison;
     private final long startNanos = System.nanoTime();
 
     /**
@@ -57,7 +60,8 @@ public final class MemberFacts implements MemberAdmin {
             IntSupplier watches,
             int logFormatMax,
             AccessCheck access,
-            Supplier<CompletableFuture<StatusResponse>> figures) {
+            Supplier<CompletableFuture<StatusResponse>> figures,
+            MemberComparison comparison) {
         this.clusterId = clusterId;
         this.self = self;
         this.member = member;
@@ -68,6 +72,7 @@ public final class MemberFacts implements MemberAdmin {
         this.logFormatMax = logFormatMax;
         this.access = access;
         this.figures = figures;
+        this.comparison = comparison;
     }
 
     @Override
@@ -88,17 +93,28 @@ public final class MemberFacts implements MemberAdmin {
     }
 
     @Override
-    public CompletableFuture<HashResponse> hash() {
+    public CompletableFuture<HashResponse> hash(HashRequest request) {
         return CompletableFuture.supplyAsync(
-                () -> {
-                    StateSummary summary = member.state().get().summary();
-                    return HashResponse.newBuilder()
-                            .setAppliedIndex(summary.applied().index())
-                            .setRevision(summary.revision())
-                            .setHash(summary.stateHash())
-                            .build();
-                },
+                () -> request.hasComparison()
+                        ? HashResponse.newBuilder()
+                                .setComparison(comparison.respond(request.getComparison()))
+                                .build()
+                        : newestHash(),
                 reads);
+    }
+
+    private HashResponse newestHash() {
+        StateSummary summary = member.state()
+                .get()
+                .marks()
+                .newest()
+                .orElseThrow(() -> new NotAppendedException(
+                        NotAppendedException.Reason.UNAVAILABLE, "this member is completing an entry after a restart"));
+        return HashResponse.newBuilder()
+                .setAppliedIndex(summary.applied().index())
+                .setRevision(summary.revision())
+                .setHash(summary.stateHash())
+                .build();
     }
 
     @Override
@@ -175,6 +191,7 @@ public final class MemberFacts implements MemberAdmin {
                 .setUptimeMs((System.nanoTime() - startNanos) / 1_000_000);
         member.group().configuration().members().forEach(m -> status.addMembers(m.toMessage()));
         status.addAllAlarms(space.alarms()).setSpace(space.message());
+        status.addAllDifferences(comparison.differences());
         try {
             describeState(status, member.state().get());
         } catch (NotAppendedException e) {

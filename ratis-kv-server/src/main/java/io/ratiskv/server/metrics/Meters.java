@@ -63,6 +63,15 @@ final class Meters {
         return levels;
     }
 
+    /** One gauge for each member of the cluster. */
+    GaugesByPeer gaugesByPeer(String subsystem, String what, Unit unit, String help) {
+        Metric metric = new Metric(name(subsystem, what, unit), Metric.Kind.GAUGE, List.of(GaugesByPeer.LABEL), help);
+        declare(metric);
+        GaugesByPeer gauges = new GaugesByPeer(metric);
+        registry.getPrometheusRegistry().register(gauges);
+        return gauges;
+    }
+
     /** Creates a counter whose value is maintained elsewhere. */
     SampledCounter sampledCount(String subsystem, String what, Unit unit, String help) {
         String name = name(subsystem, what, unit);

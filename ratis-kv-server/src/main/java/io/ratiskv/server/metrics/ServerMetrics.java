@@ -30,6 +30,7 @@ public final class ServerMetrics implements AutoCloseable {
     public final QuotaMetrics quota = new QuotaMetrics(meters);
     public final TransactionMetrics transaction = new TransactionMetrics(meters);
     public final StorageMetrics storage = new StorageMetrics(meters);
+    public final CompareMetrics compare = new CompareMetrics(meters);
     public final BackupMetrics backup = new BackupMetrics(meters);
     public final CertificateMetrics certificate = new CertificateMetrics(meters);
     public final AuditMetrics audit = new AuditMetrics(meters);

@@ -1,7 +1,10 @@
 package io.ratiskv.server.peer;
 
+import io.ratiskv.protocol.ComparisonRequest;
 import io.ratiskv.protocol.Error;
 import io.ratiskv.protocol.ErrorCode;
+import io.ratiskv.protocol.HashRequest;
+import io.ratiskv.protocol.HashResponse;
 import io.ratiskv.protocol.IdentifyRequest;
 import io.ratiskv.protocol.IdentifyResponse;
 import io.ratiskv.protocol.MembershipRequest;
@@ -162,6 +165,17 @@ public final class MemberConnections implements TermProbe, AddressProbe, AutoClo
     public CompletableFuture<StatusResponse> statusOf(Peer peer) {
         return ask(peer, Request.newBuilder().setStatus(StatusRequest.getDefaultInstance()))
                 .thenApply(answer -> status(peer, answer));
+    }
+
+    /** Asks a member for its part in the continuous comparison. An older release responds with its state hash. */
+    public CompletableFuture<HashResponse> compare(Peer peer, ComparisonRequest request) {
+        return ask(peer, Request.newBuilder().setHash(HashRequest.newBuilder().setComparison(request)))
+                .thenApply(answer -> {
+                    if (!answer.hasHash()) {
+                        throw new MemberUnavailableException(peer, "answered " + describe(answer));
+                    }
+                    return answer.getHash();
+                });
     }
 
     @Override

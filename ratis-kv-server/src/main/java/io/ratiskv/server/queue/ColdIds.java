@@ -13,7 +13,7 @@ final class ColdIds {
     private static final byte[] COUNT = {ColdRows.MESSAGE_ID, 'c'};
 
     /** Queue, digest: the deadline. Only looked up, so never cached. */
-    private static final Range BY_KEY = new Range(new byte[] {ColdRows.MESSAGE_ID, 'k'}, 0);
+    static final Range BY_KEY = new Range(new byte[] {ColdRows.MESSAGE_ID, 'k'}, 0);
 
     /** Deadline, queue, digest. The digest's sign bits are inverted, so that the rows sort as {@link KnownIds.Key} does. */
     private static final Range BY_TIME = new Range(new byte[] {ColdRows.MESSAGE_ID, 't'}, ColdRows.PAGE_ROWS);

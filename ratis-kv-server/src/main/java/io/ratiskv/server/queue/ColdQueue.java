@@ -21,6 +21,9 @@ final class ColdQueue {
     /** Many groups are read at the same time, and they share the cache. */
     private static final int GROUP_PAGE_ROWS = 16;
 
+    /** In the row of a message, its tier and whether it has a failure reason precede the row that it has in memory. */
+    static final int PLACE_AT = 2;
+
     // Positions in the row of totals.
     private static final int MESSAGES = 0;
     private static final int BLOCKED = 1;
@@ -97,7 +100,7 @@ final class ColdQueue {
     /** Writes the rows of a message whose tier is set. */
     void add(QueuedMessage message) {
         byte[] place = QueueRows.place(message, "");
-        byte[] row = ByteBuffer.allocate(place.length + 2)
+        byte[] row = ByteBuffer.allocate(PLACE_AT + place.length)
                 .put(message.tier)
                 .put((byte) (message.hasReason ? 1 : 0))
                 .put(place)
@@ -170,10 +173,14 @@ final class ColdQueue {
     }
 
     private QueuedMessage decode(long id, byte[] row) {
-        QueuedMessage message = QueueLoader.waitingMessage(queue, id, row, 2);
+        QueuedMessage message = QueueLoader.waitingMessage(queue, id, row, PLACE_AT);
         message.tier = row[0];
-        message.hasReason = row[1] != 0;
+        message.hasReason = hasReason(row);
         return message;
+    }
+
+    static boolean hasReason(byte[] row) {
+        return row[1] != 0;
     }
 
     /** The messages from this id on, ascending. Invalid after the next change. */

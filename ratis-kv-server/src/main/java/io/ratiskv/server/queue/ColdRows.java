@@ -99,7 +99,7 @@ final class ColdRows {
         }
 
         /** The least key after the range. */
-        private byte[] end() {
+        byte[] end() {
             int last = prefix.length - 1;
             while (prefix[last] == (byte) 0xFF) {
                 last--;

@@ -75,10 +75,21 @@ final class QueueLoader {
     static String reasonIn(byte[] place) {
         DataInputStream row = stream(place);
         try {
+            row.skipNBytes(reasonOffset(place));
+            return row.readUTF();
+        } catch (IOException e) {
+            throw QueueRows.corrupt("half a row");
+        }
+    }
+
+    /** Where the failure reason begins in a message's row. */
+    static int reasonOffset(byte[] place) {
+        DataInputStream row = stream(place);
+        try {
             row.skipNBytes(2 * Long.BYTES);
             row.skipNBytes(row.readUnsignedShort() + 2L + Integer.BYTES);
             row.skipNBytes(row.readUnsignedShort() + (long) AFTER_GROUP_BYTES);
-            return row.readUTF();
+            return place.length - row.available();
         } catch (IOException e) {
             throw QueueRows.corrupt("half a row");
         }

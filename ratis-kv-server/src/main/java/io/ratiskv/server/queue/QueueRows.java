@@ -145,7 +145,7 @@ final class QueueRows {
         delete(key(id.key()));
     }
 
-    private static byte[] key(KnownIds.Key id) {
+    static byte[] key(KnownIds.Key id) {
         return id.text().isEmpty()
                 ? ByteBuffer.allocate(NAME_AT + 1 + 2 * Long.BYTES)
                         .put(KeyLayout.row(KNOWN_ID, id.queue()))
@@ -337,6 +337,17 @@ final class QueueRows {
             if (hasSender) {
                 row.writeLong(message.sender);
             }
+        });
+    }
+
+    /** Replaces the empty failure reason in a message's row. */
+    static byte[] withReason(byte[] place, String reason) {
+        int at = QueueLoader.reasonOffset(place);
+        int rest = at + Short.BYTES;
+        return encoded(row -> {
+            row.write(place, 0, at);
+            row.writeUTF(reason);
+            row.write(place, rest, place.length - rest);
         });
     }
 

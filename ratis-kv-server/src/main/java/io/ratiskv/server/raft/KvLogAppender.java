@@ -62,7 +62,8 @@ import org.slf4j.LoggerFactory;
  * <p><b>Useless snapshot transfers.</b> The files that a follower needs during and after a transfer are retained; see
  * {@link CatchUpRetention}. No snapshot is sent before the follower has responded to a heartbeat: Ratis 3.3.0 starts a
  * transfer to a follower that is down and waits 24 s for it, even if it restarts in the meantime. Nor is one
- * sent before its files are verified; see {@link TransferGate}.
+ * sent before its files are verified; see {@link TransferGate}. Nor while the members differ; see
+ * {@link SnapshotConsent}.
  *
  * <p><b>Repeated transfers.</b> Ratis 3.3.0 sends every file of a snapshot in every transfer. The follower is therefore
  * asked first which tables it has, and these are omitted; see {@link TableInquiry}.
@@ -78,6 +79,7 @@ class KvLogAppender extends GrpcLogAppender {
 
     private final TimeDuration stagingTimeout;
     private final SnapshotVerifier verifier;
+    private final SnapshotConsent consent;
     private final @Nullable TableInquiry inquiry;
     private final TransferGate gate = new TransferGate(this::prepare);
     private final EntriesToSend toSend;
@@ -107,6 +109,8 @@ class KvLogAppender extends GrpcLogAppender {
         this.known = new KnownFollower(follower);
         this.claim = ((KvStateMachine) server.getStateMachine()).retention().claim(known);
         this.verifier = ((KvStateMachine) server.getStateMachine()).verifier();
+        this.consent = ((KvStateMachine) server.getStateMachine())
+                .snapshotConsent(follower.getId().toString());
         this.inquiry = inquiry;
     }
 
@@ -172,6 +176,10 @@ class KvLogAppender extends GrpcLogAppender {
             abandonPreparation();
             return null;
         }
+        if (!consent.isGiven()) {
+            withhold();
+            return null;
+        }
         SnapshotArchive.Stored snapshot = choose();
         if (snapshot == null) {
             return null;
@@ -201,6 +209,22 @@ class KvLogAppender extends GrpcLogAppender {
     private SnapshotArchive.@Nullable Stored choose() {
         SnapshotArchive.Stored held = preparations > 1 ? claim.held() : null;
         return held != null ? held : claim.begin();
+    }
+
+    /** Sends only a heartbeat in this round, and pauses, because the follower's response begins the next one. */
+    private void withhold() {
+        asksFirst = true;
+        abandonPreparation();
+        claim.end();
+        try {
+            Thread.sleep(waitMillis());
+        } catch (InterruptedException stopped) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private long waitMillis() {
+        return Math.max(VERIFY_WAIT_MILLIS_MIN, Math.min(VERIFY_WAIT_MILLIS_MAX, getHeartbeatWaitTimeMs()));
     }
 
     private static long bytesOf(SnapshotInfo snapshot) {
@@ -256,6 +280,10 @@ class KvLogAppender extends GrpcLogAppender {
 
             @Override
             public InstallSnapshotRequestProto next() {
+                if (!consent.isGiven()) {
+                    // Ratis abandons the transfer.
+                    throw new IllegalStateException("the members were found to differ during the transfer");
+                }
                 InstallSnapshotRequestProto chunk = remaining.next();
                 lastChunkSent = chunk.getSnapshotChunk().getDone();
                 return resumed ? ResumedTransfer.mark(chunk) : chunk;
@@ -264,8 +292,7 @@ class KvLogAppender extends GrpcLogAppender {
     }
 
     private boolean isPrepared(SnapshotArchive.Stored snapshot) {
-        long waitMillis = Math.max(VERIFY_WAIT_MILLIS_MIN, Math.min(VERIFY_WAIT_MILLIS_MAX, getHeartbeatWaitTimeMs()));
-        TransferGate.Verdict verdict = gate.await(snapshot, waitMillis);
+        TransferGate.Verdict verdict = gate.await(snapshot, waitMillis());
         if (verdict == TransferGate.Verdict.UNUSABLE) {
             claim.end();
             try {

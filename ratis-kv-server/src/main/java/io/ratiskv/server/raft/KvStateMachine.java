@@ -28,9 +28,11 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
 import org.apache.ratis.protocol.Message;
@@ -94,6 +96,7 @@ final class KvStateMachine extends BaseStateMachine implements ElectionFence.Own
     private volatile SnapshotArchive.@Nullable Stored replaceable;
     private volatile @Nullable LeadershipTransfer transfer;
     private volatile long installedIndex = -1;
+    private volatile Function<String, Optional<String>> snapshotObjection = follower -> Optional.empty();
 
     KvStateMachine(
             SnapshotArchive archive,
@@ -440,6 +443,14 @@ final class KvStateMachine extends BaseStateMachine implements ElectionFence.Own
     /** Whether the snapshot is damaged, and a new one would not be. */
     boolean mustReplace(SnapshotArchive.@Nullable Stored snapshot) {
         return snapshot != null && snapshot.equals(replaceable);
+    }
+
+    void withholdsSnapshotsIf(Function<String, Optional<String>> objection) {
+        snapshotObjection = objection;
+    }
+
+    SnapshotConsent snapshotConsent(String follower) {
+        return new SnapshotConsent(follower, id -> snapshotObjection.apply(id));
     }
 
     void transfersLeadershipWith(LeadershipTransfer with) {

@@ -33,7 +33,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import org.apache.ratis.proto.RaftProtos.CommitInfoProto;
@@ -41,6 +43,7 @@ import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
 import org.apache.ratis.proto.RaftProtos.ServerRpcProto;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.util.LifeCycle;
 
 /** Runs this member's Raft server: builds Ratis with our settings, starts it, monitors it and stops it. */
@@ -195,6 +198,17 @@ public final class RatisMember implements AutoCloseable {
 
     public SnapshotTaker snapshots() {
         return snapshots;
+    }
+
+    /** @param objection returns why this leader must not send a snapshot to the member with a Raft id; must not block */
+    public void withholdsSnapshotsIf(Function<String, Optional<String>> objection) {
+        ((KvStateMachine) division.getStateMachine()).withholdsSnapshotsIf(objection);
+    }
+
+    /** The term of an entry in this member's log; 0 if it is not there. */
+    public long termInLog(long index) {
+        TermIndex entry = running() ? division.getRaftLog().getTermIndex(index) : null;
+        return entry == null ? 0 : entry.getTerm();
     }
 
     /** Whether this member participates in the group. Only then may it report its term. */

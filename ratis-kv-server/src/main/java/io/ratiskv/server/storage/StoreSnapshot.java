@@ -28,6 +28,17 @@ public final class StoreSnapshot implements StoreReader, AutoCloseable {
         return store.cursor(family, options, from, to);
     }
 
+    /** Keeps what is read from now on from evicting other readers' data from the cache. Returns this snapshot. */
+    public StoreSnapshot bypassingCache() {
+        store.enter();
+        try {
+            options.setFillCache(false);
+            return this;
+        } finally {
+            store.exit();
+        }
+    }
+
     @Override
     public void close() {
         readers.close(snapshot, options);

@@ -1,5 +1,6 @@
 package io.ratiskv.server.transport;
 
+import io.ratiskv.protocol.HashRequest;
 import io.ratiskv.protocol.HashResponse;
 import io.ratiskv.protocol.IdentifyResponse;
 import io.ratiskv.protocol.SnapshotResponse;
@@ -21,7 +22,7 @@ public interface MemberAdmin {
     /** Like {@link #status}, and also with the metrics and the failed readiness checks. */
     CompletableFuture<StatusResponse> figures();
 
-    CompletableFuture<HashResponse> hash();
+    CompletableFuture<HashResponse> hash(HashRequest request);
 
     /** Returns the permission check. */
     AccessCheck access();

@@ -42,7 +42,7 @@ final class MemberRequests {
             case TERM -> term(request.getTerm(), reply);
             case READ_INDEX -> readIndex(reply);
             case STATUS -> status(request, deadlineNanos, reply);
-            case HASH -> answer(services.admin().hash(), reply, Response.Builder::setHash);
+            case HASH -> answer(services.admin().hash(request.getHash()), reply, Response.Builder::setHash);
             case SNAPSHOT -> answer(services.admin().snapshot(), reply, Response.Builder::setSnapshot);
             case IDENTIFY -> answer(services.admin().identify(), reply, Response.Builder::setIdentify);
             case MEMBERSHIP ->

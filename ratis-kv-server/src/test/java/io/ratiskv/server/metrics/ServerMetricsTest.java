@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalDouble;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -54,6 +55,8 @@ class ServerMetricsTest {
                 .map(figure -> new QueueMetrics.Sample(figure, "orders", "", 1))
                 .toList());
         metrics.quota.from(() -> List.of(new QuotaMetrics.Sample("role a", "bytes", OptionalDouble.of(0.5), 1)));
+        List.of(metrics.compare.outvoted, metrics.compare.hashAge, metrics.compare.rowsAge)
+                .forEach(gauges -> gauges.from(() -> Map.of("n1", 0.0)));
         String page = metrics.scrape();
         assertThat(metrics.declared().stream()
                         .filter(metric -> !metric.name().startsWith("ratis_"))

@@ -1,5 +1,6 @@
 package io.ratiskv.server.transport;
 
+import io.ratiskv.protocol.HashRequest;
 import io.ratiskv.protocol.HashResponse;
 import io.ratiskv.protocol.IdentifyResponse;
 import io.ratiskv.protocol.SnapshotResponse;
@@ -189,7 +190,7 @@ public final class TestMember implements AutoCloseable {
         }
 
         @Override
-        public CompletableFuture<HashResponse> hash() {
+        public CompletableFuture<HashResponse> hash(HashRequest request) {
             return CompletableFuture.completedFuture(
                     HashResponse.newBuilder().setHash(77).build());
         }

@@ -1,12 +1,15 @@
 package io.ratiskv.cli.command.cluster;
 
+import io.ratiskv.cli.health.ComparisonFindings;
 import io.ratiskv.cli.health.MemberView;
 import io.ratiskv.cli.output.Format;
+import io.ratiskv.cli.output.Output;
 import io.ratiskv.cli.output.Row;
 import io.ratiskv.cli.session.ExitCode;
 import io.ratiskv.cli.session.Session;
 import io.ratiskv.client.KvClient;
 import io.ratiskv.client.KvException;
+import io.ratiskv.client.MemberDifference;
 import io.ratiskv.client.StateHash;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -22,8 +25,9 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "check",
-        description = "Checks that the members have identical state, by comparing their state hashes at the"
-                + " same log index. Exits with 1 if they differ.",
+        description =
+                "Checks that the members have identical state, by comparing their state hashes at the"
+                        + " same log index, and shows any difference that they have found in their logs or stored rows. Exits with 1 if they differ.",
         footerHeading = "%nExamples:%n",
         footer = {
             "  kvctl check                         all members that respond",
@@ -62,6 +66,9 @@ public final class CheckCommand implements Callable<Integer> {
                     .filter(member -> member.status().isPresent())
                     .toList();
             if (present.size() < 2) {
+                if (!MemberView.differences(members).isEmpty()) {
+                    return show(List.of(), MemberView.differences(members));
+                }
                 session.console().note("fewer than two members respond, so there is nothing to compare");
                 return ExitCode.UNAVAILABLE;
             }
@@ -81,8 +88,13 @@ public final class CheckCommand implements Callable<Integer> {
         while (true) {
             sample(db, present, samples);
             Optional<Long> common = commonIndex(present, samples);
+            // Members whose logs have forked may never reach a common index, but they find that out themselves.
+            List<MemberDifference> known = MemberView.differences(statuses(db, present));
             if (common.isPresent()) {
-                return show(common.get(), members.size(), samples);
+                return conclude(common.get(), members.size(), samples, known);
+            }
+            if (!known.isEmpty()) {
+                return show(List.of(), known);
             }
             if (System.nanoTime() > deadline) {
                 session.console()
@@ -93,6 +105,19 @@ public final class CheckCommand implements Callable<Integer> {
             }
             Thread.sleep(PAUSE.toMillis());
         }
+    }
+
+    /** Asks only these members, so that an unresponsive one does not delay every sample. */
+    private static List<MemberView> statuses(KvClient db, List<MemberView> present) {
+        return present.stream()
+                .map(member -> new MemberView(
+                        member.endpoint(),
+                        member.id(),
+                        Optional.of(db.admin().status(member.endpoint())),
+                        "",
+                        false,
+                        false))
+                .toList();
     }
 
     private static void sample(KvClient db, List<MemberView> present, Map<String, Map<Long, StateHash>> samples) {
@@ -124,7 +149,8 @@ public final class CheckCommand implements Callable<Integer> {
                 .max(Long::compare);
     }
 
-    private int show(long index, int asked, Map<String, Map<Long, StateHash>> samples) {
+    private int conclude(
+            long index, int asked, Map<String, Map<Long, StateHash>> samples, List<MemberDifference> known) {
         List<Row> rows = new ArrayList<>();
         List<Long> hashes = new ArrayList<>();
         samples.forEach((id, seen) -> {
@@ -136,17 +162,33 @@ public final class CheckCommand implements Callable<Integer> {
                     .number("revision", hash.revision())
                     .text("hash", HexFormat.of().toHexDigits(hash.hash())));
         });
+        if (!known.isEmpty()) {
+            return show(rows, known);
+        }
         boolean equal = hashes.stream().distinct().count() == 1;
         session.output(Format.TABLE).all("members", rows, new Row().flag("equal", equal));
         if (!equal) {
             session.console()
                     .note("THE MEMBERS DIFFER at index " + index
-                            + ": stop writing, keep their data directories, and report this as a bug");
+                            + ": keep their data directories, and see 'Members differ' in docs/operations.md");
             return ExitCode.NO;
         }
         session.console()
                 .note(rows.size() + " members are equal at index " + index
                         + (rows.size() < asked ? "; " + (asked - rows.size()) + " not checked" : ""));
         return ExitCode.OK;
+    }
+
+    /** Shows the differences that the members have found. */
+    private int show(List<Row> rows, List<MemberDifference> known) {
+        Output output = session.output(Format.TABLE);
+        if (!rows.isEmpty() || output.format() == Format.JSON) {
+            output.all("members", rows, new Row().flag("equal", false));
+        }
+        known.stream()
+                .map(ComparisonFindings::of)
+                .forEach(finding ->
+                        session.console().note("THE MEMBERS DIFFER: " + finding.what() + "; " + finding.advice()));
+        return ExitCode.NO;
     }
 }

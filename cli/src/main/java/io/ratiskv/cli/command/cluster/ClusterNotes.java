@@ -42,6 +42,7 @@ final class ClusterNotes {
         }
         views.forEach(view -> view.status()
                 .ifPresent(status -> status.alarms().forEach(alarm -> notes.add(view.id() + ": " + alarm))));
+        MemberView.differences(views).forEach(known -> notes.add(known.description() + "; run 'kvctl doctor'"));
         if (views.stream().allMatch(view -> view.status().isEmpty())) {
             notes.add(noResponse());
         } else if (MemberView.leader(views).isEmpty()) {

@@ -27,7 +27,7 @@ import picocli.CommandLine.Mixin;
 @Command(
         name = "doctor",
         description = "Diagnoses the cluster and recommends a fix for each problem: unresponsive members, no"
-                + " leader, full or slow disks, clock skew, mixed versions, unsuitable settings, and"
+                + " leader, members that differ, full or slow disks, clock skew, mixed versions, unsuitable settings, and"
                 + " transactions, sagas, outboxes or table sync jobs that need an operator. Exits with 1 if a finding"
                 + " requires action.",
         footerHeading = "%nExamples:%n",
