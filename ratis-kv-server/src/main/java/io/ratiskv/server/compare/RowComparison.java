@@ -8,6 +8,7 @@ import io.ratiskv.protocol.RowDigestRequest;
 import io.ratiskv.server.apply.ComparableRows;
 import io.ratiskv.server.compare.Findings.Pass;
 import io.ratiskv.server.config.CompareConfig;
+import io.ratiskv.server.consensus.MemberId;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -218,7 +219,10 @@ final class RowComparison {
                         : new Pass(next, pass.revisionMax(), pass.sinceNanos(), members));
         if (ends && members.size() > 1) {
             findings.rowsCompared(members);
-            LOG.debug("Compared all rows of {} in {}.", members, since(pass.sinceNanos()));
+            LOG.info(
+                    "Completed the comparison of all rows of {} in {} s.",
+                    members.stream().map(MemberId::nameOf).toList(),
+                    since(pass.sinceNanos()).toSeconds());
         }
     }
 
