@@ -79,14 +79,14 @@ public final class ComparableRows implements AutoCloseable {
         return new Digest(digester.hash.value(), END);
     }
 
-    private void visit(Section section, byte[] from, long revisionMax, BiPredicate<byte[], byte[]> visitor) {
+    private void visit(Section section, byte[] from, long revisionMax, Digester visitor) {
         ComparableKeyRows keys = new ComparableKeyRows(store);
         ComparableQueueRows queues = new ComparableQueueRows(store);
         switch (section) {
             case COUNTERS -> {
                 byte[] applied = store.get(Family.META, Applied.ROW);
                 if (from.length == 0 && applied != null) {
-                    visitor.test(applied, keys.counters());
+                    visitor.add(applied, keys.counters());
                 }
             }
             case TABLES -> queues.untiered(from, visitor);
@@ -113,12 +113,16 @@ public final class ComparableRows implements AutoCloseable {
             this.bytesLeft = Math.max(1, bytesMax);
         }
 
-        @Override
-        public boolean test(byte[] key, byte[] row) {
+        void add(byte[] key, byte[] row) {
             hash.add(key);
             hash.add(row);
             lastKey = key;
             bytesLeft -= (long) key.length + row.length + ROW_OVERHEAD_BYTES;
+        }
+
+        @Override
+        public boolean test(byte[] key, byte[] row) {
+            add(key, row);
             return bytesLeft > 0;
         }
     }

@@ -221,7 +221,7 @@ final class RowComparison {
             findings.rowsCompared(members);
             LOG.info(
                     "Completed the comparison of all rows of {} in {} s.",
-                    members.stream().map(MemberId::nameOf).toList(),
+                    members.stream().map(id -> MemberId.parse(id).name()).toList(),
                     since(pass.sinceNanos()).toSeconds());
         }
     }

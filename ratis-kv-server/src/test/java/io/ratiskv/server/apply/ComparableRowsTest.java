@@ -59,7 +59,7 @@ class ComparableRowsTest {
                     plain.restoreFromBackup();
                     busy.restoreFromBackup();
                 }
-                long sliceBytes = events.nextInt(10) == 0 ? 1 + events.nextInt(500) : ALL;
+                long sliceBytes = events.nextInt(10) == 0 ? 1L + events.nextInt(500) : ALL;
                 assertThat(digests(busy, sliceBytes)).as("entry %d", i).isEqualTo(digests(plain, sliceBytes));
             }
         }
