@@ -25,7 +25,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -51,6 +50,8 @@ public final class KvServerMain {
     private static final int BAD_CONFIGURATION = 2;
     private static final int NO_PORT = 3;
     private static final int BAD_DATA_DIRECTORY = 4;
+
+    private static final ProcessExit EXIT = new ProcessExit(Runtime.getRuntime()::halt, ProcessExit.LOG_TIMEOUT);
 
     private KvServerMain() {}
 
@@ -120,14 +121,14 @@ public final class KvServerMain {
             fail(NO_PORT, e.getMessage(), null);
             return;
         } catch (IOException | RuntimeException | Error e) {
-            fail(FAULT, "The member could not start", e);
+            fail(FAULT, "The member could not start: " + e.getMessage(), e);
             return;
         }
         OrderlyStop stop = new OrderlyStop(
                 server::close,
                 () -> classes.flatMap(KvServerMain::make).ifPresent(LOG::info),
                 OrderlyStop.WITHIN,
-                Runtime.getRuntime()::halt);
+                code -> EXIT.exit(code, () -> {}));
         Runtime.getRuntime().addShutdownHook(new Thread(stop, "shutdown"));
         new CountDownLatch(1).await(); // The shutdown hook terminates the process.
     }
@@ -144,27 +145,26 @@ public final class KvServerMain {
     }
 
     private static void fail(int exitCode, @Nullable String sentence, @Nullable Throwable cause) {
-        LOG.error("{}", sentence, cause);
         // When Ratis fails to start, it leaves threads behind that would keep the process alive.
-        Runtime.getRuntime().halt(exitCode);
+        EXIT.exit(exitCode, () -> {
+            try {
+                LOG.error("{}", sentence, cause);
+            } catch (RuntimeException | Error cannotLog) {
+                System.err.println(sentence); // Needs almost no memory.
+            }
+        });
     }
 
     /** Logs the first fatal fault and halts immediately, because nothing may be written or sent after it. */
     private static final class HaltOnFault implements FatalFaultHandler {
-        private final AtomicBoolean logged = new AtomicBoolean();
-
         @Override
         public void halt(String sentence, @Nullable Throwable cause) {
-            if (logged.compareAndSet(false, true)) {
-                LOG.error("{}", sentence, cause);
-            }
-            Runtime.getRuntime().halt(FAULT);
+            fail(FAULT, sentence, cause);
         }
 
         @Override
         public void left(String sentence) {
-            LOG.info("{}", sentence);
-            Runtime.getRuntime().halt(LEFT);
+            EXIT.exit(LEFT, () -> LOG.info("{}", sentence));
         }
     }
 }
