@@ -9,7 +9,6 @@ import io.ratiskv.server.membership.Formation;
 import io.ratiskv.server.membership.Formation.Decision;
 import io.ratiskv.server.membership.GroupMember;
 import io.ratiskv.server.membership.MembershipParts;
-import io.ratiskv.server.membership.StaleDiskCheck;
 import io.ratiskv.server.raft.disk.DataDirectory;
 import io.ratiskv.server.raft.disk.MemberAddresses;
 import io.ratiskv.server.raft.disk.StoredAddresses;
@@ -31,12 +30,9 @@ final class GroupJoin {
 
     private final ServerConfig config;
     private final DataDirectory directory;
-    private final AddressProbe others;
     private final MembershipParts parts;
     private final int logFormatMax;
-    private final StaleDiskCheck staleDiskCheck;
-    // Replaced before formation starts if the disk turns out to be stale.
-    private volatile Formation formation;
+    private final Formation formation;
 
     /** @param logFormatMax the newest log format that this member supports */
     GroupJoin(
@@ -47,15 +43,9 @@ final class GroupJoin {
             int logFormatMax) {
         this.config = config;
         this.directory = directory;
-        this.others = others;
         this.parts = parts;
         this.logFormatMax = logFormatMax;
-        this.formation = formation();
-        this.staleDiskCheck = new StaleDiskCheck(others, endpoints());
-    }
-
-    private Formation formation() {
-        return new Formation(self(), peers(), directory.origin(), others, LOG::info);
+        this.formation = new Formation(self(), peers(), directory.origin(), others, LOG::info);
     }
 
     /** Returns this member with its advertised addresses, if they are configured. */
@@ -72,31 +62,11 @@ final class GroupJoin {
                 .toList();
     }
 
-    /**
-     * Asks the other members whether this member has acknowledged more than its disk contains, and if so starts a new
-     * incarnation. Blocks until they respond or time out.
-     */
-    void recollect() throws IOException {
+    /** Members that have moved one at a time are replaced through the cluster; a majority that has moved cannot be. */
+    void warnIfMoved() throws IOException {
         if (!directory.begun()) {
             return;
         }
-        warnIfMoved();
-        Optional<String> contradiction = staleDiskCheck.contradiction(directory.memberId(), directory.logEnd());
-        if (contradiction.isPresent()) {
-            LOG.warn(
-                    "The disk of {} in {} is older than what this member has acknowledged: {}. The data is not"
-                            + " used. This member starts over as if it had lost its disk, and receives the data from"
-                            + " the other members.",
-                    directory.memberId(),
-                    directory.root(),
-                    contradiction.get());
-            directory.startNewIncarnation();
-            formation = formation();
-        }
-    }
-
-    /** Members that have moved one at a time are replaced through the cluster; a majority that has moved cannot be. */
-    private void warnIfMoved() throws IOException {
         List<MemberAddresses> stored = StoredAddresses.read(directory.root());
         List<String> differences = stored.stream()
                 .flatMap(member -> config.cluster().member(member.id()).stream()

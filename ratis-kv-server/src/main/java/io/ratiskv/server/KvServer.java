@@ -27,8 +27,8 @@ import io.ratiskv.server.monitoring.QueueGauges;
 import io.ratiskv.server.monitoring.QuotaGauges;
 import io.ratiskv.server.monitoring.TransactionGauges;
 import io.ratiskv.server.peer.MemberConnections;
+import io.ratiskv.server.raft.EarlierData;
 import io.ratiskv.server.raft.RatisMember;
-import io.ratiskv.server.raft.disk.DataDirectory;
 import io.ratiskv.server.raft.disk.DataDirectoryException;
 import io.ratiskv.server.raft.disk.LogWrites;
 import io.ratiskv.server.raft.disk.UnarchivedLog;
@@ -82,7 +82,7 @@ public final class KvServer implements AutoCloseable {
         try {
             server.open(parts, faults);
             return server;
-        } catch (IOException | RuntimeException | Error e) {
+        } catch (IOException | InterruptedException | RuntimeException | Error e) {
             try {
                 server.close();
             } catch (IOException notClean) {
@@ -92,7 +92,7 @@ public final class KvServer implements AutoCloseable {
         }
     }
 
-    private void open(ServerParts parts, FatalFaultHandler givenFaults) throws IOException {
+    private void open(ServerParts parts, FatalFaultHandler givenFaults) throws IOException, InterruptedException {
         MemberMonitoring monitoring = MemberMonitoring.of(config);
         stops.push(monitoring.metrics()::close);
         FatalFaultHandler faults = monitoring.observing(givenFaults);
@@ -123,6 +123,7 @@ public final class KvServer implements AutoCloseable {
         preGroup.monitoring().gauges().of(preGroup.frontEnd());
         preGroup.monitoring().health().started();
         admit(preGroup, on.member(), timer);
+        reviewDisk(on);
     }
 
     private void trackMemberHosts(CoreServices on) {
@@ -282,17 +283,19 @@ public final class KvServer implements AutoCloseable {
                 self.raftAddress().isEmpty() ? null : self,
                 preGroup.join().endpoints(),
                 preGroup.peers(),
-                () -> forget(preGroup.directory()),
                 LOG::info);
         PeriodicTask.every(timer, ADMISSION_CHECK_MILLIS, "admission", admission::look);
     }
 
-    private static void forget(DataDirectory directory) {
-        try {
-            directory.forgetEarlierIncarnation();
-        } catch (IOException e) {
-            LOG.warn("Could not delete the data of an earlier incarnation of this member in {}", directory.root(), e);
-        }
+    private static void reviewDisk(CoreServices on) throws IOException {
+        DiskReview review = on.preGroup().review();
+        PeriodicTask.every(
+                on.timer(),
+                DiskReview.ASK_INTERVAL_MILLIS,
+                "ask whether this disk is current",
+                () -> review.askAgain(on.member(), on.faults()));
+        EarlierData earlier = new EarlierData(on.preGroup().directory(), on.member());
+        PeriodicTask.every(on.timer(), ADMISSION_CHECK_MILLIS, "review the earlier data", earlier::review);
     }
 
     private void startHousekeeping(CoreServices on, WriteServices writing) {

@@ -32,6 +32,7 @@ record PreGroupServices(
         DataDirectory directory,
         MemberConnections peers,
         LogTimeBound logTime,
+        DiskReview review,
         GroupJoin join,
         FrontEnd frontEnd,
         MemberMonitoring monitoring,
@@ -47,7 +48,7 @@ record PreGroupServices(
     }
 
     /**
-     * Reads the certificates, locks the data directory and binds the ports.
+     * Reads the certificates, locks and reviews the data directory, and binds the ports.
      *
      * @throws io.ratiskv.protocol.tls.BadCertificatesException if the certificate files cannot be used
      * @throws io.ratiskv.server.raft.disk.DataDirectoryException if the data directory cannot be used
@@ -55,7 +56,7 @@ record PreGroupServices(
      */
     static PreGroupServices open(
             ServerConfig config, ServerParts parts, MemberMonitoring monitoring, LogTimeRelay ownLogTime, Stops stops)
-            throws IOException {
+            throws IOException, InterruptedException {
         Security security = Security.open(config, stops);
         ChannelTls tls = security == null ? null : security.channels();
         if (security != null) {
@@ -79,9 +80,11 @@ record PreGroupServices(
         stops.push(loops::close);
         LogTimeBound logTime = new LogTimeBound(ownLogTime, System::nanoTime);
         MemberConnections peers = connections(config, loops, logTime, tls, stops);
+        DiskReview review = new DiskReview(config, directory, peers, DiskReview.MAJORITY_TIMEOUT);
+        review.beforeRaft();
         GroupJoin join = new GroupJoin(
                 config, directory, peers, parts.membership(), parts.formats().newest());
-        join.recollect();
+        join.warnIfMoved();
         FrontEnd frontEnd = preGroupEndpoint(config, loops, directory, join, monitoring, tls);
         AuditLog audit =
                 AuditLog.open(Conversions.audit(config), directory.root().resolve("audit"));
@@ -89,7 +92,7 @@ record PreGroupServices(
         monitoring.metrics().audit.lostEvents.from(audit::lost);
         frontEnd.auditTo(audit);
         stops.push(frontEnd::close);
-        return new PreGroupServices(directory, peers, logTime, join, frontEnd, monitoring, console, security);
+        return new PreGroupServices(directory, peers, logTime, review, join, frontEnd, monitoring, console, security);
     }
 
     private static MemberConnections connections(

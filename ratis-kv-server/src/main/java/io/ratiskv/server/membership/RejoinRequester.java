@@ -22,7 +22,6 @@ public final class RejoinRequester {
     private final @Nullable GroupMember self;
     private final List<String> endpoints;
     private final AddressProbe others;
-    private final Runnable admitted;
     private final Consumer<String> note;
     private final AtomicBoolean asking = new AtomicBoolean();
     private boolean reported;
@@ -32,20 +31,17 @@ public final class RejoinRequester {
      * @param self this member with its advertised addresses; null if none are configured, in which case it can only be
      *     added
      * @param endpoints client addresses of members that may know the cluster
-     * @param admitted runs once, when this member is in the configuration
      */
     public RejoinRequester(
             Group group,
             @Nullable GroupMember self,
             List<String> endpoints,
             AddressProbe others,
-            Runnable admitted,
             Consumer<String> note) {
         this.group = group;
         this.self = self;
         this.endpoints = List.copyOf(endpoints);
         this.others = others;
-        this.admitted = admitted;
         this.note = note;
     }
 
@@ -57,7 +53,6 @@ public final class RejoinRequester {
         if (group.configuration().contains(group.self())) {
             reported = true;
             noteOnce("This member is in the cluster.");
-            admitted.run();
             return;
         }
         GroupMember who = self;

@@ -5,16 +5,23 @@ import static java.util.Objects.requireNonNull;
 import io.ratiskv.server.apply.ReplicatedState;
 import io.ratiskv.server.apply.UnknownFormatException;
 import io.ratiskv.server.command.CommandBatch;
+import io.ratiskv.server.command.LogPosition;
 import io.ratiskv.server.consensus.NotAppendedException;
+import io.ratiskv.server.raft.disk.CommitMark;
 import io.ratiskv.server.raft.disk.ConfigurationFile;
 import io.ratiskv.server.raft.disk.DataDirectoryException;
+import io.ratiskv.server.raft.disk.DiskFinding;
+import io.ratiskv.server.raft.disk.DurableFiles;
 import io.ratiskv.server.raft.disk.DurableNames;
 import io.ratiskv.server.raft.disk.KeptTables;
+import io.ratiskv.server.raft.disk.LogLoss;
 import io.ratiskv.server.raft.disk.LogSize;
 import io.ratiskv.server.raft.disk.LogStart;
 import io.ratiskv.server.raft.disk.SnapshotArchive;
 import io.ratiskv.server.raft.disk.SnapshotVerifier;
+import io.ratiskv.server.raft.disk.TermHistory;
 import io.ratiskv.server.raft.workaround.CatchUpRetention;
+import io.ratiskv.server.raft.workaround.CommitGuard;
 import io.ratiskv.server.raft.workaround.ElectionFence;
 import io.ratiskv.server.raft.workaround.ReplayStart;
 import io.ratiskv.server.raft.workaround.SnapshotInstall;
@@ -49,7 +56,6 @@ import org.apache.ratis.statemachine.StateMachineStorage;
 import org.apache.ratis.statemachine.TransactionContext;
 import org.apache.ratis.statemachine.impl.BaseStateMachine;
 import org.apache.ratis.util.LifeCycle;
-import org.apache.ratis.util.function.CheckedFunction;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -91,6 +97,8 @@ final class KvStateMachine extends BaseStateMachine implements ElectionFence.Own
     private volatile @Nullable ConfigurationFile configurationFile;
     private volatile @Nullable KeptTables keptTables;
     private volatile @Nullable ElectionFence electionFence;
+    private volatile @Nullable CommitGuard commitGuard;
+    private volatile TermIndex committedBeforeStart = TermIndex.INITIAL_VALUE;
     private volatile boolean removed;
     private volatile boolean storeIsDamaged;
     private volatile SnapshotArchive.@Nullable Stored replaceable;
@@ -123,27 +131,37 @@ final class KvStateMachine extends BaseStateMachine implements ElectionFence.Own
     @Override
     public void initialize(RaftServer server, RaftGroupId groupId, RaftStorage storage) throws IOException {
         super.initialize(server, groupId, storage);
-        archive.init(storage);
+        Path group = storage.getStorageDir().getRoot().toPath();
         Path log = storage.getStorageDir().getCurrentDir().toPath();
+        // Without its term file, Ratis would format the directory again, and delete a restored first snapshot.
+        DurableFiles.syncDirectory(log);
+        archive.init(storage);
         names = new DurableNames(log);
-        configurationFile =
-                new ConfigurationFile(storage.getStorageDir().getRoot().toPath());
-        keptTables = new KeptTables(storage.getStorageDir().getRoot().toPath());
+        configurationFile = new ConfigurationFile(group);
+        keptTables = new KeptTables(group);
         electionFence = new ElectionFence(server.getDivision(groupId), faults);
-        getLifeCycle().startAndTransition(() -> recover(log), IOException.class);
+        commitGuard = new CommitGuard(
+                server.getDivision(groupId), this::committed, evidence -> contradicted(group, evidence));
+        getLifeCycle().startAndTransition(() -> recover(group, log), IOException.class);
         verifier.start();
     }
 
-    private void recover(Path log) throws IOException {
-        try (StateLoader.Start start = loader.start(archive)) {
+    private void recover(Path group, Path log) throws IOException {
+        try (StateLoader.Start start = loader.start(archive, group)) {
             SnapshotArchive.Stored snapshot = start.snapshot();
             long replayFrom = snapshot == null ? 0 : snapshot.position().getIndex() + 1;
+            // OwnDisk has compared the same positions, but could not know whether the snapshot is usable.
+            Optional<String> loss = LogLoss.find(group, replayFrom - 1, start.storePosition());
+            if (loss.isPresent()) {
+                throw new IOException("this member has lost what it has acknowledged: " + loss.get());
+            }
+            committedBeforeStart = CommitMark.read(group);
             if (snapshot != null) {
                 LogStart.discardConflicting(log, snapshot.position());
             }
-            long logEnd = LogStart.finishChanges(log, replayFrom);
+            LogStart.finishChanges(log, replayFrom);
             LogStart.check(log, replayFrom);
-            load(snapshot, start.open(), applied -> applied.getIndex() <= logEnd && !LogStart.conflicts(log, applied));
+            load(snapshot, start.open());
             LogSize size = new LogSize(log);
             logBytesSinceSnapshot.set(
                     size.from(replayFrom) - size.from(getLastAppliedTermIndex().getIndex() + 1));
@@ -185,7 +203,7 @@ final class KvStateMachine extends BaseStateMachine implements ElectionFence.Own
                 throw new IOException("the snapshot just received is damaged or missing");
             }
             installedIndex = installed.position().getIndex();
-            load(installed, loader.rebuild(installed), applied -> false);
+            load(installed, loader.rebuild(installed));
             install.ends();
         } catch (DataDirectoryException notOurs) {
             faults.halt(String.valueOf(notOurs.getMessage()), null);
@@ -201,16 +219,9 @@ final class KvStateMachine extends BaseStateMachine implements ElectionFence.Own
         getLifeCycle().transition(LifeCycle.State.RUNNING);
     }
 
-    /** @param inLog whether the log on disk contains an entry */
-    private void load(
-            SnapshotArchive.@Nullable Stored snapshot,
-            ReplicatedState state,
-            CheckedFunction<TermIndex, Boolean, IOException> inLog)
-            throws IOException {
-        TermIndex applied =
-                TermIndex.valueOf(state.applied().term(), state.applied().index());
+    private void load(SnapshotArchive.@Nullable Stored snapshot, ReplicatedState state) {
         TermIndex start = replayStart.behind(
-                snapshot == null ? TermIndex.INITIAL_VALUE : snapshot.position(), applied, inLog.apply(applied));
+                snapshot == null ? TermIndex.INITIAL_VALUE : snapshot.position(), StateLoader.positionOf(state));
         setLastAppliedTermIndex(start);
         logBytesSinceSnapshot.set(0);
         live.set(state);
@@ -388,6 +399,40 @@ final class KvStateMachine extends BaseStateMachine implements ElectionFence.Own
     private void advance(ReplicatedState state, long term, long index) {
         updateLastAppliedTermIndex(term, index);
         appliedListener.applied(index, state.revision());
+    }
+
+    // ---- what is committed ------------------------------------------------------------------------------------
+
+    /** The newest entry that this member has applied, in this process or an earlier one. */
+    TermIndex committed() {
+        TermIndex applied = getLastAppliedTermIndex();
+        TermIndex before = committedBeforeStart;
+        return before.getIndex() > applied.getIndex() ? before : applied;
+    }
+
+    /** The terms of the entries up to an applied one. Only the thread that purges the log may call it. */
+    TermHistory termsUpTo(LogPosition last) throws IOException {
+        return snapshotTerms()
+                .upTo(TermIndex.valueOf(last.term(), last.index()), division().getRaftLog()::getTermIndex);
+    }
+
+    /** The terms of the entries that the newest snapshot replaces. */
+    TermHistory snapshotTerms() {
+        return TermHistory.of(archive.latest());
+    }
+
+    CommitGuard commitGuard() {
+        return requireNonNull(commitGuard);
+    }
+
+    private void contradicted(Path group, String evidence) {
+        IOException notRecorded = null;
+        try {
+            DiskFinding.CONTRADICTED.record(group, evidence);
+        } catch (IOException e) {
+            notRecorded = e;
+        }
+        faults.halt(OwnDisk.contradicted(group, evidence), notRecorded);
     }
 
     // ---- the log's disk ---------------------------------------------------------------------------------------

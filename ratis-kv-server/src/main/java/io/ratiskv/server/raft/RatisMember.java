@@ -45,6 +45,7 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.util.LifeCycle;
+import org.jspecify.annotations.Nullable;
 
 /** Runs this member's Raft server: builds Ratis with our settings, starts it, monitors it and stops it. */
 public final class RatisMember implements AutoCloseable {
@@ -56,6 +57,7 @@ public final class RatisMember implements AutoCloseable {
     private final RatisGroup group;
     private final DivisionWatchdog watchdog;
     private final LeadershipTransfer handOver;
+    private final CommitRecorder commits;
 
     private RatisMember(
             RaftServer server,
@@ -74,6 +76,7 @@ public final class RatisMember implements AutoCloseable {
         this.group = group;
         this.watchdog = watchdog;
         this.handOver = handOver;
+        this.commits = new CommitRecorder(machine(), division.getRaftStorage());
     }
 
     /**
@@ -154,6 +157,7 @@ public final class RatisMember implements AutoCloseable {
                             server, division, log::lastEntry, config.timeouts().electionMin()));
             machine.transfersLeadershipWith(member.handOver);
             snapshots.start();
+            member.commits.start();
             member.watchdog.start();
             return member;
         } catch (IOException | RuntimeException e) {
@@ -228,6 +232,20 @@ public final class RatisMember implements AutoCloseable {
                 .mapToLong(CommitInfoProto::getCommitIndex)
                 .max()
                 .orElse(-1);
+    }
+
+    /** The index of the last entry of the log or the newest snapshot; -1 if there is none. */
+    public long logEnd() {
+        return Math.max(
+                division.getRaftLog().getNextIndex() - 1, division.getRaftLog().getSnapshotIndex());
+    }
+
+    /** The entry that this member has applied at an index; null if its term is no longer known. */
+    @Nullable
+    TermIndex appliedEntry(long index) {
+        TermIndex inLog = division.getRaftLog().getTermIndex(index);
+        TermIndex entry = inLog != null ? inLog : machine().snapshotTerms().nearest(index);
+        return entry != null && entry.getIndex() == index ? entry : null;
     }
 
     /** The commit index of each member, by Raft id, as known here. */
@@ -320,6 +338,11 @@ public final class RatisMember implements AutoCloseable {
         CacheEviction.end(division);
         server.close();
         live.closeCurrent();
+        commits.close();
+    }
+
+    private KvStateMachine machine() {
+        return (KvStateMachine) division.getStateMachine();
     }
 
     RaftServer.Division division() {

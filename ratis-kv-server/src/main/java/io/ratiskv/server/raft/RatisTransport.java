@@ -33,7 +33,8 @@ public final class RatisTransport implements RpcType {
         RaftGuards guards = new RaftGuards(
                 server,
                 division -> machine(division).configurationFile(),
-                division -> machine(division).keptTables());
+                division -> machine(division).keptTables(),
+                division -> machine(division).commitGuard());
         return new PeerRequests(server, guards, new LogDisk(server)).guarded();
     }
 

@@ -288,7 +288,7 @@ public final class SnapshotTaker implements AutoCloseable {
         }
         try {
             StoreFiles.verifyTableList(checkpoint);
-            archive.publish(checkpoint, at.term(), at.index(), !beyondRepair);
+            archive.publish(checkpoint, at.term(), at.index(), machine.termsUpTo(at), !beyondRepair);
         } catch (DamagedFileException e) {
             state.damage().report(String.valueOf(e.getMessage()));
             if (beyondRepair) {

@@ -7,21 +7,26 @@ import io.ratiskv.server.apply.StateLimits;
 import io.ratiskv.server.command.LogFormats;
 import io.ratiskv.server.raft.disk.DataDirectoryException;
 import io.ratiskv.server.raft.disk.DurableFiles;
+import io.ratiskv.server.raft.disk.LogEnd;
+import io.ratiskv.server.raft.disk.LogStart;
 import io.ratiskv.server.raft.disk.SnapshotArchive;
 import io.ratiskv.server.raft.disk.SnapshotFile;
 import io.ratiskv.server.storage.StoreException;
+import io.ratiskv.server.storage.StoreFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
+import org.apache.ratis.server.protocol.TermIndex;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Opens the live store. If it is unusable, it is rebuilt from the newest snapshot, and the log is replayed from there.
+ * If instead that snapshot is unusable, it is replaced by a new one of the store.
  */
 final class StateLoader {
     private static final Logger LOG = LoggerFactory.getLogger(StateLoader.class);
@@ -53,6 +58,11 @@ final class StateLoader {
             return snapshot;
         }
 
+        /** The last entry of the live store if that is usable; otherwise {@link TermIndex#INITIAL_VALUE}. */
+        TermIndex storePosition() {
+            return usable == null ? TermIndex.INITIAL_VALUE : positionOf(usable);
+        }
+
         /** Returns a state that holds at least what the snapshot holds. An unusable store is deleted only now. */
         ReplicatedState open() throws IOException {
             ReplicatedState state = usable;
@@ -68,8 +78,12 @@ final class StateLoader {
         }
     }
 
-    /** Chooses the snapshot to start from. Its files are read only if the store must be rebuilt from them. */
-    Start start(SnapshotArchive archive) throws IOException {
+    /**
+     * Chooses the snapshot to start from. Its files are read only if the store must be rebuilt from them.
+     *
+     * @param group Ratis' directory of the group
+     */
+    Start start(SnapshotArchive archive, Path group) throws IOException {
         SnapshotArchive.Stored snapshot = archive.loadLatest();
         if (snapshot != null && archive.adoptedBeginning()) {
             // A promoted standby must serve at once. The first weekly pass, which is due, verifies these tables.
@@ -78,7 +92,13 @@ final class StateLoader {
         ReplicatedState state = openAsItIs();
         long needed = snapshot == null ? -1 : snapshot.position().getIndex();
         if (state != null && state.applied().index() >= needed) {
-            return new Start(snapshot, state);
+            try {
+                return new Start(
+                        replacesLostSnapshot(state, group, needed) ? snapshotOf(state, archive) : snapshot, state);
+            } catch (IOException | RuntimeException e) {
+                state.close();
+                throw e;
+            }
         }
         if (state != null) {
             LOG.info(
@@ -88,6 +108,43 @@ final class StateLoader {
             state.close();
         }
         return new Start(archive.loadVerified(), null);
+    }
+
+    /**
+     * Whether a snapshot is damaged or gone that the log depends on, while the store still contains its entries. A store
+     * that is ahead of both must not become a snapshot, which would hide that entries are lost.
+     */
+    private static boolean replacesLostSnapshot(ReplicatedState state, Path group, long snapshotIndex)
+            throws IOException {
+        long applied = state.applied().index();
+        if (applied <= snapshotIndex) {
+            return false;
+        }
+        Path log = group.resolve("current");
+        long first = LogStart.first(log).orElse(0);
+        boolean leadsToLog = first > snapshotIndex + 1 && first <= applied + 1;
+        if (applied == LogEnd.ofDamagedSnapshots(group)) {
+            return leadsToLog || LogEnd.ofSegments(log) < applied;
+        }
+        return leadsToLog && LogEnd.ofSegments(log) >= applied;
+    }
+
+    private static SnapshotArchive.@Nullable Stored snapshotOf(ReplicatedState state, SnapshotArchive archive)
+            throws IOException {
+        TermIndex at = positionOf(state);
+        LOG.warn(
+                "The newest snapshot is damaged or missing. Taking a new one from the store, which holds index {}."
+                        + " Check the disk.",
+                at.getIndex());
+        Path checkpoint = archive.temporary();
+        state.checkpoint(checkpoint);
+        StoreFiles.verifyTableList(checkpoint);
+        archive.publish(checkpoint, at.getTerm(), at.getIndex());
+        return archive.latest();
+    }
+
+    static TermIndex positionOf(ReplicatedState state) {
+        return TermIndex.valueOf(state.applied().term(), state.applied().index());
     }
 
     /** Replaces the live store with a verified snapshot, or with an empty store if there is none, and opens it. */

@@ -32,6 +32,9 @@
  * dropped</td></tr>
  * <tr><td>{@code raft-meta.conf} in a received snapshot</td><td>{@link ConfigurationFile}</td>
  * <td>{@link ReceivedSnapshots}</td><td>the snapshot replaces the log</td></tr>
+ * <tr><td>{@code committed}</td><td></td><td></td><td>nothing: {@link CommitMark} is a lower bound</td></tr>
+ * <tr><td>{@code outdated}, {@code contradicted}</td><td>{@link DiskFinding}</td><td>{@link DiskFinding}</td>
+ * <td>the member stops</td></tr>
  * <tr><td>{@code sm/snapshot.*}, taken here</td><td>{@code SnapshotManifests}, the manifest last</td>
  * <td>{@link SnapshotArchive}</td><td>older ones and the log that it covers are dropped</td></tr>
  * <tr><td>{@code tmp/}, then {@code sm/}: a received snapshot</td><td>{@link ReceivedSnapshots}</td>
@@ -48,7 +51,9 @@
 @NullMarked
 package io.ratiskv.server.raft;
 
+import io.ratiskv.server.raft.disk.CommitMark;
 import io.ratiskv.server.raft.disk.ConfigurationFile;
+import io.ratiskv.server.raft.disk.DiskFinding;
 import io.ratiskv.server.raft.disk.DurableNames;
 import io.ratiskv.server.raft.disk.KeptTables;
 import io.ratiskv.server.raft.disk.LogDurability;

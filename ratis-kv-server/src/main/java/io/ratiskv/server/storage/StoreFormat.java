@@ -14,7 +14,7 @@ public final class StoreFormat {
     /** What an empty store has, and the oldest that this build reads. */
     public static final int OLDEST = 2;
 
-    private static final byte[] ROW = "format".getBytes(StandardCharsets.US_ASCII);
+    static final byte[] ROW = "format".getBytes(StandardCharsets.US_ASCII);
     private static final byte[] BEGAN_ROW = "began".getBytes(StandardCharsets.US_ASCII);
 
     private StoreFormat() {}
@@ -51,7 +51,7 @@ public final class StoreFormat {
             put(batch, OLDEST);
             store.write(batch);
             store.flush();
-        } else if (row.length != Integer.BYTES || !known(ByteBuffer.wrap(row).getInt(), newest)) {
+        } else if (!isKnown(row, newest)) {
             String found = row.length == Integer.BYTES
                     ? Integer.toUnsignedString(ByteBuffer.wrap(row).getInt())
                     : "unreadable";
@@ -73,8 +73,8 @@ public final class StoreFormat {
         return ByteBuffer.allocate(Integer.BYTES).putInt(number).array();
     }
 
-    private static boolean known(int format, int newest) {
-        return OLDEST <= format && format <= newest;
+    static boolean isKnown(byte @Nullable [] row, int newest) {
+        return row != null && row.length == Integer.BYTES && OLDEST <= number(row) && number(row) <= newest;
     }
 
     private static void refuseUnlessEmpty(RocksStore store, Path path) {

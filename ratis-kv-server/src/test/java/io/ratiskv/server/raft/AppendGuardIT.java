@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
@@ -53,6 +54,32 @@ class AppendGuardIT {
 
         assertThat(group.append(2, null, 0, entry(2, 0)).getResult()).isEqualTo(AppendResult.SUCCESS);
         assertThat(group.division().getRaftLog().getTermIndex(0)).isEqualTo(TermIndex.valueOf(2, 0));
+    }
+
+    @Test
+    void entries_that_replace_others_are_not_committed_before_they_are_on_disk() throws Exception {
+        HangingDisk disk = new HangingDisk();
+        group.close();
+        group.start(ScriptedGroup.NO_ELECTIONS, disk);
+        group.append(1, null, -1, entry(1, 0), entry(1, 1));
+        disk.hang();
+        try {
+            CompletableFuture<?> blocking =
+                    group.n1().appendEntriesAsync(group.appendRequest(1, TermIndex.valueOf(1, 1), -1, entry(1, 2)));
+            ScriptedGroup.eventually().until(disk::isWaitedFor);
+            CompletableFuture<?> replacing =
+                    group.n1().appendEntriesAsync(group.appendRequest(2, TermIndex.valueOf(1, 0), -1, entry(2, 1)));
+
+            assertThat(group.append(2, TermIndex.valueOf(2, 1), 1).getFollowerCommit())
+                    .isEqualTo(-1);
+
+            disk.goOn();
+            ScriptedGroup.eventually().until(() -> blocking.isDone() && replacing.isDone());
+        } finally {
+            disk.goOn();
+        }
+        assertThat(group.append(2, TermIndex.valueOf(2, 1), 1).getFollowerCommit())
+                .isEqualTo(1);
     }
 
     @Test

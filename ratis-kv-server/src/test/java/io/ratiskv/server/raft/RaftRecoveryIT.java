@@ -13,7 +13,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
-import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -83,12 +82,10 @@ class RaftRecoveryIT {
     }
 
     @Test
-    void a_log_that_conflicts_with_the_store_is_not_considered_committed() throws Exception {
-        applyEntriesAndLoseTheTruncation(false);
-
-        assertThat(group.append(2, TermIndex.valueOf(1, 0), 1, entry(2, 1)).getResult())
-                .isEqualTo(AppendResult.SUCCESS);
-        assertThat(group.division().getRaftLog().getLastEntryTermIndex()).isEqualTo(TermIndex.valueOf(2, 1));
+    void a_log_that_conflicts_with_the_store_stops_the_start() {
+        assertThatThrownBy(() -> applyEntriesAndLoseTheTruncation(false))
+                .isInstanceOf(DataDirectoryException.class)
+                .hasMessageContaining("its log has an entry of another term there");
     }
 
     /** Entry 1 of term 2 is applied, but after the restart the log is again entries 0 to 2 of term 1. */

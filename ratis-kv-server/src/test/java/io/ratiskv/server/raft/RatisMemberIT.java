@@ -27,6 +27,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -237,14 +238,47 @@ class RatisMemberIT {
     @Test
     void a_torn_last_record_is_cut_off_and_the_member_starts() throws Exception {
         put("a", "1");
-        put("b", "2");
-        kill();
-        zeroTheLastWrittenBytes(openSegment(), 10);
+        stop();
+        // The length of a record, and the first of its bytes.
+        Files.write(openSegment(), new byte[] {100, 8, 1}, StandardOpenOption.APPEND);
         start();
 
         assertThat(get("a")).isEqualTo("1");
         put("c", "3");
         assertThat(get("c")).isEqualTo("3");
+    }
+
+    @Test
+    void a_log_that_has_lost_an_applied_entry_is_refused_and_the_store_is_kept() throws Exception {
+        put("a", "1");
+        stop();
+        zeroTheLastWrittenBytes(openSegment(), 10);
+
+        assertThatThrownBy(this::start)
+                .isInstanceOf(DataDirectoryException.class)
+                .hasMessageContaining("but its store has applied entry");
+        assertThat(OwnDisk.storePosition(root.resolve("store")).getIndex()).isPositive();
+    }
+
+    @Test
+    void a_snapshot_with_a_damaged_manifest_is_replaced_from_the_store_if_the_log_before_it_is_gone() throws Exception {
+        put("a", "in the snapshot");
+        restart(); // The new term ends the first segment.
+        Path first = segments().get(0);
+        member.snapshots().takeNow().get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+        await().atMost(TIMEOUT).until(() -> !Files.exists(first));
+        put("b", "only in the log");
+        stop();
+        try (Stream<Path> files = Files.walk(root.resolve("raft"))) {
+            flip(files.filter(p -> p.endsWith("MANIFEST.ratiskv")).findFirst().orElseThrow(), 6);
+        }
+        start();
+        stop();
+        DurableFiles.deleteTree(root.resolve("store"));
+        start();
+
+        assertThat(get("a")).isEqualTo("in the snapshot");
+        assertThat(get("b")).isEqualTo("only in the log");
     }
 
     @Test
@@ -427,11 +461,6 @@ class RatisMemberIT {
             running.close();
             directory.close();
         }
-    }
-
-    /** As good as a crash for the log: nothing is written after the last acknowledged entry. */
-    private void kill() throws Exception {
-        stop();
     }
 
     private void restart() throws Exception {

@@ -10,6 +10,7 @@ import io.ratiskv.server.fakes.FreePorts;
 import io.ratiskv.server.raft.disk.DataDirectory;
 import io.ratiskv.server.raft.disk.MemberAddresses;
 import io.ratiskv.server.raft.disk.SnapshotArchive;
+import io.ratiskv.server.raft.disk.TermHistory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -121,6 +122,10 @@ final class ScriptedGroup implements AutoCloseable {
         return ports.get(id.equals("n1") ? 0 : id.equals("n2") ? 1 : 2);
     }
 
+    DataDirectory directory() {
+        return directory;
+    }
+
     RatisMember member() {
         return member;
     }
@@ -216,6 +221,11 @@ final class ScriptedGroup implements AutoCloseable {
     /** The chunks in which n2, as the leader of a term, sends a snapshot: one for each file. */
     List<InstallSnapshotRequestProto> snapshot(long term, TermIndex last, LogEntryProto configuration)
             throws IOException {
+        return snapshot(term, last, configuration, TermHistory.NONE);
+    }
+
+    List<InstallSnapshotRequestProto> snapshot(
+            long term, TermIndex last, LogEntryProto configuration, TermHistory terms) throws IOException {
         Path sender = Files.createTempDirectory(root, "n2");
         SnapshotArchive archive = new SnapshotArchive(cluster, 2);
         archive.open(sender.resolve("sm"));
@@ -226,7 +236,7 @@ final class ScriptedGroup implements AutoCloseable {
             state.flush();
             Path checkpoint = archive.temporary();
             state.checkpoint(checkpoint);
-            archive.publish(checkpoint, last.getTerm(), last.getIndex());
+            archive.publish(checkpoint, last.getTerm(), last.getIndex(), terms, true);
         }
         List<FileInfo> files = archive.getLatestSnapshot().getFiles();
         String transfer = UUID.randomUUID().toString();

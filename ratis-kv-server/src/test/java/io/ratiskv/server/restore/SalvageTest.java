@@ -205,6 +205,7 @@ class SalvageTest {
     void a_store_whose_log_is_lost_is_saved_with_a_warning_while_its_member_waits() throws Exception {
         DurableFiles.deleteTree(root.resolve("raft"));
         try (DataDirectory waiting = DataDirectory.open(root, "old", "n1")) {
+            waiting.startNewIncarnation();
             Salvage.Saved saved = salvage();
 
             assertThat(saved.state().keys()).isEqualTo(15);

@@ -31,6 +31,7 @@ import org.slf4j.LoggerFactory;
  * raft/               Ratis' log, term and vote, and under sm/ the snapshots
  * store/              the live RocksDB
  * earlier/            what a removed member, or one that lost its log, had: kept until it is whole again
+ * earlier.N/          an earlier/ that was still there when another incarnation ended; only an operator deletes it
  * backups/            copies that clients are fetching
  * restored/           what the member begins with, if it is one of a restored cluster; becomes Raft's first snapshot
  * </pre>
@@ -77,7 +78,8 @@ public final class DataDirectory implements AutoCloseable {
      * Opens the directory, marking an empty one as this member's.
      *
      * @param name the member's
-     * @throws DataDirectoryException if it belongs to another member or cluster, is in use, or holds something else
+     * @throws DataDirectoryException if it belongs to another member or cluster, is in use, holds something else,
+     *     or does not support hard links
      */
     public static DataDirectory open(Path root, String clusterId, String name) {
         return open(root, clusterId, name, MemberId::drawn);
@@ -95,6 +97,7 @@ public final class DataDirectory implements AutoCloseable {
             makeDurably(root);
             FileChannel lock = lock(root);
             try {
+                HardLinks.require(root, root.resolve(LOCK));
                 boolean firstBoot = !Files.exists(root.resolve(MemberFile.NAME));
                 MemberFile file =
                         firstBoot ? claim(root, clusterId, newIncarnation) : known(root, clusterId, newIncarnation);
@@ -149,7 +152,7 @@ public final class DataDirectory implements AutoCloseable {
         return file.stage() == MemberFile.Stage.BEGUN;
     }
 
-    /** Whether this member was removed from its cluster and has not been readmitted since. */
+    /** Whether this member has left a cluster, and Raft has not started on its new incarnation yet. */
     public boolean removed() {
         return file.stage() == MemberFile.Stage.REMOVED;
     }
@@ -190,21 +193,27 @@ public final class DataDirectory implements AutoCloseable {
 
     /** Index of the last entry that is on this disk; -1 if there is none. */
     public long logEnd() throws IOException {
-        return Math.max(LogEnd.of(raft()), ReceivedSnapshots.recoverableEnd(raft(), file.clusterId()));
+        return Math.max(LogEnd.ofSegments(raftGroup().resolve("current")), snapshotEnd());
+    }
+
+    /** Index of the last entry of the newest snapshot, including one that a start will put in place; -1 if none. */
+    public long snapshotEnd() throws IOException {
+        return Math.max(LogEnd.ofSnapshots(raftGroup()), ReceivedSnapshots.recoverableEnd(raft(), file.clusterId()));
     }
 
     /**
-     * Starts a new incarnation as if the disk had been lost, because the disk is older than what this member has
-     * acknowledged.
+     * Sets the data aside and starts a new incarnation, because the disk is older than what this member has
+     * acknowledged. That incarnation only joins: if all members did this and formed a cluster, it would be empty.
      */
     public void startNewIncarnation() throws IOException {
+        leave(); // After a crash, the next start completes the change.
         file = startIncarnation(
-                root, file.clusterId(), newIncarnations.apply(file.member().name()), MemberFile.Stage.NEW);
+                root, file.clusterId(), newIncarnations.apply(file.member().name()), MemberFile.Stage.REMOVED);
     }
 
-    /** What an earlier incarnation left behind is not needed any more. */
-    public void forgetEarlierIncarnation() throws IOException {
-        DurableFiles.deleteTree(root.resolve(EARLIER));
+    /** Where the data of an earlier incarnation is kept. */
+    public Path earlier() {
+        return root.resolve(EARLIER);
     }
 
     private void replace(MemberFile next) throws IOException {
@@ -214,6 +223,11 @@ public final class DataDirectory implements AutoCloseable {
 
     public Path raft() {
         return root.resolve(RAFT);
+    }
+
+    /** Ratis' directory of the group. */
+    public Path raftGroup() {
+        return groupDirectory(root, file.clusterId());
     }
 
     public Path store() {
@@ -323,24 +337,7 @@ public final class DataDirectory implements AutoCloseable {
         if (file.stage() == MemberFile.Stage.REMOVED) {
             return startIncarnation(root, clusterId, newIncarnation, MemberFile.Stage.REMOVED);
         }
-        if (file.stage() == MemberFile.Stage.BEGUN && !holdsRaft(root)) {
-            LOG.warn(
-                    "The Raft log of {} is gone from {}: its votes and acknowledged entries are lost.",
-                    file.member(),
-                    root);
-            return startIncarnation(root, clusterId, newIncarnation, MemberFile.Stage.NEW);
-        }
         return file;
-    }
-
-    private static boolean holdsRaft(Path root) throws IOException {
-        Path raft = root.resolve(RAFT);
-        if (!Files.isDirectory(raft)) {
-            return false;
-        }
-        try (Stream<Path> groups = Files.list(raft)) {
-            return groups.findAny().isPresent();
-        }
     }
 
     /**
@@ -350,12 +347,17 @@ public final class DataDirectory implements AutoCloseable {
     private static MemberFile startIncarnation(
             Path root, String clusterId, MemberId newIncarnation, MemberFile.Stage stage) throws IOException {
         Path earlier = root.resolve(EARLIER);
-        for (String part : List.of(RAFT, STORE)) {
-            if (Files.exists(root.resolve(part))) {
-                Files.createDirectories(earlier);
-                DurableFiles.deleteTree(earlier.resolve(part));
-                Files.move(root.resolve(part), earlier.resolve(part));
-            }
+        List<String> parts = Stream.of(RAFT, STORE)
+                .filter(part -> Files.exists(root.resolve(part)))
+                .toList();
+        if (parts.stream().anyMatch(part -> Files.exists(earlier.resolve(part)))) {
+            keepUnderAnotherName(earlier);
+        }
+        for (String part : parts) {
+            makeDurably(earlier);
+            Files.move(root.resolve(part), earlier.resolve(part));
+            DurableFiles.syncDirectory(earlier);
+            DurableFiles.syncDirectory(root);
         }
         // A restored state that was never used is still the member's initial state.
         String origin =
@@ -363,5 +365,14 @@ public final class DataDirectory implements AutoCloseable {
         MemberFile file = new MemberFile(clusterId, newIncarnation, stage, List.of(), origin);
         file.write(root);
         return file;
+    }
+
+    private static void keepUnderAnotherName(Path earlier) throws IOException {
+        int number = 1;
+        while (Files.exists(earlier.resolveSibling(EARLIER + "." + number))) {
+            number++;
+        }
+        Path kept = Files.move(earlier, earlier.resolveSibling(EARLIER + "." + number));
+        LOG.warn("The data of an even earlier incarnation is kept in {}. Delete it once the cluster is healthy.", kept);
     }
 }

@@ -29,6 +29,8 @@ public final class IncomingSnapshot {
     /** The tables that the previous piece has completed. */
     private final List<Path> written = new ArrayList<>();
 
+    private TermHistory terms = TermHistory.NONE;
+
     /** @param kept the verified tables that are already in the transfer's directory */
     IncomingSnapshot(Path directory, Set<SnapshotFile> kept) {
         this.directory = directory;
@@ -82,6 +84,11 @@ public final class IncomingSnapshot {
         }
     }
 
+    /** The terms of the entries in the snapshot. They are known once the last piece has been added. */
+    public TermHistory terms() {
+        return terms;
+    }
+
     private void requireComplete() throws IOException {
         SnapshotManifest expected;
         try {
@@ -92,6 +99,7 @@ public final class IncomingSnapshot {
         if (expected.getFormat() != SnapshotManifests.FORMAT) {
             return; // Loading it stops the member with a message that names the version to start.
         }
+        terms = TermHistory.of(expected);
         for (SnapshotFile file : expected.getFilesList()) {
             Path path = directory.resolve(file.getName());
             if (!files.contains(file) || !Files.exists(path) || Files.size(path) != file.getSize()) {

@@ -1,52 +1,68 @@
 package io.ratiskv.server.raft.disk;
 
+import io.ratiskv.server.raft.disk.LogStart.Segment;
 import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Finds the end of the Raft log on disk before Ratis opens it: the last complete record, or the newest snapshot. */
-final class LogEnd {
+public final class LogEnd {
     /** There is neither log nor snapshot. */
     static final long NOTHING = -1;
 
     static final int HEADER_BYTES = 8;
-    private static final int DEPTH = 3;
-    private static final Pattern CLOSED = Pattern.compile("log_\\d+-(\\d+)");
-    private static final Pattern OPEN = Pattern.compile("log_inprogress_(\\d+)");
-    /** In its place: one that is elsewhere may be a part only. */
-    private static final Pattern SNAPSHOT = Pattern.compile("sm/snapshot\\.\\d+_(\\d+)");
+    private static final byte[] HEADER = "RaftLog1".getBytes(StandardCharsets.US_ASCII);
 
     private LogEnd() {}
 
-    /** Index of the last entry below Ratis' directory; {@link #NOTHING} if there is none. */
-    static long of(Path raftDirectory) throws IOException {
-        if (!Files.isDirectory(raftDirectory)) {
+    /** The index of the last entry that Ratis will find in a directory of segments; -1 if there is none. */
+    public static long ofSegments(Path current) throws IOException {
+        List<Segment> segments = Files.isDirectory(current) ? LogStart.segments(current) : List.of();
+        for (int i = segments.size() - 1; i >= 0; i--) {
+            Segment segment = segments.get(i);
+            // Ratis accepts a last segment that has fewer entries than its name states.
+            long records = beginsWithRecord(segment.file()) ? records(segment.file()) : 0;
+            if (records > 0) {
+                return Math.min(segment.last(), segment.first() + records - 1);
+            }
+        }
+        return NOTHING;
+    }
+
+    /** The last entry of the newest snapshot that is in place, by its name; -1 if there is none. */
+    static long ofSnapshots(Path group) throws IOException {
+        return newest(group, "");
+    }
+
+    /** The last entry of the newest snapshot that was set aside as damaged; -1 if there is none. */
+    public static long ofDamagedSnapshots(Path group) throws IOException {
+        return newest(group, "damaged.");
+    }
+
+    private static long newest(Path group, String prefix) throws IOException {
+        Path home = group.resolve("sm");
+        if (!Files.isDirectory(home)) {
             return NOTHING;
         }
-        List<Path> paths;
-        try (Stream<Path> walked = Files.walk(raftDirectory, DEPTH)) {
-            paths = walked.toList();
+        try (Stream<Path> entries = Files.list(home)) {
+            return entries.map(entry -> entry.getFileName().toString())
+                    .filter(name -> name.startsWith(prefix))
+                    .mapToLong(name -> SnapshotArchive.indexOf(home.resolve(name.substring(prefix.length()))))
+                    .max()
+                    .orElse(NOTHING);
         }
-        long end = NOTHING;
-        for (Path path : paths) {
-            String name = path.getFileName().toString();
-            Matcher open = OPEN.matcher(name);
-            if (open.matches()) {
-                end = Math.max(end, Long.parseLong(open.group(1)) + records(path) - 1);
-            }
-            Path parent = path.toAbsolutePath().getParent();
-            String place = parent == null ? name : parent.getFileName() + "/" + name;
-            for (Matcher ending : List.of(CLOSED.matcher(name), SNAPSHOT.matcher(place))) {
-                if (ending.matches()) {
-                    end = Math.max(end, Long.parseLong(ending.group(1)));
-                }
-            }
+    }
+
+    /** Whether a segment has its header and something after it. Reads only these bytes. */
+    static boolean beginsWithRecord(Path segment) throws IOException {
+        try (InputStream in = Files.newInputStream(segment)) {
+            return Arrays.equals(in.readNBytes(HEADER_BYTES), HEADER) && in.read() > 0;
         }
-        return end;
     }
 
     /** Whole records in a segment. */

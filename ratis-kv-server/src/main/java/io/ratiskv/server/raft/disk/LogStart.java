@@ -42,9 +42,8 @@ public final class LogStart {
      * Ratis reads a closed segment up to the entry in its name, and cuts off the rest.
      *
      * @param replayFrom first index that is not in the snapshot; 0: there is none
-     * @return index of the log's last entry; -1 if it has none
      */
-    public static long finishChanges(Path current, long replayFrom) throws IOException {
+    public static void finishChanges(Path current, long replayFrom) throws IOException {
         List<Segment> segments = segments(current);
         for (int i = 0; i < segments.size() - 1; i++) {
             Segment segment = segments.get(i);
@@ -63,9 +62,6 @@ public final class LogStart {
             }
         }
         DurableFiles.syncDirectory(current);
-        return segments.isEmpty()
-                ? LogEnd.NOTHING
-                : segments.get(segments.size() - 1).last();
     }
 
     /**
@@ -96,7 +92,7 @@ public final class LogStart {
     }
 
     /** Whether the log has an entry of another term at this entry's index. */
-    public static boolean conflicts(Path current, TermIndex entry) throws IOException {
+    static boolean conflicts(Path current, TermIndex entry) throws IOException {
         long term = termAt(segments(current), entry.getIndex());
         return term != UNKNOWN_TERM && term != entry.getTerm();
     }
@@ -173,7 +169,7 @@ public final class LogStart {
     }
 
     /** Index of its first entry; empty: there is no segment. */
-    static OptionalLong first(Path current) throws IOException {
+    public static OptionalLong first(Path current) throws IOException {
         if (!Files.isDirectory(current)) {
             return OptionalLong.empty();
         }

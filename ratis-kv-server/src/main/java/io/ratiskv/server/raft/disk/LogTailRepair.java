@@ -14,8 +14,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Repairs exactly one kind of damage to the Raft log before Ratis opens it: a last record torn by a power failure.
  *
- * <p>Ratis preallocates segments with zeros, and refuses to start if a record is incomplete. Such a record was never
- * fsynced and therefore never acknowledged, so it can be removed. A torn write is recognized by a run of zeros from
+ * <p>Ratis preallocates segments with zeros, and refuses to start if a record is incomplete. A power failure tears
+ * only a record that was not synced and therefore not acknowledged, so it can be removed; {@link LogLoss} has checked
+ * that this member did not apply it. A torn write is recognized by a run of zeros from
  * inside the record to the end of the file. Any other damage, such as a flipped bit or a hole in the middle, may affect
  * acknowledged entries; it is left unchanged and the member refuses to start.
  *
@@ -62,7 +63,7 @@ public final class LogTailRepair {
                 at = (int) record.end();
             } else if (record.torn(dataEnd)) {
                 cut(segment, at);
-                LOG.warn("Cut the torn last record of {} at byte {} (it was never acknowledged).", segment, at);
+                LOG.warn("Cut the torn last record of {} at byte {}.", segment, at);
                 return true;
             } else {
                 return false;

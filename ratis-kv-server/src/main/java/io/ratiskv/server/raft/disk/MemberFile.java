@@ -1,6 +1,7 @@
 package io.ratiskv.server.raft.disk;
 
 import io.ratiskv.server.consensus.MemberId;
+import io.ratiskv.server.storage.StoreException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,7 +28,7 @@ public record MemberFile(String clusterId, MemberId member, Stage stage, List<Me
     enum Stage {
         /** Raft has not started yet, so this incarnation has neither voted nor acknowledged entries. */
         NEW,
-        /** As {@link #NEW}, but the member was in a cluster and was removed: it forms no other. */
+        /** As {@link #NEW}, but the member was in a cluster, and was removed or lost its data: it forms no other. */
         REMOVED,
         /** Raft runs here, or did. */
         BEGUN
@@ -45,8 +46,17 @@ public record MemberFile(String clusterId, MemberId member, Stage stage, List<Me
         return read(root);
     }
 
-    /** @throws DataDirectoryException if the file is of a format that this build does not know */
+    /** @throws DataDirectoryException if the file is damaged, or of a format that this build does not know */
     public static MemberFile read(Path root) throws IOException {
+        try {
+            return parse(root);
+        } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
+            throw new DataDirectoryException(
+                    root.resolve(NAME) + " is damaged. Check the disk. Then, " + StoreException.REFILL + ".", e);
+        }
+    }
+
+    private static MemberFile parse(Path root) throws IOException {
         Properties file = new Properties();
         try (var in = Files.newInputStream(root.resolve(NAME))) {
             file.load(in);

@@ -221,13 +221,20 @@ public final class SnapshotArchive implements StateMachineStorage {
      * @throws io.ratiskv.server.storage.DamagedFileException if a table that was not verified before is damaged
      */
     public void publish(Path checkpoint, long term, long index) throws IOException {
-        publish(checkpoint, term, index, true);
+        publish(checkpoint, term, index, TermHistory.NONE, true);
     }
 
-    /** @param verifiesKnown if false, the unverified tables of the latest snapshot are taken over as unverified */
-    public void publish(Path checkpoint, long term, long index, boolean verifiesKnown) throws IOException {
+    /**
+     * As above, with the terms of the entries that the snapshot replaces.
+     *
+     * @param verifiesKnown if false, the unverified tables of the latest snapshot are taken over as unverified
+     */
+    public void publish(Path checkpoint, long term, long index, TermHistory terms, boolean verifiesKnown)
+            throws IOException {
         SnapshotManifest manifest =
-                SnapshotManifests.describe(checkpoint, checksums(), clusterId, term, index, verifiesKnown);
+                SnapshotManifests.describe(checkpoint, checksums(), clusterId, term, index, verifiesKnown).toBuilder()
+                        .addAllTerms(terms.toMessages())
+                        .build();
         SnapshotManifests.write(checkpoint, manifest);
         Path target = home().resolve("snapshot." + term + "_" + index);
         // A damaged snapshot may be replaced at the same index. Renaming it keeps the time without one short.

@@ -11,6 +11,7 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.util.LifeCycle;
+import org.apache.ratis.util.function.CheckedSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,6 +25,9 @@ import org.jspecify.annotations.Nullable;
  *       together with those of the removed entries. The member then keeps an earlier configuration.
  *   <li>Ratis 3.3.0 starts the election timer of a joining member before the entry that adds the member has arrived. If
  *       the timer expires, the member concludes that it was removed, and the cluster has a voter that never returns.
+ *   <li>Until the disk has carried out a truncation, Ratis 3.3.0 counts the entries that replace the removed ones as
+ *       synced, and would apply them. It also reports entries as committed that it has not synced. After a crash, the
+ *       member would seem to have lost them.
  * </ul>
  *
  * <p>Test: {@code AppendGuardIT}. Can go when Ratis does none of these.
@@ -32,27 +36,66 @@ import org.jspecify.annotations.Nullable;
  */
 final class AppendGuard {
     private final RaftServer.Division division;
+    /** Done once the disk has carried out every truncation so far. */
+    private volatile CompletableFuture<?> truncated = CompletableFuture.completedFuture(null);
 
     AppendGuard(RaftServer.Division division) {
         this.division = division;
     }
 
     CompletableFuture<AppendEntriesReplyProto> append(AppendEntriesRequestProto request) throws IOException {
-        return ElectionFence.of(division).fromLeader(request.getLeaderTerm(), () -> {
-            if (request.getEntriesCount() == 0) {
-                return toRatis(request, RaftLog.INVALID_LOG_INDEX);
-            }
-            TermIndex last = TermIndex.valueOf(request.getEntries(request.getEntriesCount() - 1));
-            AppendEntriesRequestProto replacing = fromFirstConflict(request);
-            if (replacing != null
-                    && replacing.getEntriesList().stream().anyMatch(LogEntryProto::hasConfigurationEntry)
-                    && request.getLeaderTerm() >= division.getInfo().getCurrentTerm()) {
-                return replace(replacing, last);
-            }
-            boolean repeatsEntriesBeforeConfiguration = division.getRaftConf().getLogEntryIndex() > last.getIndex()
-                    && division.getRaftLog().contains(last);
-            return repeatsEntriesBeforeConfiguration ? confirm(request, last) : toRatis(request, last.getIndex());
-        });
+        return ElectionFence.of(division)
+                .fromLeader(
+                        request.getLeaderTerm(),
+                        () -> request.getEntriesCount() == 0
+                                ? toRatis(committingOnlySynced(request), RaftLog.INVALID_LOG_INDEX)
+                                : appendEntries(
+                                        truncated.isDone()
+                                                ? request
+                                                : committingAtMost(request, RaftLog.INVALID_LOG_INDEX)));
+    }
+
+    private CompletableFuture<AppendEntriesReplyProto> appendEntries(AppendEntriesRequestProto request)
+            throws IOException {
+        TermIndex last = TermIndex.valueOf(request.getEntries(request.getEntriesCount() - 1));
+        AppendEntriesRequestProto replacing = fromFirstConflict(request);
+        if (replacing != null) {
+            boolean withConfiguration =
+                    request.getLeaderTerm() >= division.getInfo().getCurrentTerm()
+                            && replacing.getEntriesList().stream().anyMatch(LogEntryProto::hasConfigurationEntry);
+            return truncating(() -> withConfiguration ? replace(replacing, last) : toRatis(request, last.getIndex()));
+        }
+        boolean repeatsEntriesBeforeConfiguration = division.getRaftConf().getLogEntryIndex() > last.getIndex()
+                && division.getRaftLog().contains(last);
+        return repeatsEntriesBeforeConfiguration ? confirm(request, last) : toRatis(request, last.getIndex());
+    }
+
+    /** Runs an action that may truncate the log. No other request commits anything until its result is complete. */
+    <T> CompletableFuture<T> truncating(CheckedSupplier<CompletableFuture<T>, IOException> action) throws IOException {
+        CompletableFuture<Void> done = new CompletableFuture<>();
+        truncated = truncated.isDone() ? done : CompletableFuture.allOf(truncated, done);
+        try {
+            return action.get().whenComplete((result, failure) -> done.complete(null));
+        } catch (IOException | RuntimeException e) {
+            done.complete(null);
+            throw e;
+        }
+    }
+
+    /** The log is read first: if the previous entry has replaced another, that truncation has been announced. */
+    private AppendEntriesRequestProto committingOnlySynced(AppendEntriesRequestProto heartbeat) {
+        RaftLog log = division.getRaftLog();
+        boolean mayCommit = heartbeat.hasPreviousLog()
+                && !division.getInfo().getLifeCycleState().isClosingOrClosed()
+                && log.contains(TermIndex.valueOf(heartbeat.getPreviousLog()))
+                && truncated.isDone();
+        return committingAtMost(heartbeat, mayCommit ? log.getFlushIndex() : RaftLog.INVALID_LOG_INDEX);
+    }
+
+    private static AppendEntriesRequestProto committingAtMost(AppendEntriesRequestProto request, long index) {
+        return request.getLeaderCommit() > index
+                ? request.toBuilder().setLeaderCommit(index).build()
+                : request;
     }
 
     /** The part of the request from its first entry that conflicts with the log; null if none does. */
@@ -115,9 +158,7 @@ final class AppendGuard {
     /** @param lastIndex of the request's entries; without a previous entry, nothing after it may be committed */
     private CompletableFuture<AppendEntriesReplyProto> toRatis(AppendEntriesRequestProto request, long lastIndex)
             throws IOException {
-        boolean commitsTooMuch = !request.hasPreviousLog() && request.getLeaderCommit() > lastIndex;
-        return deliver(
-                commitsTooMuch ? request.toBuilder().setLeaderCommit(lastIndex).build() : request);
+        return deliver(request.hasPreviousLog() ? request : committingAtMost(request, lastIndex));
     }
 
     /** The first request that is not marked as initializing starts the election timer, and lets the member vote. */

@@ -16,8 +16,8 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.util.MemoizedCheckedSupplier;
 
 /**
- * Passes each request of another member to Ratis through its guard: {@link AppendGuard}, {@link ElectionFence} or
- * {@link SnapshotGuard}. {@link PeerRequests} calls it for both transports.
+ * Passes each request of another member to Ratis through its guard: {@link CommitGuard}, {@link AppendGuard},
+ * {@link ElectionFence} or {@link SnapshotGuard}. {@link PeerRequests} calls it for both transports.
  *
  * <p>Thread: as {@link PeerRequests.Handler} states.
  */
@@ -25,24 +25,30 @@ public final class RaftGuards implements PeerRequests.Handler {
     /** The transport is created before the server's only division, and started after it. */
     private final MemoizedCheckedSupplier<Guards, IOException> guards;
 
-    private record Guards(AppendGuard appends, ElectionFence elections, SnapshotGuard snapshots) {}
+    private record Guards(CommitGuard commits, AppendGuard appends, ElectionFence elections, SnapshotGuard snapshots) {}
 
     public RaftGuards(
             RaftServer server,
             Function<RaftServer.Division, ConfigurationFile> configurationOf,
-            Function<RaftServer.Division, KeptTables> keptTablesOf) {
+            Function<RaftServer.Division, KeptTables> keptTablesOf,
+            Function<RaftServer.Division, CommitGuard> commitGuardOf) {
         this.guards = MemoizedCheckedSupplier.valueOf(() -> {
             RaftServer.Division division =
                     server.getDivision(server.getGroupIds().iterator().next());
+            CommitGuard commits = commitGuardOf.apply(division);
+            AppendGuard appends = new AppendGuard(division);
             return new Guards(
-                    new AppendGuard(division),
+                    commits,
+                    appends,
                     ElectionFence.of(division),
-                    new SnapshotGuard(division, configurationOf.apply(division), keptTablesOf.apply(division)));
+                    new SnapshotGuard(
+                            division, configurationOf.apply(division), keptTablesOf.apply(division), commits, appends));
         });
     }
 
     @Override
     public CompletableFuture<AppendEntriesReplyProto> append(AppendEntriesRequestProto request) throws IOException {
+        guards.get().commits().check(request);
         return guards.get().appends().append(request);
     }
 

@@ -24,12 +24,11 @@ public final class ReplayStart {
      * The last entry that is not handed over.
      *
      * @param snapshot last entry of the newest snapshot
-     * @param applied last entry that the store holds
-     * @param inLog whether the log contains that entry. Ratis would drop a log that ends before it, and would consider
-     *     a conflicting entry at its index committed
+     * @param applied last entry that the store holds. If it is after the snapshot, the log must contain it: Ratis would
+     *     drop a log that ends before it, and would consider a conflicting entry at its index committed
      */
-    public TermIndex behind(TermIndex snapshot, TermIndex applied, boolean inLog) {
-        if (applied.getIndex() <= snapshot.getIndex() || !inLog) {
+    public TermIndex behind(TermIndex snapshot, TermIndex applied) {
+        if (applied.getIndex() <= snapshot.getIndex()) {
             return snapshot;
         }
         position = new FileListSnapshotInfo(List.of(), applied);

@@ -44,6 +44,7 @@ import org.slf4j.LoggerFactory;
  *       snapshot, so the conflicting entries from the snapshot's index on are truncated first.
  *   <li>The configuration changes only with the chunk that completes the snapshot, and is on disk before that chunk.
  *   <li>A snapshot replaces nothing unless all its files have arrived intact or were kept; see {@link KeptTables}.
+ *   <li>Nor does it if it contradicts an entry that this member has committed; see {@link CommitGuard}.
  * </ul>
  *
  * <p>Test: {@code SnapshotGuardIT}. {@code docs/ratis.md} describes what Ratis does instead.
@@ -62,17 +63,26 @@ final class SnapshotGuard {
     private final RaftLog log;
     private final ConfigurationFile configuration;
     private final KeptTables keptTables;
+    private final CommitGuard commits;
+    private final AppendGuard appends;
     private final ReceivedSnapshots received;
     private @Nullable IncomingSnapshot incoming;
     private String transferId = "";
     private int nextChunk;
     private CompletableFuture<?> truncation = CompletableFuture.completedFuture(null);
 
-    SnapshotGuard(RaftServer.Division division, ConfigurationFile configuration, KeptTables keptTables) {
+    SnapshotGuard(
+            RaftServer.Division division,
+            ConfigurationFile configuration,
+            KeptTables keptTables,
+            CommitGuard commits,
+            AppendGuard appends) {
         this.division = division;
         this.log = division.getRaftLog();
         this.configuration = configuration;
         this.keptTables = keptTables;
+        this.commits = commits;
+        this.appends = appends;
         this.received = new ReceivedSnapshots(
                 division.getRaftStorage().getStorageDir().getRoot().toPath());
     }
@@ -95,6 +105,7 @@ final class SnapshotGuard {
             InstallSnapshotRequestProto request, boolean resumed, Future<?> earlierAppends) throws IOException {
         SnapshotChunkProto chunk = request.getSnapshotChunk();
         TermIndex last = TermIndex.valueOf(chunk.getTermIndex());
+        commits.check(request.getServerRequest(), request.getLeaderTerm(), last);
         follow(request);
         boolean needed;
         synchronized (division) {
@@ -104,18 +115,14 @@ final class SnapshotGuard {
             needed = log.getLastCommittedIndex() < last.getIndex() && !log.contains(last);
             if (needed) {
                 requireInOrder(chunk);
-                if (chunk.getDone() && log.getTermIndex(last.getIndex()) != null) {
-                    // Safe even if the installation fails: these entries conflict with a committed one.
-                    LOG.info("The log conflicts with the leader's snapshot up to {} and is discarded.", last);
-                    truncation = log.truncate(last.getIndex());
-                }
             }
         }
         if (!needed) {
             return acknowledgeWithoutInstalling(request, last);
         }
-        account(request, resumed);
+        IncomingSnapshot snapshot = account(request, resumed);
         if (chunk.getDone()) {
+            commits.check(request.getServerRequest(), request.getLeaderTerm(), snapshot.terms());
             return complete(request, earlierAppends);
         }
         return division.getRaftServer()
@@ -125,7 +132,7 @@ final class SnapshotGuard {
     }
 
     /** Fails if the transfer cannot, or with its last chunk does not, result in a complete and intact snapshot. */
-    private void account(InstallSnapshotRequestProto request, boolean resumed) throws IOException {
+    private IncomingSnapshot account(InstallSnapshotRequestProto request, boolean resumed) throws IOException {
         IncomingSnapshot snapshot = incoming;
         // After a failure, the chunks that are still in flight are rejected too.
         incoming = null;
@@ -139,6 +146,7 @@ final class SnapshotGuard {
         }
         snapshot.add(request);
         incoming = request.getSnapshotChunk().getDone() ? null : snapshot;
+        return snapshot;
     }
 
     /**
@@ -164,7 +172,7 @@ final class SnapshotGuard {
                 .setLeaderCommit(RaftLog.INVALID_LOG_INDEX)
                 .setInitializing(true)
                 .build();
-        CompletableFuture<?> reply = new AppendGuard(division).append(heartbeat);
+        CompletableFuture<?> reply = appends.append(heartbeat);
         try {
             reply.get(DISK_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException | TimeoutException e) {
@@ -205,6 +213,17 @@ final class SnapshotGuard {
 
     private InstallSnapshotReplyProto complete(InstallSnapshotRequestProto request, Future<?> earlierAppends)
             throws IOException {
+        TermIndex last = TermIndex.valueOf(request.getSnapshotChunk().getTermIndex());
+        synchronized (division) {
+            if (!isFromLeader(request)) {
+                return reply(request, InstallSnapshotResult.NOT_LEADER);
+            }
+            if (log.getTermIndex(last.getIndex()) != null) {
+                // Safe even if the installation fails: these entries conflict with a committed one.
+                LOG.info("The log conflicts with the leader's snapshot up to {} and is discarded.", last);
+                truncation = appends.truncating(() -> log.truncate(last.getIndex()));
+            }
+        }
         // Ratis drops the log's pending disk operations when it installs; its files would then not match its memory.
         awaitDisk(
                 () -> earlierAppends.isDone() && truncation.isDone() && log.getFlushIndex() >= log.getNextIndex() - 1);

@@ -76,23 +76,31 @@ class DataDirectoryTest {
     }
 
     @Test
-    void one_whose_log_is_gone_is_another_life_and_may_not_take_the_old_store_for_its_own() throws IOException {
-        MemberId first;
-        try (DataDirectory began = DataDirectory.open(root, "shop", "n1")) {
-            first = began.memberId();
-            began.begin(List.of());
-            Files.createDirectories(began.store());
-            DurableFiles.deleteTree(began.raft());
-        }
-        try (DataDirectory again = DataDirectory.open(root, "shop", "n1")) {
-            assertThat(again.memberId()).isNotEqualTo(first);
-            assertThat(again.begun()).isFalse();
-            assertThat(again.store()).doesNotExist();
-            assertThat(root.resolve("earlier/store")).exists();
+    void a_new_incarnation_forms_no_cluster_and_deletes_nothing_that_earlier_ones_have_left() throws IOException {
+        try (DataDirectory directory = DataDirectory.open(root, "shop", "n1")) {
+            for (String data : List.of("first", "second")) {
+                MemberId before = directory.memberId();
+                directory.begin(List.of());
+                Files.createDirectories(directory.store().resolve(data));
 
-            again.forgetEarlierIncarnation();
-            assertThat(root.resolve("earlier")).doesNotExist();
+                directory.startNewIncarnation();
+
+                assertThat(directory.memberId()).isNotEqualTo(before);
+                assertThat(directory.removed()).isTrue();
+                assertThat(directory.store()).doesNotExist();
+            }
         }
+        assertThat(root.resolve("earlier.1/store/first")).exists();
+        assertThat(root.resolve("earlier/store/second")).exists();
+    }
+
+    @Test
+    void a_damaged_member_file_is_refused_with_the_remedy() throws IOException {
+        Files.writeString(root.resolve("member.properties"), "format=2\nstage=BEG");
+
+        assertThatThrownBy(() -> DataDirectory.open(root, "shop", "n1"))
+                .isInstanceOf(DataDirectoryException.class)
+                .hasMessageContainingAll("member.properties is damaged", "move its data directory aside");
     }
 
     @Test

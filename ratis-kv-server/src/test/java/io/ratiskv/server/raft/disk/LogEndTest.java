@@ -28,9 +28,9 @@ class LogEndTest {
 
     @Test
     void the_open_segment_ends_with_its_last_whole_record() throws IOException {
-        segment("log_0-99", 0);
+        segment("log_0-99", 100);
         segment("log_inprogress_100", 3);
-        assertThat(LogEnd.of(raft)).isEqualTo(102);
+        assertThat(LogEnd.ofSegments(current)).isEqualTo(102);
     }
 
     @Test
@@ -41,32 +41,32 @@ class LogEndTest {
         bytes[end - 1] = 0;
         bytes[end - 2] = 0;
         Files.write(open, bytes);
-        assertThat(LogEnd.of(raft)).isEqualTo(101);
+        assertThat(LogEnd.ofSegments(current)).isEqualTo(101);
     }
 
     @Test
     void an_open_segment_without_records_follows_a_closed_one() throws IOException {
-        segment("log_0-99", 0);
+        segment("log_0-99", 100);
         segment("log_inprogress_100", 0);
-        assertThat(LogEnd.of(raft)).isEqualTo(99);
+        assertThat(LogEnd.ofSegments(current)).isEqualTo(99);
     }
 
     @Test
     void a_log_that_a_snapshot_emptied_ends_where_that_does() throws IOException {
         Files.createDirectories(raft.resolve("group/sm/snapshot.3_250"));
-        assertThat(LogEnd.of(raft)).isEqualTo(250);
+        assertThat(LogEnd.ofSnapshots(raft.resolve("group"))).isEqualTo(250);
     }
 
     @Test
     void a_snapshot_that_was_replaced_and_is_half_deleted_does_not_count() throws IOException {
         Files.createDirectories(raft.resolve("group/sm.tmp20261221/snapshot.3_250"));
-        assertThat(LogEnd.of(raft)).isEqualTo(LogEnd.NOTHING);
+        assertThat(LogEnd.ofSnapshots(raft.resolve("group"))).isEqualTo(LogEnd.NOTHING);
     }
 
     @Test
     void nothing_ends_before_the_first_entry() throws IOException {
-        assertThat(LogEnd.of(raft)).isEqualTo(LogEnd.NOTHING);
-        assertThat(LogEnd.of(raft.resolve("nowhere"))).isEqualTo(LogEnd.NOTHING);
+        assertThat(LogEnd.ofSegments(current)).isEqualTo(LogEnd.NOTHING);
+        assertThat(LogEnd.ofSegments(raft.resolve("nowhere"))).isEqualTo(LogEnd.NOTHING);
     }
 
     private Path segment(String name, int records) throws IOException {

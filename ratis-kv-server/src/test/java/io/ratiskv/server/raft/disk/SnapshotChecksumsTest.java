@@ -59,7 +59,7 @@ class SnapshotChecksumsTest {
         takeAsOlderRelease(true);
 
         assertThatThrownBy(() -> archive.publish(checkpoint(), 1, 20)).isInstanceOf(DamagedFileException.class);
-        archive.publish(checkpoint(), 1, 20, false);
+        archive.publish(checkpoint(), 1, 20, TermHistory.NONE, false);
         assertThat(archive.checksums().checksumOf(table)).isEmpty();
         assertThatThrownBy(() -> archive.publish(checkpoint(), 1, 30)).isInstanceOf(DamagedFileException.class);
     }
