@@ -7,6 +7,8 @@ import io.ratiskv.jepsen.proxy.FrameProxy;
 import io.ratiskv.jepsen.wire.WireConnection;
 import io.ratiskv.protocol.HashRequest;
 import io.ratiskv.protocol.HashResponse;
+import io.ratiskv.protocol.IdentifyRequest;
+import io.ratiskv.protocol.KnownCommit;
 import io.ratiskv.protocol.Request;
 import io.ratiskv.protocol.SnapshotRequest;
 import io.ratiskv.protocol.StatusResponse;
@@ -224,6 +226,20 @@ public final class Member implements AutoCloseable {
             return OptionalLong.of(connection.callOrThrow(question).getTerm().getLastEntryIndex());
         } catch (IOException e) {
             return OptionalLong.empty();
+        }
+    }
+
+    /** Returns the highest commit index that it knows of another member, or -1. */
+    public long knownCommitOf(Member other) {
+        Request.Builder question = Request.newBuilder().setIdentify(IdentifyRequest.getDefaultInstance());
+        try (WireConnection connection = connect(ASK_TIMEOUT)) {
+            return connection.callOrThrow(question).getIdentify().getKnownList().stream()
+                    .filter(known -> known.getRaftId().startsWith(other.id() + "~"))
+                    .mapToLong(KnownCommit::getCommitIndex)
+                    .max()
+                    .orElse(-1);
+        } catch (IOException e) {
+            return -1;
         }
     }
 

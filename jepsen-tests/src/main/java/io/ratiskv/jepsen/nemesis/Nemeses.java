@@ -31,7 +31,7 @@ public final class Nemeses {
             "disk",
             List.of("slow-fsync", "failing-fsync", "disk-full", "power-cut"),
             "damage",
-            List.of("torn-tail", "bit-flip", "wipe-one", "wipe-leader"),
+            List.of("torn-tail", "bit-flip", "lost-log-tail", "rolled-back-disk", "wipe-one", "wipe-leader"),
             "members",
             List.of("move-leader", "remove-member", "swap-disks", "stale-disk", "forgotten-vote", "taken-address"),
             "dns",
@@ -73,6 +73,8 @@ public final class Nemeses {
         add(new PowerCut(cluster));
         add(DataLoss.tornTail(cluster));
         add(DataLoss.bitFlip(cluster));
+        add(ForgottenEntries.lostLogTail(cluster));
+        add(ForgottenEntries.rolledBackDisk(cluster));
         add(DataLoss.wipeOne(cluster));
         add(DataLoss.wipeLeader(cluster));
         add(MaintenanceFault.snapshot(cluster));

@@ -25,8 +25,16 @@ final class LogCheck {
             "\\bERROR\\b|\\bFATAL\\b|Exception in thread|OutOfMemoryError|StackOverflowError|SIGSEGV|AssertionError");
 
     /** Faults of disks and files. An affected member logs the error, and exits if it cannot continue. */
-    private static final Set<String> DISKS =
-            Set.of("failing-fsync", "disk-full", "power-cut", "torn-tail", "bit-flip", "wipe-one", "wipe-leader");
+    private static final Set<String> DISKS = Set.of(
+            "failing-fsync",
+            "disk-full",
+            "power-cut",
+            "torn-tail",
+            "bit-flip",
+            "lost-log-tail",
+            "rolled-back-disk",
+            "wipe-one",
+            "wipe-leader");
 
     /** Members find a disk that is not theirs. */
     private static final Set<String> WRONG_DISKS = Set.of("swap-disks");
