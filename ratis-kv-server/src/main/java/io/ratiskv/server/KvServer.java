@@ -5,6 +5,7 @@ import io.ratiskv.server.backup.BackupLimits;
 import io.ratiskv.server.backup.BackupService;
 import io.ratiskv.server.command.CommandValidator;
 import io.ratiskv.server.compaction.Housekeeping;
+import io.ratiskv.server.compare.MemberComparison;
 import io.ratiskv.server.config.ServerConfig;
 import io.ratiskv.server.consensus.LogClock;
 import io.ratiskv.server.consensus.LogStatus;
@@ -19,14 +20,15 @@ import io.ratiskv.server.membership.FormatCheckingGroup;
 import io.ratiskv.server.membership.GroupMember;
 import io.ratiskv.server.membership.MembershipService;
 import io.ratiskv.server.membership.RejoinRequester;
+import io.ratiskv.server.monitoring.ComparisonMonitoring;
 import io.ratiskv.server.monitoring.MemberHealth;
 import io.ratiskv.server.monitoring.MemberMonitoring;
 import io.ratiskv.server.monitoring.QueueGauges;
 import io.ratiskv.server.monitoring.QuotaGauges;
 import io.ratiskv.server.monitoring.TransactionGauges;
 import io.ratiskv.server.peer.MemberConnections;
+import io.ratiskv.server.raft.EarlierData;
 import io.ratiskv.server.raft.RatisMember;
-import io.ratiskv.server.raft.disk.DataDirectory;
 import io.ratiskv.server.raft.disk.DataDirectoryException;
 import io.ratiskv.server.raft.disk.LogWrites;
 import io.ratiskv.server.raft.disk.UnarchivedLog;
@@ -80,7 +82,7 @@ public final class KvServer implements AutoCloseable {
         try {
             server.open(parts, faults);
             return server;
-        } catch (IOException | RuntimeException | Error e) {
+        } catch (IOException | InterruptedException | RuntimeException | Error e) {
             try {
                 server.close();
             } catch (IOException notClean) {
@@ -90,7 +92,7 @@ public final class KvServer implements AutoCloseable {
         }
     }
 
-    private void open(ServerParts parts, FatalFaultHandler givenFaults) throws IOException {
+    private void open(ServerParts parts, FatalFaultHandler givenFaults) throws IOException, InterruptedException {
         MemberMonitoring monitoring = MemberMonitoring.of(config);
         stops.push(monitoring.metrics()::close);
         FatalFaultHandler faults = monitoring.observing(givenFaults);
@@ -106,6 +108,7 @@ public final class KvServer implements AutoCloseable {
         applied.openWith(now -> requireCertificates(preGroup, now));
         applied.events.relayTo(now -> protect(preGroup, now));
         CoreServices on = CoreServices.lay(config, preGroup, parts, faults, stops, applied);
+        MemberComparison comparison = ComparisonServices.start(on);
         trackMemberHosts(on);
         ownLogTime.relayTo(() -> ownLogTime(on.log(), on.clock()));
         preGroup.console().isOf(on.member().group()::configuration);
@@ -114,12 +117,13 @@ public final class KvServer implements AutoCloseable {
         WriteServices writing = WriteServices.open(on);
         ScheduledExecutorService timer = new BackgroundTasks(on, reading, writing).start();
         startHousekeeping(on, writing);
-        show(on, reading, writing, timer);
+        show(on, reading, writing, comparison, timer);
         BackupService backups = openBackups(on, reading, writing, timer);
-        serve(preGroup, services(on, reading, writing, backups), on.member());
+        serve(preGroup, services(on, reading, writing, backups, comparison), on.member());
         preGroup.monitoring().gauges().of(preGroup.frontEnd());
         preGroup.monitoring().health().started();
         admit(preGroup, on.member(), timer);
+        reviewDisk(on);
     }
 
     private void trackMemberHosts(CoreServices on) {
@@ -157,14 +161,19 @@ public final class KvServer implements AutoCloseable {
     }
 
     /** Connects probes and metrics to the services. */
-    private void show(CoreServices on, ReadServices reading, WriteServices writing, ScheduledExecutorService timer) {
+    private void show(
+            CoreServices on,
+            ReadServices reading,
+            WriteServices writing,
+            MemberComparison comparison,
+            ScheduledExecutorService timer) {
         LogWrites logWrites = on.member().logWrites(System::nanoTime);
         MemberHealth checks = new MemberHealth(
                 MemberHealth.of(on.member(), logWrites, writing.space()::alarms),
                 config.http().readyLagMax());
         PeriodicTask.every(timer, HEALTH_CHECK_MILLIS, "check that entries are being applied", checks::check);
         MemberMonitoring monitoring = on.preGroup().monitoring();
-        monitoring.health().setSource(checks);
+        monitoring.health().setSource(ComparisonMonitoring.withCheck(checks, comparison));
         monitoring.gauges().of(on.member(), config.raft().electionTimeoutMax().multipliedBy(2));
         monitoring.gauges().of(logWrites);
         monitoring.gauges().of(writing.space());
@@ -207,7 +216,11 @@ public final class KvServer implements AutoCloseable {
     }
 
     private RequestServices services(
-            CoreServices on, ReadServices reading, WriteServices writing, BackupService backups) {
+            CoreServices on,
+            ReadServices reading,
+            WriteServices writing,
+            BackupService backups,
+            MemberComparison comparison) {
         MemberConnections peers = on.preGroup().peers();
         MemberFacts facts = new MemberFacts(
                 config.cluster().id(),
@@ -219,7 +232,8 @@ public final class KvServer implements AutoCloseable {
                 reading.watches()::watches,
                 on.parts().formats().newest(),
                 reading.access(),
-                on.preGroup().monitoring()::figures);
+                on.preGroup().monitoring()::figures,
+                comparison);
         return new RequestServices(
                 config.cluster().id(),
                 on.preGroup().directory().memberId(),
@@ -269,17 +283,19 @@ public final class KvServer implements AutoCloseable {
                 self.raftAddress().isEmpty() ? null : self,
                 preGroup.join().endpoints(),
                 preGroup.peers(),
-                () -> forget(preGroup.directory()),
                 LOG::info);
         PeriodicTask.every(timer, ADMISSION_CHECK_MILLIS, "admission", admission::look);
     }
 
-    private static void forget(DataDirectory directory) {
-        try {
-            directory.forgetEarlierIncarnation();
-        } catch (IOException e) {
-            LOG.warn("Could not delete the data of an earlier incarnation of this member in {}", directory.root(), e);
-        }
+    private static void reviewDisk(CoreServices on) throws IOException {
+        DiskReview review = on.preGroup().review();
+        PeriodicTask.every(
+                on.timer(),
+                DiskReview.ASK_INTERVAL_MILLIS,
+                "ask whether this disk is current",
+                () -> review.askAgain(on.member(), on.faults()));
+        EarlierData earlier = new EarlierData(on.preGroup().directory(), on.member());
+        PeriodicTask.every(on.timer(), ADMISSION_CHECK_MILLIS, "review the earlier data", earlier::review);
     }
 
     private void startHousekeeping(CoreServices on, WriteServices writing) {

@@ -30,6 +30,7 @@ public final class Doctor {
     public static List<Finding> diagnose(List<MemberReport> reports) {
         Doctor doctor = new Doctor(reports);
         doctor.findings.addAll(ClusterFindings.of(reports));
+        doctor.findings.addAll(ComparisonFindings.of(reports));
         reports.forEach(doctor::member);
         doctor.findings.sort(Comparator.comparing(Finding::severity));
         return doctor.findings;
@@ -99,8 +100,8 @@ public final class Doctor {
                             + (report.leads()
                                     ? "writes that add data are rejected"
                                     : "as leader, it would reject writes that add data"),
-                    "delete keys (deletes still work and free space automatically), free other space, or"
-                            + " enlarge the volume; do not delete files in its data directory");
+                    "delete keys or consume messages (both still work and free space automatically), free other"
+                            + " space, or enlarge the volume; do not delete files in its data directory");
         } else if (free < 2 * required || free / total < FREE_SHARE) {
             found(
                     Severity.WARNING,

@@ -25,8 +25,16 @@ final class LogCheck {
             "\\bERROR\\b|\\bFATAL\\b|Exception in thread|OutOfMemoryError|StackOverflowError|SIGSEGV|AssertionError");
 
     /** Faults of disks and files. An affected member logs the error, and exits if it cannot continue. */
-    private static final Set<String> DISKS =
-            Set.of("failing-fsync", "disk-full", "power-cut", "torn-tail", "bit-flip", "wipe-one", "wipe-leader");
+    private static final Set<String> DISKS = Set.of(
+            "failing-fsync",
+            "disk-full",
+            "power-cut",
+            "torn-tail",
+            "bit-flip",
+            "lost-log-tail",
+            "rolled-back-disk",
+            "wipe-one",
+            "wipe-leader");
 
     /** Members find a disk that is not theirs. */
     private static final Set<String> WRONG_DISKS = Set.of("swap-disks");
@@ -46,6 +54,7 @@ final class LogCheck {
             new Expected("SnapshotArchive .* Set aside as", DISKS, "a damaged snapshot is not used"),
             new Expected("KvStateMachine .* a new snapshot is taken", DISKS, "a damaged snapshot is replaced"),
             new Expected("KvStateMachine .* The store uses the same file", DISKS, "a damaged table is reported"),
+            new Expected("RowDigester Could not read", DISKS, "a damaged table is reported"),
             new Expected("StateLoader The live store cannot be used", DISKS, "a damaged store is rebuilt"),
             new Expected(
                     "i\\.r\\.server\\.KvServerMain .* belongs to member ",

@@ -16,6 +16,8 @@ import io.ratiskv.server.mvcc.WriteTxn;
 import io.ratiskv.server.storage.Family;
 import io.ratiskv.server.storage.RocksStore;
 import io.ratiskv.server.storage.StoreBatch;
+import io.ratiskv.server.storage.StoreDamage;
+import io.ratiskv.server.storage.StoreException;
 import io.ratiskv.server.storage.StoreStatistics;
 import java.nio.file.Path;
 import java.util.List;
@@ -30,8 +32,8 @@ import java.util.concurrent.locks.ReentrantLock;
  *
  * <p>Thread: {@link #apply} and {@link #applyNothing} on one thread, the only writer; everything else on any.
  *
- * <p>A {@link io.ratiskv.server.storage.StoreException} from any method is a local fault, after which the process must
- * stop. A {@link io.ratiskv.server.storage.StoreClosedException} means that the state is closed or closing.
+ * <p>A {@link StoreException} is a local fault, after which the process must stop, unless a read has only met a damaged
+ * block (see {@link #damage}). A {@link io.ratiskv.server.storage.StoreClosedException} means that the state is closed or closing.
  */
 public final class ReplicatedState implements AutoCloseable {
     private final RocksStore store;
@@ -50,6 +52,8 @@ public final class ReplicatedState implements AutoCloseable {
     private final Epoch epoch;
     // Fair, or the thread that frees history in slices would reacquire it before the apply thread has woken up.
     private final ReentrantLock writer = new ReentrantLock(true);
+    private final AppliedMarks marks = new AppliedMarks();
+    private final RowCapture capture;
     private volatile StateSummary summary;
     private volatile long nextLeaseDeadlineMillis;
     private volatile long nextCleanupMillis;
@@ -76,7 +80,9 @@ public final class ReplicatedState implements AutoCloseable {
         this.accessAnswers = new AccessQueries(tables, writer);
         this.quotaAnswers = new QuotaQueries(tables);
         this.notifications = new Notifications(tables);
+        this.capture = new RowCapture(store, writer, () -> applied);
         this.summary = summarize();
+        markIfComplete();
         publishLeaseDeadline();
         this.figures = count();
     }
@@ -177,6 +183,10 @@ public final class ReplicatedState implements AutoCloseable {
                     new Applied(
                             term, index, 0, now, hash.value(), tables.sessions().opened()));
             return answers;
+        } catch (StoreException e) {
+            // Otherwise every start would fail at this entry again.
+            store.damage().discardAfter(e);
+            throw e;
         } finally {
             writer.unlock();
         }
@@ -290,6 +300,16 @@ public final class ReplicatedState implements AutoCloseable {
         } finally {
             writer.unlock();
         }
+    }
+
+    /** The terms and hashes of the newest entries, for comparing members. */
+    public AppliedMarks marks() {
+        return marks;
+    }
+
+    /** Captures the rows after an entry, for comparing members. */
+    public RowCapture capture() {
+        return capture;
     }
 
     /** The statistics after the last applied entry. Does not wait for an entry that is being applied. */
@@ -407,6 +427,11 @@ public final class ReplicatedState implements AutoCloseable {
         return space;
     }
 
+    /** Whether a file of the store was found damaged. */
+    public StoreDamage damage() {
+        return store.damage();
+    }
+
     /** Flushes everything applied so far to disk. Applying continues meanwhile. */
     public void flush() {
         store.flush();
@@ -465,9 +490,17 @@ public final class ReplicatedState implements AutoCloseable {
         mvcc.write(txn);
         applied = next;
         summary = summarize();
+        markIfComplete();
         figures = count();
         publishLeaseDeadline();
         notifications.written(summary, events.take());
+    }
+
+    private void markIfComplete() {
+        if (applied.commandsBeyond() == 0) {
+            marks.add(summary);
+            capture.entryApplied(applied.index());
+        }
     }
 
     /** What was just changed outside of an entry, by tests, counts too. */

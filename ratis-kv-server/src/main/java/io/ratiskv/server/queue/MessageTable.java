@@ -5,9 +5,7 @@ import io.ratiskv.server.queue.QueueSettings.Expiry;
 import io.ratiskv.server.queue.QueueSettings.Overflow;
 import java.util.ArrayList;
 import java.util.Iterator;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
@@ -21,14 +19,15 @@ import org.jspecify.annotations.Nullable;
 final class MessageTable {
     private static final long NEVER = QueuedMessage.NEVER;
 
+    /** The approximate size of a message's rows, without its headers and body. */
+    private static final int ROW_BYTES = 128;
+
     private final QueueDirectory queues;
     private final QueueRows rows;
     private final LastNumbers last;
     private final EntryBudget budget;
     private final LeakedHolds leakedHolds;
-    /** Those that are out, by token. */
-    private final Map<Long, QueuedMessage> out = new LinkedHashMap<>();
-
+    private final OpenDeliveries out = new OpenDeliveries();
     private final MessageTiers tiers;
     private final KnownIds known;
     private final SenderTotals senders = new SenderTotals();
@@ -43,6 +42,8 @@ final class MessageTable {
     private int size;
     /** The messages in {@link #out} that have no consumer. */
     private int received;
+
+    private volatile long deletedBytes;
 
     /** Tests lower it. */
     int receivedMax = QueueBounds.RECEIVED_MAX;
@@ -86,6 +87,15 @@ final class MessageTable {
 
     RecentBodies bodies() {
         return bodies;
+    }
+
+    OpenDeliveries deliveries() {
+        return out;
+    }
+
+    /** See {@link QueueView#deletedBytes}. */
+    long deletedBytes() {
+        return deletedBytes;
     }
 
     /** The message that a registered consumer holds under this token. */
@@ -182,11 +192,11 @@ final class MessageTable {
         tiers.wakeAt(message, message.wakeMillis);
         Consumer consumer = message.consumer;
         if (consumer != null) {
-            out.put(message.token, message);
+            out.add(message, tiers.copiesOf(message));
             consumer.add(message);
             consumer.queue.updateCapacity(consumer);
         } else if (message.state == MessageState.OUT) {
-            out.put(message.token, message);
+            out.add(message, tiers.copiesOf(message));
             received++;
         }
     }
@@ -198,6 +208,10 @@ final class MessageTable {
             rows.changed(message);
             return;
         }
+        Consumer consumer = message.consumer;
+        if (budget.groupsSuspects && consumer != null && message.isSuspect() && !settlement.isPlainRelease()) {
+            setSuspectsMax(consumer, Math.min(consumer.suspectsMax + 1, consumer.workers));
+        }
         QueuedMessage started = takeBack(message);
         if (started != null && budget.isBounded()) {
             startHandlerTime(started, nowMillis);
@@ -207,6 +221,14 @@ final class MessageTable {
             message.crashes = 0;
         }
         conclude(message, settlement, nowMillis);
+    }
+
+    /** The caller updates the consumer's capacity. */
+    private void setSuspectsMax(Consumer consumer, int suspectsMax) {
+        if (consumer.suspectsMax != suspectsMax) {
+            consumer.suspectsMax = suspectsMax;
+            rows.changed(consumer);
+        }
     }
 
     /** The message has left its consumer's prefetch buffer; the time that it spent there does not count. */
@@ -245,7 +267,7 @@ final class MessageTable {
      * @return the message that leaves the consumer's prefetch buffer in its place, if any
      */
     private @Nullable QueuedMessage takeBack(QueuedMessage message) {
-        out.remove(message.token);
+        out.remove(message);
         Consumer consumer = message.consumer;
         message.consumer = null;
         queues.changed(message.queue);
@@ -376,6 +398,7 @@ final class MessageTable {
     }
 
     /** Of any state. */
+    @SuppressWarnings("NonAtomicVolatileUpdate") // only the writer changes deletedBytes
     void delete(QueuedMessage message) {
         if (message.consumer != null) {
             woken.add(message.consumer.id);
@@ -390,7 +413,9 @@ final class MessageTable {
         releaseGroup(message);
         tiers.cancelTimer(message);
         rows.gone(message);
-        if (tiers.releaseBody(message)) {
+        boolean isLastCopy = tiers.releaseBody(message);
+        deletedBytes += ROW_BYTES + (isLastCopy ? message.bytes : 0);
+        if (isLastCopy) {
             bodies.remove(message.bodyId());
             rows.bodyGone(message.bodyId());
         }
@@ -548,6 +573,10 @@ final class MessageTable {
         MessageQueue queue = message.queue;
         last.token++;
         message.consumer = consumer;
+        if (!message.isSuspect()) {
+            // The next suspects will be those of other crashes.
+            setSuspectsMax(consumer, 1);
+        }
         deliver(message, last.token, queue.settings.handlerMillis(), nowMillis);
         consumer.add(message);
         woken.add(consumer.id);
@@ -564,7 +593,7 @@ final class MessageTable {
         if (message.deliveries < Short.MAX_VALUE || !budget.isBounded()) {
             message.deliveries++;
         }
-        out.put(token, message);
+        out.add(message, tiers.copiesOf(message));
         queue.change(message, MessageState.OUT);
         message.sinceMillis = nowMillis;
         tiers.wakeAt(message, later(nowMillis, timeoutMillis));
@@ -582,14 +611,14 @@ final class MessageTable {
         int count = 0;
         long bytes = 0;
         boolean isolated = false;
-        while (count < wanted && !isolated && !out.containsKey(tokens.get(count))) {
+        while (count < wanted && !isolated && out.get(tokens.get(count)) == null) {
             QueuedMessage message = queue.firstDeliverable();
             if (message == null || message.hasEnded(nowMillis)) {
                 break;
             }
             bytes += message.bytes;
             // One that has failed comes alone, so that it cannot fail the others of its batch again.
-            isolated = message.isIsolated() || message.failures > 0;
+            isolated = message.isSuspect() || message.failures > 0;
             if (count > 0 && (isolated || bytes > QueueBounds.RECEIVED_BYTES_MAX)) {
                 break;
             }
@@ -604,7 +633,7 @@ final class MessageTable {
 
     /** Takes back the messages that are held without a consumer, and counts no failure. */
     void releaseReceived(long nowMillis) {
-        out.values().stream()
+        out.all().stream()
                 .filter(message -> message.consumer == null)
                 .sorted(QueuedMessage.BY_ID)
                 .toList()

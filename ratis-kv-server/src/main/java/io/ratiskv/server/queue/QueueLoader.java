@@ -44,14 +44,14 @@ final class QueueLoader {
     /** Fills an empty table. Rows come in the order of their first letters: queues before their contents. */
     static void load(RocksStore store, QueueTable table) {
         QueueLoader loader = new QueueLoader(table);
-        try (StoreCursor cursor = store.cursor(Family.LEASES)) {
-            boolean valid = cursor.seek(QueueRows.COUNTERS);
-            for (; valid && cursor.key()[0] < QueueRows.BODY; valid = cursor.next()) {
+        try (StoreCursor cursor = store.cursor(Family.LEASES, QueueRows.COUNTERS, KeyLayout.row(QueueRows.BODY));
+                StoreCursor holds =
+                        store.cursorOverLetters(Family.LEASES, QueueRows.LEAKED_HOLD, QueueRows.LEAKED_HOLD)) {
+            for (boolean valid = cursor.seekToFirst(); valid; valid = cursor.next()) {
                 loader.read(cursor.key(), stream(cursor.row()));
             }
-            valid = cursor.seek(new byte[] {QueueRows.LEAKED_HOLD});
-            for (; valid && cursor.key()[0] == QueueRows.LEAKED_HOLD; valid = cursor.next()) {
-                byte[] key = cursor.key();
+            for (boolean valid = holds.seekToFirst(); valid; valid = holds.next()) {
+                byte[] key = holds.key();
                 table.leakedHolds.restore(new LeakedHold(KeyLayout.numberOfRow(key, 0), nameIn(key)));
             }
         } catch (IOException e) {
@@ -75,10 +75,21 @@ final class QueueLoader {
     static String reasonIn(byte[] place) {
         DataInputStream row = stream(place);
         try {
+            row.skipNBytes(reasonOffset(place));
+            return row.readUTF();
+        } catch (IOException e) {
+            throw QueueRows.corrupt("half a row");
+        }
+    }
+
+    /** Where the failure reason begins in a message's row. */
+    static int reasonOffset(byte[] place) {
+        DataInputStream row = stream(place);
+        try {
             row.skipNBytes(2 * Long.BYTES);
             row.skipNBytes(row.readUnsignedShort() + 2L + Integer.BYTES);
             row.skipNBytes(row.readUnsignedShort() + (long) AFTER_GROUP_BYTES);
-            return row.readUTF();
+            return place.length - row.available();
         } catch (IOException e) {
             throw QueueRows.corrupt("half a row");
         }
@@ -148,6 +159,7 @@ final class QueueLoader {
         Consumer consumer = new Consumer(
                 id, table.queues.numbered(row.readLong()), row.readLong(), row.readInt(), row.readInt(), row.readUTF());
         if (key.length == NAME_AT) {
+            consumer.suspectsMax = row.available() > 0 ? row.readInt() : 1;
             table.consumers.add(consumer);
             return;
         }

@@ -109,7 +109,15 @@ final class QueueRows {
     }
 
     void changed(Consumer consumer) {
-        rows.put(ByteBuffer.wrap(KeyLayout.row(CONSUMER, consumer.id)), store -> encoded(row -> write(consumer, row)));
+        rows.put(
+                ByteBuffer.wrap(KeyLayout.row(CONSUMER, consumer.id)),
+                store -> encoded(row -> {
+                    write(consumer, row);
+                    // Only from log format 6 on.
+                    if (consumer.suspectsMax > 1) {
+                        row.writeInt(consumer.suspectsMax);
+                    }
+                }));
     }
 
     void gone(Consumer consumer) {
@@ -137,7 +145,7 @@ final class QueueRows {
         delete(key(id.key()));
     }
 
-    private static byte[] key(KnownIds.Key id) {
+    static byte[] key(KnownIds.Key id) {
         return id.text().isEmpty()
                 ? ByteBuffer.allocate(NAME_AT + 1 + 2 * Long.BYTES)
                         .put(KeyLayout.row(KNOWN_ID, id.queue()))
@@ -329,6 +337,17 @@ final class QueueRows {
             if (hasSender) {
                 row.writeLong(message.sender);
             }
+        });
+    }
+
+    /** Replaces the empty failure reason in a message's row. */
+    static byte[] withReason(byte[] place, String reason) {
+        int at = QueueLoader.reasonOffset(place);
+        int rest = at + Short.BYTES;
+        return encoded(row -> {
+            row.write(place, 0, at);
+            row.writeUTF(reason);
+            row.write(place, rest, place.length - rest);
         });
     }
 

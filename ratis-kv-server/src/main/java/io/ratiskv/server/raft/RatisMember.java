@@ -33,7 +33,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import org.apache.ratis.proto.RaftProtos.CommitInfoProto;
@@ -41,7 +43,9 @@ import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
 import org.apache.ratis.proto.RaftProtos.ServerRpcProto;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.util.LifeCycle;
+import org.jspecify.annotations.Nullable;
 
 /** Runs this member's Raft server: builds Ratis with our settings, starts it, monitors it and stops it. */
 public final class RatisMember implements AutoCloseable {
@@ -53,6 +57,7 @@ public final class RatisMember implements AutoCloseable {
     private final RatisGroup group;
     private final DivisionWatchdog watchdog;
     private final LeadershipTransfer handOver;
+    private final CommitRecorder commits;
 
     private RatisMember(
             RaftServer server,
@@ -71,6 +76,7 @@ public final class RatisMember implements AutoCloseable {
         this.group = group;
         this.watchdog = watchdog;
         this.handOver = handOver;
+        this.commits = new CommitRecorder(machine(), division.getRaftStorage());
     }
 
     /**
@@ -136,7 +142,8 @@ public final class RatisMember implements AutoCloseable {
                     archive,
                     logTail,
                     new CommittedLog(division, machine, new UnarchivedLog(directory.unarchived())),
-                    observer);
+                    observer,
+                    faults);
             RatisLog log = new RatisLog(division, machine, config.log().entryBytesMax());
             RatisMember member = new RatisMember(
                     server,
@@ -150,6 +157,7 @@ public final class RatisMember implements AutoCloseable {
                             server, division, log::lastEntry, config.timeouts().electionMin()));
             machine.transfersLeadershipWith(member.handOver);
             snapshots.start();
+            member.commits.start();
             member.watchdog.start();
             return member;
         } catch (IOException | RuntimeException e) {
@@ -196,6 +204,17 @@ public final class RatisMember implements AutoCloseable {
         return snapshots;
     }
 
+    /** @param objection returns why this leader must not send a snapshot to the member with a Raft id; must not block */
+    public void withholdsSnapshotsIf(Function<String, Optional<String>> objection) {
+        ((KvStateMachine) division.getStateMachine()).withholdsSnapshotsIf(objection);
+    }
+
+    /** The term of an entry in this member's log; 0 if it is not there. */
+    public long termInLog(long index) {
+        TermIndex entry = running() ? division.getRaftLog().getTermIndex(index) : null;
+        return entry == null ? 0 : entry.getTerm();
+    }
+
     /** Whether this member participates in the group. Only then may it report its term. */
     public boolean running() {
         return division.getInfo().getLifeCycleState() == LifeCycle.State.RUNNING;
@@ -213,6 +232,20 @@ public final class RatisMember implements AutoCloseable {
                 .mapToLong(CommitInfoProto::getCommitIndex)
                 .max()
                 .orElse(-1);
+    }
+
+    /** The index of the last entry of the log or the newest snapshot; -1 if there is none. */
+    public long logEnd() {
+        return Math.max(
+                division.getRaftLog().getNextIndex() - 1, division.getRaftLog().getSnapshotIndex());
+    }
+
+    /** The entry that this member has applied at an index; null if its term is no longer known. */
+    @Nullable
+    TermIndex appliedEntry(long index) {
+        TermIndex inLog = division.getRaftLog().getTermIndex(index);
+        TermIndex entry = inLog != null ? inLog : machine().snapshotTerms().nearest(index);
+        return entry != null && entry.getIndex() == index ? entry : null;
     }
 
     /** The commit index of each member, by Raft id, as known here. */
@@ -305,6 +338,11 @@ public final class RatisMember implements AutoCloseable {
         CacheEviction.end(division);
         server.close();
         live.closeCurrent();
+        commits.close();
+    }
+
+    private KvStateMachine machine() {
+        return (KvStateMachine) division.getStateMachine();
     }
 
     RaftServer.Division division() {

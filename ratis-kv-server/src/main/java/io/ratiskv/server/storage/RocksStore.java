@@ -11,7 +11,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.BiPredicate;
+import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.Checkpoint;
 import org.rocksdb.ColumnFamilyHandle;
@@ -19,8 +19,6 @@ import org.rocksdb.FlushOptions;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
-import org.rocksdb.RocksIterator;
-import org.rocksdb.Slice;
 import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteOptions;
 import org.slf4j.Logger;
@@ -54,6 +52,7 @@ public final class RocksStore implements StoreReader, AutoCloseable {
     private final OpenReaders readers;
     private final AtomicReference<byte @Nullable []> spareBuffer = new AtomicReference<>();
     private final StoreSpace space;
+    private final WriteThrottle throttle;
     private final Backlog backlog;
 
     private RocksStore(
@@ -76,6 +75,7 @@ public final class RocksStore implements StoreReader, AutoCloseable {
         }
         this.readers = new OpenReaders(this, database, gate.shared());
         this.space = new StoreSpace(this, database, options);
+        this.throttle = new WriteThrottle(space::writeRateMax, System::nanoTime, LockSupport::parkNanos);
         this.backlog = new Backlog(config.backlogBytes(), this::newBatch, this::writeNow, rowWriter());
     }
 
@@ -171,6 +171,7 @@ public final class RocksStore implements StoreReader, AutoCloseable {
     }
 
     private void writeNow(StoreBatch batch) {
+        throttle.pass(batch.sizeBytes());
         enter();
         try (WriteBatch nativeBatch = new WriteBatch(batch.encoded())) {
             database.write(writeOptions, nativeBatch);
@@ -201,31 +202,9 @@ public final class RocksStore implements StoreReader, AutoCloseable {
     }
 
     @Override
-    public StoreCursor cursor(Family family) {
+    public StoreCursor cursor(Family family, byte[] from, byte @Nullable [] to) {
         settle();
-        return cursor(family, readOptions);
-    }
-
-    /**
-     * Passes the keys and rows in [from, to) to the visitor until it returns false. Unlike a cursor, it does not cross
-     * the tombstones after the range.
-     */
-    public void scan(Family family, byte[] from, byte[] to, BiPredicate<byte[], byte[]> visitor) {
-        settle();
-        enter();
-        try (Slice end = new Slice(to);
-                ReadOptions bounded = new ReadOptions().setIterateUpperBound(end);
-                RocksIterator rows = database.newIterator(handle(family), bounded)) {
-            rows.seek(from);
-            while (rows.isValid() && visitor.test(rows.key(), rows.value())) {
-                rows.next();
-            }
-            rows.status();
-        } catch (RocksDBException e) {
-            throw fault("read", e);
-        } finally {
-            exit();
-        }
+        return cursor(family, readOptions, from, to);
     }
 
     /**
@@ -240,8 +219,8 @@ public final class RocksStore implements StoreReader, AutoCloseable {
             }
 
             @Override
-            public StoreCursor cursor(Family family) {
-                return RocksStore.this.cursor(family, passingOptions);
+            public StoreCursor cursor(Family family, byte[] from, byte @Nullable [] to) {
+                return RocksStore.this.cursor(family, passingOptions, from, to);
             }
         };
     }
@@ -296,7 +275,7 @@ public final class RocksStore implements StoreReader, AutoCloseable {
     public long readAll() {
         long rows = 0;
         for (Family family : Family.values()) {
-            try (StoreCursor cursor = cursor(family)) {
+            try (StoreCursor cursor = cursorOverAll(family)) {
                 for (boolean valid = cursor.seekToFirst(); valid; valid = cursor.next()) {
                     rows++;
                 }
@@ -308,6 +287,10 @@ public final class RocksStore implements StoreReader, AutoCloseable {
     /** What it takes, and how it gets smaller. */
     public StoreSpace space() {
         return space;
+    }
+
+    public StoreDamage damage() {
+        return directory.damage();
     }
 
     /** Bytes of the files on disk. */
@@ -355,16 +338,16 @@ public final class RocksStore implements StoreReader, AutoCloseable {
         try {
             return database.get(handle(family), at, key);
         } catch (RocksDBException e) {
-            throw fault("read", e);
+            throw readFault(e);
         } finally {
             exit();
         }
     }
 
-    StoreCursor cursor(Family family, ReadOptions at) {
+    StoreCursor cursor(Family family, ReadOptions at, byte[] from, byte @Nullable [] to) {
         enter();
         try {
-            return readers.cursor(handle(family), at);
+            return readers.cursor(handle(family), at, from, to);
         } finally {
             exit();
         }
@@ -388,6 +371,10 @@ public final class RocksStore implements StoreReader, AutoCloseable {
 
     StoreException fault(String doing, RocksDBException cause) {
         return directory.fault(doing, cause);
+    }
+
+    StoreException readFault(RocksDBException cause) {
+        return directory.readFault(cause);
     }
 
     Collection<ColumnFamilyHandle> handles() {

@@ -24,8 +24,19 @@ public final class StoreSnapshot implements StoreReader, AutoCloseable {
     }
 
     @Override
-    public StoreCursor cursor(Family family) {
-        return store.cursor(family, options);
+    public StoreCursor cursor(Family family, byte[] from, byte @Nullable [] to) {
+        return store.cursor(family, options, from, to);
+    }
+
+    /** Keeps what is read from now on from evicting other readers' data from the cache. Returns this snapshot. */
+    public StoreSnapshot bypassingCache() {
+        store.enter();
+        try {
+            options.setFillCache(false);
+            return this;
+        } finally {
+            store.exit();
+        }
     }
 
     @Override
