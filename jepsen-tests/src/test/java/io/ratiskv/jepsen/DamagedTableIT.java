@@ -95,7 +95,7 @@ class DamagedTableIT {
         }
     }
 
-    /** One table holds all values, so no compaction meets the damage. */
+    /** One table holds all values. */
     private static LocalCluster start(String name) {
         return LocalCluster.start(Scenario.spec(name)
                 .setting("storage.write-buffer-bytes", "128MiB")

@@ -184,8 +184,8 @@ public final class ReplicatedState implements AutoCloseable {
                             term, index, 0, now, hash.value(), tables.sessions().opened()));
             return answers;
         } catch (StoreException e) {
-            // Otherwise every start would fail at this entry again.
-            store.damage().discardAfter(e);
+            // The next start rebuilds the store if it can, instead of failing at this entry again.
+            store.damage().reportIfCorrupt(e);
             throw e;
         } finally {
             writer.unlock();

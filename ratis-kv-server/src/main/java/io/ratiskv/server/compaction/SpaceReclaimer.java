@@ -111,6 +111,11 @@ public final class SpaceReclaimer implements AutoCloseable {
             return;
         }
         try {
+            if (live.get().damage().found().isPresent()) {
+                // A damaged store is not compacted, so giving up history would free nothing.
+                compactRevisionNeeded = 0;
+                return;
+            }
             StateSpace state = live.get().space();
             long scrubbed = state.scrubbedChanges();
             boolean full = level.isAtLeast(SpaceLevel.FULL);

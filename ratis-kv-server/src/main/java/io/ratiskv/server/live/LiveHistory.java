@@ -19,8 +19,8 @@ import io.ratiskv.server.watch.HistoryUnavailableException;
 import java.util.function.Function;
 
 /**
- * Reads history for watches from the live store. Damaged data fails the watch, which its client resumes on another
- * member. Any other failure of the disk terminates the process.
+ * Reads history for watches from the live store. Damaged data is reported and fails the watch, which its client resumes
+ * on another member. Any other failure of the disk terminates the process.
  */
 public final class LiveHistory implements HistorySource {
     private final LiveState live;
@@ -48,11 +48,17 @@ public final class LiveHistory implements HistorySource {
 
     private <T> T answer(Function<ReplicatedState, T> read) {
         try {
-            return read.apply(live.get());
+            return answer(live.get(), read);
         } catch (NotAppendedException | StoreClosedException e) {
             throw new HistoryUnavailableException();
+        }
+    }
+
+    private <T> T answer(ReplicatedState state, Function<ReplicatedState, T> read) {
+        try {
+            return read.apply(state);
         } catch (StoreException e) {
-            if (e.kind() != StoreException.Kind.CORRUPT) {
+            if (!state.damage().reportIfCorrupt(e)) {
                 faults.halt("The store cannot be read. If it happens again after a restart, the disk is damaged.", e);
             }
             throw e;

@@ -50,7 +50,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Serves reads from the live store. A request that the store cannot serve is rejected. That includes a read of
  * damaged data: the client retries on the next member, which may have the same damage, so it must not stop them in turn.
- * Any other failure of the disk terminates the process.
+ * The damage is reported, so that the store is rebuilt if possible. Any other failure of the disk terminates the
+ * process.
  */
 public final class LiveStateReader implements StateReader {
     /**
@@ -169,6 +170,7 @@ public final class LiveStateReader implements StateReader {
     }
 
     private <T> T answer(Supplier<T> read) {
+        ReplicatedState state = state();
         try {
             return read.get();
         } catch (CompactedException e) {
@@ -184,7 +186,7 @@ public final class LiveStateReader implements StateReader {
             throw new ReadRefusedException(
                     Refusal.of(ErrorCode.UNAVAILABLE, "this member is stopping or installing a snapshot"));
         } catch (StoreException e) {
-            if (e.kind() == StoreException.Kind.CORRUPT) {
+            if (state.damage().reportIfCorrupt(e)) {
                 throw new ReadRefusedException(Refusal.of(
                         ErrorCode.UNAVAILABLE,
                         "this member's copy of the data is damaged; use another member: " + e.getMessage()));

@@ -93,6 +93,11 @@ final class StateLoader {
         long needed = snapshot == null ? -1 : snapshot.position().getIndex();
         if (state != null && state.applied().index() >= needed) {
             try {
+                if (isRepairable(state, archive, group, needed)) {
+                    LOG.error("The live store is damaged, and is rebuilt from the snapshot and the log.");
+                    state.close();
+                    return new Start(archive.loadVerified(), null);
+                }
                 return new Start(
                         replacesLostSnapshot(state, group, needed) ? snapshotOf(state, archive) : snapshot, state);
             } catch (IOException | RuntimeException e) {
@@ -108,6 +113,16 @@ final class StateLoader {
             state.close();
         }
         return new Start(archive.loadVerified(), null);
+    }
+
+    /** Whether the store was found damaged, and an intact snapshot and the log contain all that it has applied. */
+    private static boolean isRepairable(ReplicatedState state, SnapshotArchive archive, Path group, long snapshotIndex)
+            throws IOException {
+        Path log = group.resolve("current");
+        return state.damage().found().isPresent()
+                && Math.max(snapshotIndex, LogEnd.ofSegments(log))
+                        >= state.applied().index()
+                && archive.canRebuildStore(LogStart.first(log).orElse(-1));
     }
 
     /**

@@ -75,7 +75,8 @@ final class StoreRepair {
         }
         LOG.error(
                 "This member cannot rebuild its damaged store. It keeps voting, rejects reads of the damaged part, and"
-                        + " stops if a write or a compaction needs that part. Check the disk; {}.",
+                        + " stops if a write needs that part. It no longer compacts the store, which grows and slows"
+                        + " down. Check the disk; {}.",
                 StoreException.REFILL);
     }
 

@@ -32,6 +32,7 @@ final class CompactionGate implements AutoCloseable {
     private final SstFileManager tables;
     private final FreeSpace free;
     private boolean bounded;
+    private boolean refusesAll;
 
     CompactionGate(FreeSpace free) throws RocksDBException {
         this.tables = new SstFileManager(Env.getDefault());
@@ -49,6 +50,9 @@ final class CompactionGate implements AutoCloseable {
      *     snapshots may still pin it, so it is treated as used until the next call
      */
     synchronized void leave(long bytes, long runningBytes) {
+        if (refusesAll) {
+            return;
+        }
         long left;
         try {
             long unused = Math.max(0, free.bytes() - runningBytes);
@@ -62,6 +66,17 @@ final class CompactionGate implements AutoCloseable {
             tables.setMaxAllowedSpaceUsage(BOUND_BYTES);
             bounded = true;
         }
+    }
+
+    /**
+     * Lets no compaction start any more. One that reads a damaged block makes RocksDB refuse all writes until it is
+     * opened again, and RocksDB cannot exclude a single table. Turning {@code paranoid_checks} off would not do,
+     * because failed flushes would then be ignored too.
+     */
+    synchronized void refuseAll() {
+        refusesAll = true;
+        tables.setCompactionBufferSize(BOUND_BYTES);
+        tables.setMaxAllowedSpaceUsage(BOUND_BYTES);
     }
 
     @Override

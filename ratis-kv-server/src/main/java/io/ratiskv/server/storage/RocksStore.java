@@ -114,6 +114,7 @@ public final class RocksStore implements StoreReader, AutoCloseable {
         RocksDB.loadLibrary();
         directory.prepare();
         StoreOptions options = options(directory, config, free);
+        directory.damage().whenFound(options.gate()::refuseAll);
         List<ColumnFamilyHandle> handles = new ArrayList<>();
         try {
             RocksDB database = RocksDB.open(options.database(), directory.toString(), options.families(), handles);
@@ -126,6 +127,7 @@ public final class RocksStore implements StoreReader, AutoCloseable {
                 throw e;
             }
         } catch (RocksDBException e) {
+            directory.damage().close();
             options.close();
             throw directory.fault("open", e);
         }
@@ -327,6 +329,7 @@ public final class RocksStore implements StoreReader, AutoCloseable {
     }
 
     private void free() {
+        directory.damage().close();
         readers.closeAll();
         families.values().forEach(ColumnFamilyHandle::close);
         database.close();

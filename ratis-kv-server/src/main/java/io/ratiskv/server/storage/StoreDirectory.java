@@ -14,12 +14,15 @@ import org.rocksdb.Status;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The store's directory, and the marker file that prevents a damaged store from being opened again. */
+/** The store's directory, and the files that mark the store as damaged. */
 final class StoreDirectory {
     private static final Logger LOG = LoggerFactory.getLogger(StoreDirectory.class);
 
-    /** Holds the reason. See {@link StoreDamage}. */
+    /** Holds the reason. See {@link StoreDamage#discardAtNextStart}. */
     static final String CORRUPT_FLAG = "CORRUPT";
+
+    /** Holds the finding. See {@link StoreDamage#report}. */
+    private static final String DAMAGE_RECORD = "DAMAGED";
 
     private static final String WHAT_TO_DO = ": " + StoreException.REFILL;
 
@@ -30,7 +33,7 @@ final class StoreDirectory {
 
     StoreDirectory(Path path) {
         this.path = path;
-        this.damage = new StoreDamage(path.resolve(CORRUPT_FLAG));
+        this.damage = new StoreDamage(path.resolve(DAMAGE_RECORD), path.resolve(CORRUPT_FLAG));
     }
 
     StoreDamage damage() {
@@ -51,6 +54,7 @@ final class StoreDirectory {
                         "the store in " + path + " was found damaged earlier ("
                                 + Files.readString(flag).strip() + ")" + WHAT_TO_DO);
             }
+            damage.load();
         } catch (IOException e) {
             throw new StoreException(StoreException.Kind.IO, "cannot use " + path + " for the store: " + e, e);
         }
@@ -83,9 +87,7 @@ final class StoreDirectory {
 
     /** A failure after which the store cannot continue. */
     StoreException fault(String doing, RocksDBException cause) {
-        StoreException fault = describe(doing, cause, WHAT_TO_DO);
-        damage.discardAfter(fault);
-        return fault;
+        return describe(doing, cause, WHAT_TO_DO);
     }
 
     /** A failure of one read. */

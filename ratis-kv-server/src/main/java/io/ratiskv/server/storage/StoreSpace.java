@@ -81,7 +81,7 @@ public final class StoreSpace {
 
     /**
      * Like {@link #approximateBytes}, but never waits for a write. It omits the buffered batches, which hold about twice
-     * {@link StoreConfig#backlogBytes} at most.
+     * {@link StoreConfig#backlogBytes} at most. It may still open tables and read their indexes from the disk.
      */
     public long approximateWrittenBytes(Family family, byte[] from, byte[] to) {
         store.enter();
@@ -147,7 +147,7 @@ public final class StoreSpace {
      * Rewrites the column family without its deleted rows, in steps and as far as space allows. Reads and writes
      * continue.
      *
-     * @return whether it completed; false if the store is closing or there was no space for the next step
+     * @return whether it completed; false if the store is closing or damaged, or there was no space for the next step
      */
     public boolean compact(Family family) {
         return compact(family, new byte[0], null);
@@ -155,6 +155,9 @@ public final class StoreSpace {
 
     /** As above, for the tables with keys in [first, last]; null means no upper bound. */
     public boolean compact(Family family, byte[] first, byte @Nullable [] last) {
+        if (store.damage().found().isPresent()) {
+            return false;
+        }
         store.settle();
         store.enter();
         try {

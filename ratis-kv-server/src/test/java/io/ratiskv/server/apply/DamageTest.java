@@ -72,16 +72,16 @@ class DamageTest {
     }
 
     @Test
-    void a_store_in_which_an_entry_met_damage_does_not_open_again() throws IOException {
+    void a_store_in_which_an_entry_met_damage_opens_again_and_remembers_it() throws IOException {
         Path path = damagedStore();
 
         try (ReplicatedState state = ReplicatedState.open(path, Requests.SMALL)) {
             assertThatThrownBy(() -> state.apply(1, 2, Requests.entry(Requests.put("key0", "new"))))
                     .isInstanceOf(StoreException.class);
         }
-        assertThat(faultOf(path))
-                .hasMessageContaining("was found damaged earlier")
-                .hasMessageContaining(".sst");
+        try (ReplicatedState state = ReplicatedState.open(path, Requests.SMALL)) {
+            assertThat(state.damage().found().orElseThrow()).contains(".sst");
+        }
     }
 
     /** Damages the first block of the newest states. A table contains the name of its column family. */
