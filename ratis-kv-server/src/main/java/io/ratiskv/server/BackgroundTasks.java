@@ -62,8 +62,11 @@ final class BackgroundTasks {
         FastFailover fastFailover = fastFailover();
         Executor handOvers = on.executor("hand-over");
         SlowLeader slowLeader = slowLeader(handOvers);
-        StalledLeader stalledLeader =
-                new StalledLeader(on.log()::status, () -> on.member().handOver().resign(KvServer.HAND_OVER), handOvers);
+        StalledLeader stalledLeader = new StalledLeader(
+                on.member().leadership(),
+                writing.space().noting(peers()::statusOf),
+                successors -> on.member().handOver().resign(successors, KvServer.HAND_OVER),
+                handOvers);
         Duration election = on.config().raft().electionTimeoutMax().multipliedBy(2);
         LeaderLog leaderLog = new LeaderLog(on.log()::status, election, System::nanoTime);
         SilentMembers silent = new SilentMembers(on.member()::silences, election, System::nanoTime);

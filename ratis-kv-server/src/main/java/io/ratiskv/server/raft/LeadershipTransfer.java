@@ -6,9 +6,11 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.ratis.client.impl.ClientProtoUtils;
 import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
@@ -58,13 +60,19 @@ public final class LeadershipTransfer {
      * members are tried, because writes are blocked during each attempt.
      */
     public boolean toAnother(Duration atMost) throws InterruptedException {
+        return toOneOf(memberId -> true, atMost);
+    }
+
+    private boolean toOneOf(Predicate<String> isEligible, Duration atMost) throws InterruptedException {
         if (!division.getInfo().isLeader()) {
             return true;
         }
         long deadline = System.nanoTime() + atMost.toNanos();
         for (RaftPeerId successor : successors(division.getInfo().getRoleInfoProto(), silenceMillis)) {
             long leftMillis = (deadline - System.nanoTime()) / 1_000_000;
-            if (leftMillis > 0 && transferTo(successor, Math.min(leftMillis, TRY_MILLIS))) {
+            if (leftMillis > 0
+                    && isEligible.test(successor.toString())
+                    && transferTo(successor, Math.min(leftMillis, TRY_MILLIS))) {
                 return true;
             }
         }
@@ -76,15 +84,18 @@ public final class LeadershipTransfer {
      * Ratis refuses. It then tells a follower to start an election. Stepping down would not do: the former leader's
      * election timer expires first, and it is elected again.
      *
+     * @param memberIds the members that may take over
      * @return whether another member leads or has started an election
      */
-    public boolean resign(Duration atMost) throws InterruptedException {
-        if (toAnother(atMost)) {
+    public boolean resign(Set<String> memberIds, Duration atMost) throws InterruptedException {
+        if (toOneOf(memberIds::contains, atMost)) {
             return true;
         }
         for (RaftPeerId successor : successors(division.getInfo().getRoleInfoProto(), silenceMillis)) {
             // A member that is still being added would shut itself down.
-            if (division.getRaftConf().getPeer(successor) != null && startsElection(successor)) {
+            if (memberIds.contains(successor.toString())
+                    && division.getRaftConf().getPeer(successor) != null
+                    && startsElection(successor)) {
                 return true;
             }
         }

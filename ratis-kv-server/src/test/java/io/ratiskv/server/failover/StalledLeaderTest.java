@@ -5,6 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ratiskv.server.consensus.ApplyProgress;
 import io.ratiskv.server.consensus.LogStatus;
 import io.ratiskv.server.consensus.LogStatus.Role;
+import io.ratiskv.server.fakes.FakeLeadership;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import org.junit.jupiter.api.Test;
 
 class StalledLeaderTest {
@@ -12,13 +20,21 @@ class StalledLeaderTest {
     private long committed = 6;
     private long applied = 5;
     private int attempts;
+    private Set<String> successors = Set.of();
+    private final Map<String, Long> reported = new HashMap<>(Map.of("n2", 6L, "n3", 6L));
+    private final FakeLeadership leadership = new FakeLeadership(status(), "n1", "n1", "n2", "n3");
+    private Executor executor = Runnable::run;
     private final StalledLeader leader = new StalledLeader(
-            () -> new LogStatus(role, 1, false, "n1", null, committed, applied),
-            () -> {
+            leadership,
+            peer -> reported.containsKey(peer.memberId())
+                    ? CompletableFuture.completedFuture(reported.get(peer.memberId()))
+                    : CompletableFuture.failedFuture(new IllegalStateException("down")),
+            memberIds -> {
                 attempts++;
+                successors = memberIds;
                 return false;
             },
-            Runnable::run);
+            task -> executor.execute(task));
 
     @Test
     void a_leader_that_does_not_apply_resigns_and_retries_after_a_pause() {
@@ -52,7 +68,37 @@ class StalledLeaderTest {
         assertThat(attempts).isOne();
     }
 
+    @Test
+    void a_leader_resigns_only_to_a_follower_that_has_applied_more() {
+        reported.put("n2", applied);
+        reported.remove("n3");
+        check(10 * ApplyProgress.STALLED_CHECKS);
+        assertThat(attempts).isZero();
+
+        reported.put("n3", applied + 1);
+        check(1 + StalledLeader.PAUSE_CHECKS);
+        assertThat(successors).containsExactly("n3");
+    }
+
+    @Test
+    void a_queued_transfer_is_dropped_if_the_stall_has_ended() {
+        List<Runnable> queued = new ArrayList<>();
+        executor = queued::add;
+        check(1 + ApplyProgress.STALLED_CHECKS);
+        applied++;
+        check(1);
+
+        assertThat(queued).hasSize(1);
+        queued.get(0).run();
+        assertThat(attempts).isZero();
+    }
+
+    private LogStatus status() {
+        return new LogStatus(role, 1, false, "n1", null, committed, applied);
+    }
+
     private void check(int times) {
+        leadership.become(status());
         for (int i = 0; i < times; i++) {
             leader.check();
         }

@@ -8,6 +8,7 @@ import io.ratiskv.server.command.CommandBatch;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -37,6 +38,9 @@ class StalledApplyIT {
                 await().atMost(LocalGroup.TIMEOUT)
                         .until(() -> stalled.log().status().commitIndex()
                                 > stalled.log().status().appliedIndex());
+                assertThat(stalled.handOver().resign(Set.of(), HAND_OVER))
+                        .as("without a successor")
+                        .isFalse();
                 resignUntilReady(stalled, healthy);
 
                 // Elected again, it cannot apply the first entry of its term.
@@ -61,14 +65,14 @@ class StalledApplyIT {
             RatisMember only = group.start("n1");
             group.leader();
 
-            assertThat(only.handOver().resign(HAND_OVER)).isFalse();
+            assertThat(only.handOver().resign(Set.of(), HAND_OVER)).isFalse();
             assertThat(only.log().status().leaderReady()).isTrue();
         }
     }
 
     private static void resignUntilReady(RatisMember stalled, RatisMember healthy) {
         await().atMost(LocalGroup.TIMEOUT).until(() -> {
-            stalled.handOver().resign(HAND_OVER);
+            stalled.handOver().resign(Set.of(healthy.leadership().voters().self()), HAND_OVER);
             return healthy.log().status().leaderReady();
         });
     }
