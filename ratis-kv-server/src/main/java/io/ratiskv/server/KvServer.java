@@ -36,8 +36,10 @@ import io.ratiskv.server.runtime.FatalFaultHandler;
 import io.ratiskv.server.runtime.PeriodicTask;
 import io.ratiskv.server.runtime.Stops;
 import io.ratiskv.server.runtime.Threads;
+import io.ratiskv.server.space.WriteAdmission;
 import io.ratiskv.server.transport.FrontEnd;
 import io.ratiskv.server.transport.RequestServices;
+import io.ratiskv.server.transport.WriteGate;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.OptionalLong;
@@ -234,6 +236,7 @@ public final class KvServer implements AutoCloseable {
                 reading.access(),
                 on.preGroup().monitoring()::figures,
                 comparison);
+        WriteAdmission space = writing.space().admission();
         return new RequestServices(
                 config.cluster().id(),
                 on.preGroup().directory().memberId(),
@@ -252,7 +255,7 @@ public final class KvServer implements AutoCloseable {
                         writing.formats()::newest),
                 backups,
                 new CommandValidator(Conversions.commands(config)),
-                writing.space()::refusal);
+                new WriteGate(space::readsStore, space::refusal, space::refusalWithoutReading));
     }
 
     private void serve(PreGroupServices preGroup, RequestServices services, RatisMember member) {

@@ -55,7 +55,7 @@ final class QueueCommands {
     void begin(long millis) {
         nowMillis = millis;
         running = null;
-        queues.groupSuspects(storeFormat.getAsInt() >= LogFormat.GROUPED_SUSPECTS);
+        queues.useFormat6(storeFormat.getAsInt() >= LogFormat.GROUPED_SUSPECTS);
     }
 
     void expire() {

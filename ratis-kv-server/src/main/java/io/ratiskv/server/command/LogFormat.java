@@ -52,8 +52,9 @@ public final class LogFormat {
     public static final int GATEWAY = 5;
 
     /**
-     * The first format in which a consumer that has survived suspect messages gets several of them at a time. Compared
-     * as {@link #BOUNDED_APPLY} is.
+     * The first format in which a consumer that has survived suspect messages gets several of them at a time, and in
+     * which the limit of queues also applies to the new dead-letter queue of an existing queue. Compared as
+     * {@link #BOUNDED_APPLY} is.
      */
     public static final int GROUPED_SUSPECTS = 6;
 

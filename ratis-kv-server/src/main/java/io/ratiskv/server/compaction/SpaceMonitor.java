@@ -113,9 +113,9 @@ public final class SpaceMonitor implements AutoCloseable {
         });
     }
 
-    /** Returns why this member, as leader, currently rejects the command, or empty if it accepts it. */
-    public Optional<Refusal> refusal(Command command) {
-        return admission.refusal(command);
+    /** Decides whether this member, as leader, currently has the space for a command. */
+    public WriteAdmission admission() {
+        return admission;
     }
 
     /** See {@link MessageAdmission#admit}. */

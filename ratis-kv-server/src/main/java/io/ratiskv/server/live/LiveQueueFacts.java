@@ -76,7 +76,7 @@ public final class LiveQueueFacts implements QueueFacts {
     @Override
     public OptionalInt bytesFreedBy(long token) {
         return state().flatMap(state -> state.queues().deliveries().sizeOf(token))
-                .map(size -> OptionalInt.of(size.bytes() / size.copies()))
+                .map(size -> OptionalInt.of(size.sharesBody() ? 0 : size.bytes()))
                 .orElse(OptionalInt.empty());
     }
 

@@ -15,7 +15,7 @@ final class EntryBudget {
     private boolean bounded;
 
     /** Whether the store has log format 6 or later. Set before each command, and therefore not stored. */
-    boolean groupsSuspects;
+    boolean isFormat6;
 
     private int handedOut;
     private int takenBack;

@@ -191,12 +191,13 @@ final class MessageTable {
         message.queue.add(message);
         tiers.wakeAt(message, message.wakeMillis);
         Consumer consumer = message.consumer;
+        // The other copies of a message that is out may not have been loaded yet.
         if (consumer != null) {
-            out.add(message, tiers.copiesOf(message));
+            out.add(message, message.copy > 0);
             consumer.add(message);
             consumer.queue.updateCapacity(consumer);
         } else if (message.state == MessageState.OUT) {
-            out.add(message, tiers.copiesOf(message));
+            out.add(message, message.copy > 0);
             received++;
         }
     }
@@ -209,7 +210,7 @@ final class MessageTable {
             return;
         }
         Consumer consumer = message.consumer;
-        if (budget.groupsSuspects && consumer != null && message.isSuspect() && !settlement.isPlainRelease()) {
+        if (budget.isFormat6 && consumer != null && message.isSuspect() && !settlement.isPlainRelease()) {
             setSuspectsMax(consumer, Math.min(consumer.suspectsMax + 1, consumer.workers));
         }
         QueuedMessage started = takeBack(message);
@@ -593,7 +594,7 @@ final class MessageTable {
         if (message.deliveries < Short.MAX_VALUE || !budget.isBounded()) {
             message.deliveries++;
         }
-        out.add(message, tiers.copiesOf(message));
+        out.add(message, tiers.sharesBody(message));
         queue.change(message, MessageState.OUT);
         message.sinceMillis = nowMillis;
         tiers.wakeAt(message, later(nowMillis, timeoutMillis));

@@ -121,13 +121,11 @@ final class MessageTiers {
         }
     }
 
-    /** How many messages share the body of this one, which is in memory. */
-    int copiesOf(QueuedMessage message) {
-        if (message.copy == 0) {
-            return 1;
-        }
-        byte[] row = coldMessages == 0 ? null : cold.get(copiesKey(message));
-        return copies.getOrDefault(message.bodyId(), 1) + (row == null ? 0 : (int) ColdRows.number(row, 0));
+    /** Whether another message has the body of this one, which is in memory. */
+    boolean sharesBody(QueuedMessage message) {
+        return message.copy > 0
+                && (copies.getOrDefault(message.bodyId(), 1) > 1
+                        || (coldMessages > 0 && cold.get(copiesKey(message)) != null));
     }
 
     /** The inverse of {@link #retainBody}. Returns whether no other message has the body. */

@@ -1,9 +1,11 @@
 package io.ratiskv.server.queue;
 
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,16 +16,15 @@ import org.jspecify.annotations.Nullable;
 public final class OpenDeliveries {
     /**
      * @param bytes of the message's headers and body
-     * @param copies how many queued messages shared that body when this one was delivered. It is too low for a delivery
-     *     that was loaded from the store, so it must not decide the effect of an entry
+     * @param sharesBody whether other copies of a topic's message may keep the body once this one is deleted. It is set
+     *     for every copy whose delivery was loaded from the store, so it must not decide the effect of an entry
      * @param sender the user who sent it; 0 if that is not recorded
      */
-    public record Size(int bytes, int copies, long sender) {}
+    public record Size(int bytes, boolean sharesBody, long sender) {}
 
     private final Map<Long, QueuedMessage> byToken = new LinkedHashMap<>();
 
-    /** By token; only for shared bodies. */
-    private final Map<Long, Integer> copiesByToken = new LinkedHashMap<>();
+    private final Set<Long> tokensOfSharedBodies = new LinkedHashSet<>();
 
     OpenDeliveries() {}
 
@@ -32,20 +33,20 @@ public final class OpenDeliveries {
         QueuedMessage message = byToken.get(token);
         return message == null
                 ? Optional.empty()
-                : Optional.of(new Size(message.bytes, copiesByToken.getOrDefault(token, 1), message.sender));
+                : Optional.of(new Size(message.bytes, tokensOfSharedBodies.contains(token), message.sender));
     }
 
-    synchronized void add(QueuedMessage message, int copies) {
+    synchronized void add(QueuedMessage message, boolean sharesBody) {
         byToken.put(message.token, message);
-        if (copies > 1) {
-            copiesByToken.put(message.token, copies);
+        if (sharesBody) {
+            tokensOfSharedBodies.add(message.token);
         }
     }
 
     synchronized void remove(QueuedMessage message) {
         byToken.remove(message.token);
         if (message.copy > 0) {
-            copiesByToken.remove(message.token);
+            tokensOfSharedBodies.remove(message.token);
         }
     }
 

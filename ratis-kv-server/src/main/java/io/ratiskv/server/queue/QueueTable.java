@@ -82,17 +82,17 @@ public final class QueueTable {
      */
     public boolean define(QueueSettings settings) {
         MessageQueue known = queues.find(settings.name());
-        if (known == null) {
-            int more = settings.holdsDeadLetters() || queues.find(settings.deadLetterQueue()) != null ? 1 : 2;
-            if (queues.size() + more > QueueBounds.QUEUES_MAX) {
-                throw QueueRefusedException.tooMany("queues", QueueBounds.QUEUES_MAX);
-            }
+        boolean addsLetters = !settings.holdsDeadLetters() && queues.find(settings.deadLetterQueue()) == null;
+        int more = (known == null ? 1 : 0) + (addsLetters ? 1 : 0);
+        // Below log format 6, the new dead-letter queue of an existing queue is not limited.
+        if (more > 0 && (known == null || budget.isFormat6) && queues.size() + more > QueueBounds.QUEUES_MAX) {
+            throw QueueRefusedException.tooMany("queues", QueueBounds.QUEUES_MAX);
         }
         MessageQueue queue = known != null ? known : queues.create(settings);
         queue.settings = settings;
         routes.update(queue);
         rows.changed(queue);
-        if (budget.groupsSuspects) {
+        if (budget.isFormat6) {
             // The limit of failures decides whether a waiting suspect must run alone.
             queues.updateBacklog(queue);
         }
@@ -297,9 +297,12 @@ public final class QueueTable {
         queues.resumeBacklog();
     }
 
-    /** Selects the rules for {@linkplain Consumer#accepts suspects}. Called before each entry and each command. */
-    public void groupSuspects(boolean isFormat6) {
-        budget.groupsSuspects = isFormat6;
+    /**
+     * Selects the rules for {@linkplain Consumer#accepts suspects} and for the limit of queues. Called before each entry
+     * and each command.
+     */
+    public void useFormat6(boolean isFormat6) {
+        budget.isFormat6 = isFormat6;
     }
 
     /** Starts the queue operations of one command. They are checked while it runs, and performed when it commits. */

@@ -174,8 +174,12 @@ public final class ReadService {
             admitted.run();
             return;
         }
-        Runnable probe = () -> probe(command, deadlineNanos).ifPresentOrElse(refused, admitted);
-        if (!execute(probe)) {
+        onPool(() -> probe(command, deadlineNanos).ifPresentOrElse(refused, admitted), refused);
+    }
+
+    /** Runs a task that may read from the disk on the pool, or {@code refused} if the pool's queue is full. */
+    public void onPool(Runnable task, Consumer<Refusal> refused) {
+        if (!execute(task)) {
             refused.accept(overloaded("too many reads wait on this member", limits.queueMax()));
         }
     }

@@ -39,6 +39,7 @@ public final class GroupSpace {
     private volatile Optional<Refusal> closed = Optional.empty();
     private volatile long movableBytes = SpaceReport.ANY;
     private volatile boolean allowsOverdraft;
+    private volatile boolean hasHalfOfOverdraft;
     private volatile boolean pressed;
     private volatile long compactRevisionNeeded;
 
@@ -58,6 +59,11 @@ public final class GroupSpace {
         closed = evaluate(self, own, voters.size());
         allowsOverdraft = own.limits().isWithinOverdraft(own.figures().usedBytes())
                 && fresh().noneMatch(t -> t.report().diskLevel().isAtLeast(SpaceLevel.CRITICAL));
+        hasHalfOfOverdraft = allowsOverdraft
+                && own.limits().isWithinHalfOfOverdraft(own.figures().usedBytes())
+                && fresh().allMatch(t -> t.report()
+                        .limits()
+                        .isAtMostHalfwayToCritical(t.report().figures().freeBytes()));
         movableBytes = fresh().mapToLong(t -> t.report().movableBytes()).min().orElse(SpaceReport.ANY);
         pressed = fresh().anyMatch(t -> t.report().level().isAtLeast(SpaceLevel.PRESSED));
         compactRevisionNeeded =
@@ -75,6 +81,11 @@ public final class GroupSpace {
      */
     boolean allowsOverdraft() {
         return allowsOverdraft;
+    }
+
+    /** Whether at least half of the overdraft is left, both beyond the quota and on every responsive member's disk. */
+    boolean hasHalfOfOverdraft() {
+        return hasHalfOfOverdraft;
     }
 
     /** The bytes that deletes may move into history on every responsive member. */

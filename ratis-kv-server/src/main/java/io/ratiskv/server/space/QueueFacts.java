@@ -45,7 +45,7 @@ public interface QueueFacts {
 
     /**
      * The bytes of headers and body that acknowledging a delivery frees; empty if there is no such delivery. The copies
-     * of a topic's message share one body, and each counts with its part.
+     * of a topic's message share one body, which only the last one frees.
      */
     OptionalInt bytesFreedBy(long token);
 

@@ -34,7 +34,20 @@ public record SpaceLimits(long quotaBytes, long minFreeBytes, long criticalFreeB
 
     /** Whether a store of this size exceeds its quota by less than consumers may add. */
     boolean isWithinOverdraft(long usedBytes) {
-        return quotaBytes == 0 || usedBytes - quotaBytes < Math.max(quotaBytes / OVERDRAFT_SHARE, OVERDRAFT_BYTES_MIN);
+        return quotaBytes == 0 || usedBytes - quotaBytes < overdraftBytes();
+    }
+
+    boolean isWithinHalfOfOverdraft(long usedBytes) {
+        return quotaBytes == 0 || usedBytes - quotaBytes < overdraftBytes() / 2;
+    }
+
+    /** Whether a disk has at least half of the space between full and critical left. */
+    boolean isAtMostHalfwayToCritical(long freeBytes) {
+        return freeBytes >= criticalFreeBytes + (minFreeBytes - criticalFreeBytes) / 2;
+    }
+
+    private long overdraftBytes() {
+        return Math.max(quotaBytes / OVERDRAFT_SHARE, OVERDRAFT_BYTES_MIN);
     }
 
     SpaceLevel ofDisk(long freeBytes) {

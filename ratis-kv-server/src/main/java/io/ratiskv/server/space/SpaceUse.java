@@ -28,6 +28,8 @@ record SpaceUse(Growth growth, long writtenBytes, List<KeyInterval> superseded) 
         NONE,
         /** It may add data, but a consumer needs it in order to drain a queue. */
         FOR_CONSUMER,
+        /** A consumer adds data without finishing a message, as a saga does between steps. It can repeat that forever. */
+        WITHOUT_FINISHING,
         ANY
     }
 
@@ -101,10 +103,16 @@ record SpaceUse(Growth growth, long writtenBytes, List<KeyInterval> superseded) 
         Growth growth;
         if (writes.addedBytes == 0 || (!writes.copiesValue && writes.addedBytes <= freedBytes(settlements, queues))) {
             growth = Growth.NONE;
+        } else if (settlements.stream().anyMatch(SpaceUse::finishes)) {
+            growth = Growth.FOR_CONSUMER;
         } else {
-            growth = settlements.isEmpty() ? Growth.ANY : Growth.FOR_CONSUMER;
+            growth = settlements.isEmpty() ? Growth.ANY : Growth.WITHOUT_FINISHING;
         }
         return new SpaceUse(growth, writes.addedBytes + writes.reasonBytes, writes.superseded);
+    }
+
+    private static boolean finishes(SettleRequest settlement) {
+        return settlement.getKind() == SettleRequest.Kind.DONE || settlement.getKind() == SettleRequest.Kind.DEAD;
     }
 
     /** A message is acknowledged once: any other commit with the same token is rejected as a whole. */

@@ -18,9 +18,10 @@ import java.util.function.ToLongFunction;
  * <p>Consumers free space too, but write with their acknowledgements. A commit that adds no more than it acknowledges
  * is treated like a delete, with a budget of its own so that neither starves the other. One that adds more is accepted
  * only within the {@linkplain GroupSpace#allowsOverdraft overdraft}, and never uses the disk space that a compaction
- * needs, so deletes can still recover the cluster afterwards.
+ * needs, so deletes can still recover the cluster afterwards. A commit that finishes no message gets only the first
+ * half of the overdraft, so that one held message cannot keep the other consumers from draining their queues.
  *
- * <p>Thread: {@link #refusal} on any; {@link #refill} on one.
+ * <p>Thread: {@link #refill} on one; the other methods on any, but {@link #refusal} not on an event loop.
  */
 public final class WriteAdmission {
     /** A delete of one key moves no more. */
@@ -57,8 +58,31 @@ public final class WriteAdmission {
         writtenByConsumers.set(0);
     }
 
+    /** Whether {@link #refusal} needs the size of keys, and so may read from the disk. */
+    public boolean readsStore(Command command) {
+        if (share == SpaceReport.ANY) {
+            return false;
+        }
+        SpaceUse use = SpaceUse.of(command, queues);
+        return use.growth() != SpaceUse.Growth.ANY
+                && !use.superseded().isEmpty()
+                && (use.writtenBytes() == 0 || group.closed().isPresent());
+    }
+
     /** Why the command is not taken, if so. */
     public Optional<Refusal> refusal(Command command) {
+        return refusal(command, sizeOf);
+    }
+
+    /**
+     * Like {@link #refusal}, for a command of which {@link #readsStore} was just false. If space has become short since,
+     * its keys count as empty, as they did a moment earlier.
+     */
+    public Optional<Refusal> refusalWithoutReading(Command command) {
+        return refusal(command, keys -> 0);
+    }
+
+    private Optional<Refusal> refusal(Command command, ToLongFunction<KeyInterval> sizes) {
         Optional<Refusal> closed = group.closed();
         boolean steps = share != SpaceReport.ANY;
         if (closed.isEmpty() && !steps) {
@@ -69,24 +93,28 @@ public final class WriteAdmission {
             return Optional.empty();
         }
         return switch (use.growth()) {
-            case NONE -> steps ? step(use) : Optional.empty();
+            case NONE -> steps ? step(use, sizes) : Optional.empty();
             case FOR_CONSUMER ->
-                group.allowsOverdraft() && (!steps || takeForConsumer(use.writtenBytes() + movedBytes(use), share / 2))
-                        ? Optional.empty()
-                        : closed;
+                group.allowsOverdraft() && (!steps || takeOverdraft(use, sizes)) ? Optional.empty() : closed;
+            case WITHOUT_FINISHING ->
+                group.hasHalfOfOverdraft() && (!steps || takeOverdraft(use, sizes)) ? Optional.empty() : closed;
             case ANY -> closed;
         };
     }
 
-    private long movedBytes(SpaceUse use) {
-        return use.superseded().stream().mapToLong(sizeOf).sum();
+    private boolean takeOverdraft(SpaceUse use, ToLongFunction<KeyInterval> sizes) {
+        return takeForConsumer(use.writtenBytes() + movedBytes(use, sizes), share / 2);
     }
 
-    private Optional<Refusal> step(SpaceUse use) {
+    private static long movedBytes(SpaceUse use, ToLongFunction<KeyInterval> sizes) {
+        return use.superseded().stream().mapToLong(sizes).sum();
+    }
+
+    private Optional<Refusal> step(SpaceUse use, ToLongFunction<KeyInterval> sizes) {
         if (use.superseded().isEmpty() && use.writtenBytes() == 0) {
             return Optional.empty();
         }
-        long moves = movedBytes(use);
+        long moves = movedBytes(use, sizes);
         if (share == SpaceReport.NOTHING) {
             return Optional.of(refusal(
                     "a member's disk has only the reserve for the log left: free space on it, or retry when"

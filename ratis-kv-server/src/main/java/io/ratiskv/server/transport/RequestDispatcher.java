@@ -247,7 +247,16 @@ final class RequestDispatcher implements Dispatcher {
             reply.refused(invalid.get());
             return;
         }
-        Optional<Refusal> closed = services.writeGate().apply(command);
+        WriteGate gate = services.writeGate();
+        if (gate.readsStore().test(command)) {
+            Runnable decide = () -> passGate(gate.onPool().apply(command), command, request, reply);
+            services.reads().onPool(() -> answering(request, reply, decide), reply::refused);
+        } else {
+            passGate(gate.atOnce().apply(command), command, request, reply);
+        }
+    }
+
+    private void passGate(Optional<Refusal> closed, Command command, Request request, PendingReply reply) {
         if (closed.isPresent()) {
             reply.refused(closed.get());
             return;

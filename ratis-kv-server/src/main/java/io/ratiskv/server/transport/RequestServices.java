@@ -1,19 +1,15 @@
 package io.ratiskv.server.transport;
 
 import io.ratiskv.server.backup.BackupService;
-import io.ratiskv.server.command.Command;
 import io.ratiskv.server.command.CommandValidator;
 import io.ratiskv.server.consensus.LogStatus;
 import io.ratiskv.server.consensus.MemberId;
-import io.ratiskv.server.consensus.Refusal;
 import io.ratiskv.server.deliver.DeliveryService;
 import io.ratiskv.server.membership.MembershipService;
 import io.ratiskv.server.propose.WriteBatcher;
 import io.ratiskv.server.read.ReadBarrier;
 import io.ratiskv.server.read.ReadService;
 import io.ratiskv.server.watch.WatchService;
-import java.util.Optional;
-import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -23,7 +19,6 @@ import java.util.function.Supplier;
  * @param member this member
  * @param status supplies the current leader; called for every write, and never blocks
  * @param validator validates a request against this member's limits, without reading the state
- * @param writeGate rejects valid writes while space is low; called for every write
  */
 public record RequestServices(
         String clusterId,
@@ -38,4 +33,4 @@ public record RequestServices(
         MembershipService membership,
         BackupService backups,
         CommandValidator validator,
-        Function<Command, Optional<Refusal>> writeGate) {}
+        WriteGate writeGate) {}

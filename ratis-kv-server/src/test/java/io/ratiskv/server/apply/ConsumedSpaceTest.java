@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 /** What the state reports about the space that acknowledgements free. */
 class ConsumedSpaceTest extends QueueScenario {
     @Test
-    void the_copies_of_a_message_share_its_size_and_the_last_one_frees_it() {
+    void the_copies_of_a_message_share_its_body_and_only_the_last_one_frees_it() {
         for (String queue : List.of("a", "b")) {
             TopicBinding.Builder binding =
                     TopicBinding.newBuilder().setTopic("news").setQueue(queue);
@@ -34,11 +34,14 @@ class ConsumedSpaceTest extends QueueScenario {
         run(commit(send(message)), grant(LEASE, HOUR_MILLIS), consumer(1, "a", LEASE, 1));
         OpenDeliveries deliveries = state.queues().deliveries();
         long first = token(1);
-        assertThat(deliveries.sizeOf(first)).contains(new OpenDeliveries.Size(bytes, 2, 0));
+        assertThat(deliveries.sizeOf(first)).contains(new OpenDeliveries.Size(bytes, true, 0));
+        reload();
+        deliveries = state.queues().deliveries();
+        assertThat(deliveries.sizeOf(first)).contains(new OpenDeliveries.Size(bytes, true, 0));
 
         run(commit(settle(first, Kind.DONE, "")), consumer(2, "b", LEASE, 1));
         assertThat(deliveries.sizeOf(first)).isEmpty();
-        assertThat(deliveries.sizeOf(token(2))).contains(new OpenDeliveries.Size(bytes, 1, 0));
+        assertThat(deliveries.sizeOf(token(2))).contains(new OpenDeliveries.Size(bytes, false, 0));
         assertThat(state.queues().deletedBytes()).isLessThan(bytes);
 
         run(commit(settle(token(2), Kind.DONE, "")));

@@ -52,7 +52,7 @@ class QueuePropertiesTest {
                 load(store, head);
                 QUEUES.forEach(queue -> define(queue, random));
                 for (int i = 0; i < STEPS; i++) {
-                    table.groupSuspects(format >= 6);
+                    table.useFormat6(format >= 6);
                     table.beginEntry(isFormat5, now);
                     String step = "seed " + seed + ", step " + i + ", " + step(random);
                     table.handOut(now, effect -> {});

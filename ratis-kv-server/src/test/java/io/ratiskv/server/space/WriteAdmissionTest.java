@@ -175,6 +175,40 @@ class WriteAdmissionTest {
     }
 
     @Test
+    void a_commit_that_finishes_no_message_leaves_half_of_the_overdraft_to_other_consumers() {
+        Command sagaStep = txn(TxnRequest.newBuilder()
+                .addSuccess(PUT)
+                .addSuccess(settle(SettleRequest.newBuilder().setToken(1).setKind(SettleRequest.Kind.EXTEND))));
+        SpacePolicy policy = new SpacePolicy(new SpaceLimits(100 * MIB, 0, 0), 0);
+        group.look("n1", policy.evaluate(new SpaceMeasurement(104 * MIB, 0, 0, 0, 0)), List.of("n1"));
+        assertThat(admission.refusal(sagaStep)).isEmpty();
+
+        group.look("n1", policy.evaluate(new SpaceMeasurement(105 * MIB, 0, 0, 0, 0)), List.of("n1"));
+        assertThat(admission.refusal(sagaStep)).isPresent();
+        assertThat(admission.refusal(consumes(100, 1_000))).isEmpty();
+
+        look(96 * MIB);
+        assertThat(admission.refusal(sagaStep)).isEmpty();
+        look(95 * MIB);
+        assertThat(admission.refusal(sagaStep)).isPresent();
+        assertThat(admission.refusal(consumes(100, 1_000))).isEmpty();
+    }
+
+    @Test
+    void only_a_write_that_may_be_admitted_on_a_nearly_full_disk_needs_the_size_of_its_keys() {
+        look(500 * MIB);
+        assertThat(admission.readsStore(delete())).isFalse();
+
+        look(100 * MIB);
+        assertThat(GROWING).noneMatch(admission::readsStore);
+        assertThat(List.of(delete(), consumes(100, 1_000), consumes(1_000, 100)))
+                .allMatch(admission::readsStore);
+        deleted = 1_000 * MIB;
+        assertThat(admission.refusal(delete())).isPresent();
+        assertThat(admission.refusalWithoutReading(delete())).isEmpty();
+    }
+
+    @Test
     void a_consumer_that_adds_data_never_uses_the_disk_space_that_a_compaction_needs() {
         look(100 * MIB, COMPACTION);
         assertThat(admittedOf(consumes(100, MIB))).as("a quarter of 64 MiB").isEqualTo(16);

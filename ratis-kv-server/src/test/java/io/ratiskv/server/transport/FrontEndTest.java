@@ -23,6 +23,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 /** Writes, bounds, and the end of connections. */
@@ -97,6 +98,22 @@ class FrontEndTest extends FrontEndStories {
             assertThat(error.getCode()).isEqualTo(ErrorCode.OUT_OF_SPACE);
             assertThat(error.getRetryAfterMs()).isEqualTo(1_000);
             assertThat(member.log.proposals()).isEmpty();
+        }
+    }
+
+    @Test
+    void a_write_whose_admission_waits_for_the_disk_does_not_block_its_connection() throws IOException {
+        CompletableFuture<Optional<Refusal>> disk = new CompletableFuture<>();
+        member.gateOnPool = disk::join;
+        try (RawClient client = member.client()) {
+            client.send(RawClient.put(2, "a", 1));
+            client.send(RawClient.put(3, "k".repeat(16 * 1024 + 1), 1));
+            assertThat(client.refused().getCode()).isEqualTo(ErrorCode.TOO_LARGE);
+
+            disk.complete(Optional.of(Refusal.of(ErrorCode.OUT_OF_SPACE, "the disk is full")));
+            assertThat(client.refused().getCode()).isEqualTo(ErrorCode.OUT_OF_SPACE);
+        } finally {
+            disk.complete(Optional.empty());
         }
     }
 

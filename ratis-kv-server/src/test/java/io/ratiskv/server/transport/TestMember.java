@@ -38,12 +38,15 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** A real endpoint with real services behind it, over a fake log and a fake state: one member, always leading alone. */
 public final class TestMember implements AutoCloseable {
@@ -57,6 +60,10 @@ public final class TestMember implements AutoCloseable {
     final FakeHistory history = new FakeHistory();
     final FakeAccess access = new FakeAccess();
     volatile Optional<Refusal> gate = Optional.empty();
+
+    /** If set, it decides about all writes, as a decision that reads the store. */
+    volatile @Nullable Supplier<Optional<Refusal>> gateOnPool;
+
     public volatile OptionalLong term = OptionalLong.of(1);
     volatile LogPosition lastEntry = LogPosition.EMPTY;
 
@@ -118,7 +125,10 @@ public final class TestMember implements AutoCloseable {
                 null,
                 null,
                 new CommandValidator(CommandLimits.defaults()),
-                command -> gate);
+                new WriteGate(
+                        command -> gateOnPool != null,
+                        command -> Objects.requireNonNull(gateOnPool).get(),
+                        command -> gate));
         frontEnd = FrontEnd.open(
                 loops,
                 limits,
