@@ -26,6 +26,12 @@ import org.jspecify.annotations.Nullable;
  */
 final class Findings {
     /**
+     * For each subject. A difference of rows has two positions, each with a key of up to 16 KiB, so a response stays
+     * far below the size limit of a frame. Three members can differ in only seven ways.
+     */
+    static final int DIFFERENCES_MAX = 16;
+
+    /**
      * A pass over all rows; see {@link RowPass}.
      *
      * @param sinceNanos when it began, or when it ended once it has
@@ -71,11 +77,12 @@ final class Findings {
     }
 
     /**
-     * Adds a difference unless one of its subject already divides the members in the same way. That bounds their
-     * number.
+     * Adds a difference unless one of its subject already divides the members in the same way, or there are too many.
+     * A later pass finds it again.
      */
     synchronized void add(Difference found) {
-        if (found.exists() && differences(found.where().getSubject()).stream().noneMatch(found::hasGroupsOf)) {
+        List<Difference> known = differences(found.where().getSubject());
+        if (found.exists() && known.size() < DIFFERENCES_MAX && known.stream().noneMatch(found::hasGroupsOf)) {
             differences.add(found);
         }
     }

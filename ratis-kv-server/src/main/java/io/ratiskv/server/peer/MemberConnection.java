@@ -298,8 +298,9 @@ final class MemberConnection {
 
     /** Decodes the member's responses. */
     private final class Answers extends ChannelInboundHandlerAdapter implements FrameReader.Sink {
+        // The findings of the comparison contain keys, and may be far larger than any other response.
         private final FrameReader frames =
-                new FrameReader(Protocol.HELLO_FRAME_BYTES_MAX, new ByteBudget(Long.MAX_VALUE), this);
+                new FrameReader(Protocol.FRAME_BYTES_MAX, new ByteBudget(Long.MAX_VALUE), this);
         private @Nullable ChannelHandlerContext context;
 
         @Override

@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import com.google.protobuf.ByteString;
+import io.ratiskv.protocol.ComparisonRequest;
+import io.ratiskv.protocol.HashResponse;
 import io.ratiskv.server.consensus.Leadership.Peer;
 import io.ratiskv.server.consensus.LogStatus;
 import io.ratiskv.server.consensus.LogTimeBound;
@@ -53,6 +56,27 @@ class MemberConnectionsTest {
             assertThat(term(peer("n1", member))).isEqualTo(7);
             assertThat(connections.readIndexFrom(peer("n1", member)).get(TIMEOUT_SECONDS, TimeUnit.SECONDS))
                     .isEqualTo(10);
+        }
+    }
+
+    @Test
+    void a_comparison_with_many_of_the_longest_keys_does_not_close_the_connection() throws Exception {
+        ByteString position = ByteString.copyFrom(new byte[2 * 16_384]);
+        HashResponse.Builder large = HashResponse.newBuilder();
+        for (int i = 0; i < 20; i++) {
+            large.getComparisonBuilder()
+                    .getFindingsBuilder()
+                    .addDifferencesBuilder()
+                    .setFrom(position)
+                    .setTo(position);
+        }
+        ComparisonRequest.Builder request = ComparisonRequest.newBuilder();
+        request.getRowsBuilder().setFrom(position);
+        try (TestMember member = member("n1", 0)) {
+            member.hash = large.build();
+
+            assertThat(connections.compare(peer("n1", member), request.build()).get(TIMEOUT_SECONDS, TimeUnit.SECONDS))
+                    .isEqualTo(member.hash);
         }
     }
 

@@ -65,6 +65,7 @@ public final class TestMember implements AutoCloseable {
     volatile @Nullable Supplier<Optional<Refusal>> gateOnPool;
 
     public volatile OptionalLong term = OptionalLong.of(1);
+    public volatile HashResponse hash = HashResponse.newBuilder().setHash(77).build();
     volatile LogPosition lastEntry = LogPosition.EMPTY;
 
     private final NetLoops loops = new NetLoops(2);
@@ -201,8 +202,7 @@ public final class TestMember implements AutoCloseable {
 
         @Override
         public CompletableFuture<HashResponse> hash(HashRequest request) {
-            return CompletableFuture.completedFuture(
-                    HashResponse.newBuilder().setHash(77).build());
+            return CompletableFuture.completedFuture(hash);
         }
 
         @Override
