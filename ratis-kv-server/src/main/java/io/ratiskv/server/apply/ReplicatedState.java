@@ -225,6 +225,11 @@ public final class ReplicatedState implements AutoCloseable {
         return summary.applied();
     }
 
+    /** Like {@link #applied}, but also shows an entry that is partly applied. */
+    public StoredPosition storedPosition() {
+        return StoredPosition.of(applied);
+    }
+
     /** Milliseconds since the cluster was created, as stamped by leaders. Never decreases. */
     public long logTimeMillis() {
         return summary.logTimeMillis();

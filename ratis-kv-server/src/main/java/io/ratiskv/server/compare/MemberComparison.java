@@ -172,12 +172,14 @@ public final class MemberComparison {
         }
         Voters voters = member.leadership().voters();
         if (!isInEveryMajority(voters.self(), voters)) {
-            return Optional.of("the members differ, and no majority agrees with this leader");
+            return Optional.of("the members differ, and no majority agrees with this leader. A member that needs a"
+                    + " snapshot cannot decide, because it would only copy the leader. Find out which member is right,"
+                    + " restart it with compare.enabled=false, and move the leadership to it");
         }
         return current(voters).stream()
-                        .anyMatch(difference -> isFork(difference)
+                        .anyMatch(difference -> mayBeFork(difference)
                                 && difference.outvoted(voters).contains(follower))
-                ? Optional.of("it has committed entries that this leader lacks, and may have their last copy")
+                ? Optional.of("it differs from the majority, and may have the last copy of acknowledged writes")
                 : Optional.empty();
     }
 
@@ -208,8 +210,10 @@ public final class MemberComparison {
         return named;
     }
 
-    private static boolean isFork(Difference difference) {
-        return difference.where().getSubject() == Subject.LOG_ENTRY;
+    /** A fork within one term shows only in the state hashes. */
+    private static boolean mayBeFork(Difference difference) {
+        Subject subject = difference.where().getSubject();
+        return subject == Subject.LOG_ENTRY || subject == Subject.STATE_HASH;
     }
 
     private boolean isInEveryMajority(String id, Voters voters) {

@@ -3,6 +3,7 @@ package io.ratiskv.server.raft;
 import io.ratiskv.server.raft.disk.CommitMark;
 import io.ratiskv.server.raft.disk.DataDirectory;
 import io.ratiskv.server.raft.disk.DurableFiles;
+import io.ratiskv.server.raft.disk.StoredHistory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,6 +23,7 @@ public final class EarlierData {
 
     private final RatisMember member;
     private final Path data;
+    private final Path group;
     private final TermIndex committed;
     private boolean decided;
 
@@ -30,7 +32,8 @@ public final class EarlierData {
         this.data = directory.earlier();
         this.decided = !Files.exists(data);
         TermIndex store = OwnDisk.storePosition(inEarlier(directory, directory.store()));
-        TermIndex mark = CommitMark.read(inEarlier(directory, directory.raftGroup()));
+        this.group = inEarlier(directory, directory.raftGroup());
+        TermIndex mark = CommitMark.read(group);
         this.committed = store.getIndex() > mark.getIndex() ? store : mark;
     }
 
@@ -62,7 +65,31 @@ public final class EarlierData {
                     committed.getTerm(),
                     now.getTerm());
         } else {
+            deleteUnlessForked();
+        }
+    }
+
+    /** Two leaders of one term write different entries with equal terms and indexes. */
+    private void deleteUnlessForked() {
+        TermIndex conflict;
+        try {
+            conflict = StoredHistory.read(group, committed.getIndex()).conflictWith(member.committedTerms());
+        } catch (IOException e) {
+            LOG.warn(
+                    "{} is kept, because it cannot be compared with the cluster's entries. Delete it unless other"
+                            + " members have lost data too.",
+                    data,
+                    e);
+            return;
+        }
+        if (conflict == null) {
             delete();
+        } else {
+            LOG.error(
+                    "{} is kept, because it may have the only copy of acknowledged writes: the cluster has other"
+                            + " commands in its committed entry {}. Delete it once you have saved what you need.",
+                    data,
+                    conflict.getIndex());
         }
     }
 

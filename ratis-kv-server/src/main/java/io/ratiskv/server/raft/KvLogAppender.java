@@ -6,6 +6,7 @@ import io.ratiskv.server.raft.disk.SnapshotVerifier;
 import io.ratiskv.server.raft.workaround.CatchUpRetention;
 import io.ratiskv.server.raft.workaround.EntriesToSend;
 import io.ratiskv.server.raft.workaround.LostReplyDetector;
+import io.ratiskv.server.raft.workaround.PreviousCommands;
 import io.ratiskv.server.raft.workaround.ResumedTransfer;
 import io.ratiskv.server.raft.workaround.Wakeups;
 import java.io.IOException;
@@ -83,6 +84,7 @@ class KvLogAppender extends GrpcLogAppender {
     private final @Nullable TableInquiry inquiry;
     private final TransferGate gate = new TransferGate(this::prepare);
     private final EntriesToSend toSend;
+    private final PreviousCommands previousCommands;
     private final KnownFollower known;
     private final CatchUpRetention.Claim claim;
     private final Wakeups wakeups = new Wakeups(this);
@@ -106,6 +108,7 @@ class KvLogAppender extends GrpcLogAppender {
         this.toSend = new EntriesToSend(
                 server.getRaftLog(),
                 RaftServerConfigKeys.Log.Appender.bufferByteLimit(settings).getSize());
+        this.previousCommands = new PreviousCommands(server);
         this.known = new KnownFollower(follower);
         this.claim = ((KvStateMachine) server.getStateMachine()).retention().claim(known);
         this.verifier = ((KvStateMachine) server.getStateMachine()).verifier();
@@ -319,9 +322,13 @@ class KvLogAppender extends GrpcLogAppender {
             return null; // Purged: the next round sends a snapshot.
         }
         List<LogEntryProto> entries = toSend.from(first, () -> getHeartbeatWaitTimeMs() > untilHeartbeat / 2);
-        return entries.isEmpty()
-                ? null
-                : getLeaderState().newAppendEntriesRequestProto(getFollower(), entries, previous, callId);
+        if (entries.isEmpty()) {
+            return null;
+        }
+        AppendEntriesRequestProto request =
+                getLeaderState().newAppendEntriesRequestProto(getFollower(), entries, previous, callId);
+        // Once the follower has accepted entries of this leader, later ones continue the same history.
+        return getFollower().getMatchIndex() < 0 ? previousCommands.addTo(request) : request;
     }
 
     /**

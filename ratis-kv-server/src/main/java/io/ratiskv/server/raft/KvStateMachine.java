@@ -3,6 +3,7 @@ package io.ratiskv.server.raft;
 import static java.util.Objects.requireNonNull;
 
 import io.ratiskv.server.apply.ReplicatedState;
+import io.ratiskv.server.apply.StoredPosition;
 import io.ratiskv.server.apply.UnknownFormatException;
 import io.ratiskv.server.command.CommandBatch;
 import io.ratiskv.server.command.LogPosition;
@@ -141,7 +142,10 @@ final class KvStateMachine extends BaseStateMachine implements ElectionFence.Own
         keptTables = new KeptTables(group);
         electionFence = new ElectionFence(server.getDivision(groupId), faults);
         commitGuard = new CommitGuard(
-                server.getDivision(groupId), this::committed, evidence -> contradicted(group, evidence));
+                server.getDivision(groupId),
+                this::committed,
+                this::committedTerms,
+                evidence -> contradicted(group, evidence));
         getLifeCycle().startAndTransition(() -> recover(group, log), IOException.class);
         verifier.start();
     }
@@ -151,7 +155,8 @@ final class KvStateMachine extends BaseStateMachine implements ElectionFence.Own
             SnapshotArchive.Stored snapshot = start.snapshot();
             long replayFrom = snapshot == null ? 0 : snapshot.position().getIndex() + 1;
             // OwnDisk has compared the same positions, but could not know whether the snapshot is usable.
-            Optional<String> loss = LogLoss.find(group, replayFrom - 1, start.storePosition());
+            StoredPosition store = start.storePosition();
+            Optional<String> loss = LogLoss.find(group, replayFrom - 1, OwnDisk.entryOf(store), store.withinNext());
             if (loss.isPresent()) {
                 throw new IOException("this member has lost what it has acknowledged: " + loss.get());
             }
@@ -410,10 +415,21 @@ final class KvStateMachine extends BaseStateMachine implements ElectionFence.Own
         return before.getIndex() > applied.getIndex() ? before : applied;
     }
 
-    /** The terms of the entries up to an applied one. Only the thread that purges the log may call it. */
+    /** The terms of the entries up to an applied one. Only the thread that purges the log is sure to get all. */
     TermHistory termsUpTo(LogPosition last) throws IOException {
+        RaftServer.Division division = division();
         return snapshotTerms()
-                .upTo(TermIndex.valueOf(last.term(), last.index()), division().getRaftLog()::getTermIndex);
+                .upTo(TermIndex.valueOf(last.term(), last.index()), division.getRaftLog()::getTermIndex)
+                .sampledFrom(division.getRaftStorage()
+                        .getStorageDir()
+                        .getCurrentDir()
+                        .toPath());
+    }
+
+    /** The terms of the entries up to {@link #committed}. */
+    TermHistory committedTerms() throws IOException {
+        TermIndex last = committed();
+        return last.getIndex() < 0 ? TermHistory.NONE : termsUpTo(new LogPosition(last.getTerm(), last.getIndex()));
     }
 
     /** The terms of the entries that the newest snapshot replaces. */

@@ -1,7 +1,6 @@
 package io.ratiskv.server.raft;
 
 import io.ratiskv.server.apply.StoredPosition;
-import io.ratiskv.server.command.LogPosition;
 import io.ratiskv.server.raft.disk.DataDirectory;
 import io.ratiskv.server.raft.disk.DataDirectoryException;
 import io.ratiskv.server.raft.disk.DiskFinding;
@@ -38,11 +37,12 @@ public final class OwnDisk {
             if (recorded.isPresent()) {
                 return recorded;
             }
-            TermIndex store = storePosition(directory.store());
+            StoredPosition stored = read(directory.store());
+            TermIndex store = entryOf(stored);
             // A store that contains a damaged snapshot's entries replaces that snapshot; see StateLoader.
             long damaged = LogEnd.ofDamagedSnapshots(group);
             long snapshotEnd = Math.max(directory.snapshotEnd(), store.getIndex() >= damaged ? damaged : -1);
-            return LogLoss.find(group, snapshotEnd, store);
+            return LogLoss.find(group, snapshotEnd, store, stored.withinNext());
         } catch (IOException e) {
             throw RatisMember.explain(directory, e);
         }
@@ -50,15 +50,22 @@ public final class OwnDisk {
 
     /** The last entry that a closed store has applied; {@link TermIndex#INITIAL_VALUE} if that is unknown. */
     static TermIndex storePosition(Path store) {
+        return entryOf(read(store));
+    }
+
+    static TermIndex entryOf(StoredPosition stored) {
+        return TermIndex.valueOf(stored.applied().term(), stored.applied().index());
+    }
+
+    private static StoredPosition read(Path store) {
         if (!Files.isDirectory(store)) {
-            return TermIndex.INITIAL_VALUE;
+            return StoredPosition.NONE;
         }
         try {
-            LogPosition applied = StoredPosition.of(store);
-            return TermIndex.valueOf(applied.term(), applied.index());
+            return StoredPosition.of(store);
         } catch (StoreException e) {
             LOG.info("The position of the store is unknown: {}", e.getMessage());
-            return TermIndex.INITIAL_VALUE;
+            return StoredPosition.NONE;
         }
     }
 

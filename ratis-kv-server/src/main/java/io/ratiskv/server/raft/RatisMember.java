@@ -15,6 +15,7 @@ import io.ratiskv.server.raft.disk.LogTailRepair;
 import io.ratiskv.server.raft.disk.LogWrites;
 import io.ratiskv.server.raft.disk.ReceivedSnapshots;
 import io.ratiskv.server.raft.disk.SnapshotArchive;
+import io.ratiskv.server.raft.disk.TermHistory;
 import io.ratiskv.server.raft.disk.UnarchivedLog;
 import io.ratiskv.server.raft.workaround.CacheEviction;
 import io.ratiskv.server.raft.workaround.CatchUpRetention;
@@ -246,6 +247,11 @@ public final class RatisMember implements AutoCloseable {
         TermIndex inLog = division.getRaftLog().getTermIndex(index);
         TermIndex entry = inLog != null ? inLog : machine().snapshotTerms().nearest(index);
         return entry != null && entry.getIndex() == index ? entry : null;
+    }
+
+    /** The history of the entries that this member has committed. */
+    TermHistory committedTerms() throws IOException {
+        return machine().committedTerms();
     }
 
     /** The commit index of each member, by Raft id, as known here. */

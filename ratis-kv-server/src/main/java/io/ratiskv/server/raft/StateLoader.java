@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.ratiskv.server.apply.ReplicatedState;
 import io.ratiskv.server.apply.StateLimits;
+import io.ratiskv.server.apply.StoredPosition;
 import io.ratiskv.server.command.LogFormats;
 import io.ratiskv.server.raft.disk.DataDirectoryException;
 import io.ratiskv.server.raft.disk.DurableFiles;
@@ -58,9 +59,9 @@ final class StateLoader {
             return snapshot;
         }
 
-        /** The last entry of the live store if that is usable; otherwise {@link TermIndex#INITIAL_VALUE}. */
-        TermIndex storePosition() {
-            return usable == null ? TermIndex.INITIAL_VALUE : positionOf(usable);
+        /** The position of the live store if that is usable; otherwise {@link StoredPosition#NONE}. */
+        StoredPosition storePosition() {
+            return usable == null ? StoredPosition.NONE : usable.storedPosition();
         }
 
         /** Returns a state that holds at least what the snapshot holds. An unusable store is deleted only now. */
@@ -141,7 +142,7 @@ final class StateLoader {
         if (applied == LogEnd.ofDamagedSnapshots(group)) {
             return leadsToLog || LogEnd.ofSegments(log) < applied;
         }
-        return leadsToLog && LogEnd.ofSegments(log) >= applied;
+        return leadsToLog && LogEnd.ofSegments(log) >= state.storedPosition().lastBegun();
     }
 
     private static SnapshotArchive.@Nullable Stored snapshotOf(ReplicatedState state, SnapshotArchive archive)

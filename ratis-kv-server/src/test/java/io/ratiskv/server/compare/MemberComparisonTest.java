@@ -2,12 +2,16 @@ package io.ratiskv.server.compare;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
 import io.ratiskv.protocol.HashResponse;
+import io.ratiskv.protocol.KnownDifference;
+import io.ratiskv.protocol.Protocol;
 import io.ratiskv.protocol.ReportedDifference;
 import io.ratiskv.server.compare.SimulatedMembers.Member;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -78,7 +82,8 @@ class MemberComparisonTest {
                 .allSatisfy(member -> assertThat(known(member)).containsExactly(HASH_OF_N3));
         assertThat(n3.comparison.isUnfitToServe()).isTrue();
         assertThat(n1.comparison.isUnfitToServe()).isFalse();
-        assertThat(n1.comparison.objectionToSnapshot("n3")).isEmpty();
+        assertThat(n1.comparison.objectionToSnapshot("n3")).get().asString().contains("last copy");
+        assertThat(n1.comparison.objectionToSnapshot("n2")).isEmpty();
     }
 
     @Test
@@ -127,6 +132,46 @@ class MemberComparisonTest {
         members.rounds(3);
         assertThat(known(n2)).singleElement().asString().startsWith("n2 differs from the majority (n1, n3)");
         assertThat(n1.comparison.objectionToSnapshot("n3")).isEmpty();
+    }
+
+    @Test
+    void the_objection_names_a_procedure_that_fills_a_third_member_that_cannot_decide() {
+        n1.put("key", "right");
+        n2.put("key", "wrong");
+        members.elect(n2);
+        members.rounds(3);
+        assertThat(n2.comparison.objectionToSnapshot("n3"))
+                .get()
+                .asString()
+                .contains("restart it with compare.enabled=false", "move the leadership to it");
+
+        n1.restartWithoutComparison();
+        members.elect(n1);
+        members.rounds(1);
+        assertThat(n1.comparison.objectionToSnapshot("n3")).isEmpty();
+        n3.put("key", "right", 1);
+        n1.restart();
+        members.elect(n2);
+        members.rounds(20);
+
+        assertThat(known(n1)).singleElement().asString().startsWith("n2 differs from the majority (n1, n3)");
+        assertThat(members.leader()).isNotSameAs(n2);
+    }
+
+    @Test
+    void the_findings_fit_into_a_frame_with_the_longest_keys_and_any_number_of_differences() {
+        Findings findings = new Findings(() -> 0);
+        ByteString position = ByteString.copyFrom(new byte[2 * 16_384]);
+        for (int i = 0; i < 1_000; i++) {
+            KnownDifference where = KnownDifference.newBuilder()
+                    .setSubject(KnownDifference.Subject.ROWS)
+                    .setFrom(position)
+                    .setTo(position)
+                    .build();
+            findings.add(Difference.of(where, Map.of("n1", 1, "m" + i, 2)));
+        }
+
+        assertThat(findings.toMessage().getSerializedSize()).isLessThan(Protocol.FRAME_BYTES_MAX / 2);
     }
 
     @Test

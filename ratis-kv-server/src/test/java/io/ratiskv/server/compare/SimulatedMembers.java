@@ -110,24 +110,36 @@ final class SimulatedMembers implements AutoCloseable {
         }
 
         void put(String key, String value) {
+            put(key, value, term);
+        }
+
+        void put(String key, String value, long entryTerm) {
             long index = state.applied().index() + 1;
             PutRequest.Builder put = PutRequest.newBuilder()
                     .setKey(ByteString.copyFromUtf8(key))
                     .setValue(ByteString.copyFromUtf8(value));
             state.apply(
-                    term,
+                    entryTerm,
                     index,
                     CommandBatch.newBuilder()
                             .setFormat(LogFormat.VERSION)
                             .addCommands(Command.newBuilder().setPut(put))
                             .build());
-            log.put(index, term);
+            log.put(index, entryTerm);
         }
 
         void restart() {
+            restart(CONFIG);
+        }
+
+        void restartWithoutComparison() {
+            restart(new CompareConfig(false, CONFIG.rowsBytesPerSecond(), CONFIG.rowsPause()));
+        }
+
+        private void restart(CompareConfig config) {
             state.close();
             state = ReplicatedState.open(store, StateLimits.defaults());
-            comparison = new MemberComparison(CONFIG, this, Runnable::run, () -> nanos);
+            comparison = new MemberComparison(config, this, Runnable::run, () -> nanos);
         }
 
         /** Flips a bit of a stored value, and restarts. A second call repairs the value. */

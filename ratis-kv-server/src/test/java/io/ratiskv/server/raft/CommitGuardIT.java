@@ -10,7 +10,9 @@ import io.ratiskv.server.command.LogFormat;
 import io.ratiskv.server.raft.disk.CommitMark;
 import io.ratiskv.server.raft.disk.DataDirectoryException;
 import io.ratiskv.server.raft.disk.DurableFiles;
+import io.ratiskv.server.raft.disk.StoredHistory;
 import io.ratiskv.server.raft.disk.TermHistory;
+import io.ratiskv.server.raft.disk.WrittenDisk;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -100,6 +102,28 @@ class CommitGuardIT {
     }
 
     @Test
+    void a_snapshot_from_a_second_leader_of_the_committed_term_replaces_nothing(@TempDir Path other) throws Exception {
+        assertStops(() -> install(snapshotOfLog(other, 1)));
+    }
+
+    @Test
+    void such_a_snapshot_is_also_recognized_without_the_own_log(@TempDir Path other) throws Exception {
+        group.append(4, COMMITTED, 3, entry(4, 4));
+        group.member().snapshots().takeNow().get(ScriptedGroup.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+        eventually().until(() -> group.division().getRaftLog().getStartIndex() > 3);
+
+        assertThatThrownBy(() -> install(snapshotOfLog(other, 1))).hasMessageContaining("other commands");
+    }
+
+    @Test
+    void a_snapshot_with_the_same_commands_is_installed(@TempDir Path other) throws Exception {
+        install(snapshotOfLog(other, 0));
+
+        group.awaitApplied(9);
+        assertThat(group.faults).isEmpty();
+    }
+
+    @Test
     void a_snapshot_that_ends_before_the_committed_entry_in_a_later_term_stops_the_member() {
         assertStops(() -> install(snapshot(4, 2, 1, 1)));
     }
@@ -147,6 +171,26 @@ class CommitGuardIT {
                 last,
                 group.configuration(1, 0, "n1", "n2", "n3"),
                 TermHistory.NONE.upTo(last, at -> TermIndex.valueOf(terms[(int) at], at)));
+    }
+
+    /** Its log has the committed terms and indexes, and with log time 0 also the same commands. */
+    private List<InstallSnapshotRequestProto> snapshotOfLog(Path root, long logTimeOfTerm3) throws IOException {
+        CommandBatch same =
+                CommandBatch.newBuilder().setFormat(LogFormat.VERSION).build();
+        WrittenDisk disk = new WrittenDisk(root);
+        disk.segment(1, 0, 1, false, index -> same);
+        disk.segment(
+                3,
+                2,
+                3,
+                false,
+                index -> same.toBuilder().setLogTimeMs(logTimeOfTerm3).build());
+        Path last = disk.segment(4, 4, 9, true, index -> same);
+        return group.snapshot(
+                4,
+                TermIndex.valueOf(4, 9),
+                group.configuration(1, 0, "n1", "n2", "n3"),
+                StoredHistory.read(last.getParent().getParent(), 9));
     }
 
     private void install(List<InstallSnapshotRequestProto> chunks) throws IOException {

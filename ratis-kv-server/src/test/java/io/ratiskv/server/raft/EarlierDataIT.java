@@ -3,8 +3,11 @@ package io.ratiskv.server.raft;
 import static io.ratiskv.server.raft.ScriptedGroup.entry;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ratiskv.server.command.CommandBatch;
+import io.ratiskv.server.command.LogFormat;
 import io.ratiskv.server.raft.disk.CommitMark;
 import io.ratiskv.server.raft.disk.DataDirectory;
+import io.ratiskv.server.raft.disk.WrittenDisk;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -65,6 +68,34 @@ class EarlierDataIT {
         earlier.review();
 
         assertThat(data).exists();
+    }
+
+    @Test
+    void the_data_is_kept_if_another_leader_of_the_same_term_wrote_it(@TempDir Path other) throws Exception {
+        giveEarlierLog(other, 1);
+        applyEntryOfTerm(1);
+
+        assertThat(data).exists();
+    }
+
+    @Test
+    void the_data_is_deleted_if_the_cluster_has_the_same_commands(@TempDir Path other) throws Exception {
+        giveEarlierLog(other, 0);
+        applyEntryOfTerm(1);
+
+        assertThat(data).doesNotExist();
+    }
+
+    private void giveEarlierLog(Path root, long logTime) throws IOException {
+        CommandBatch batch = CommandBatch.newBuilder()
+                .setFormat(LogFormat.VERSION)
+                .setLogTimeMs(logTime)
+                .build();
+        Path segment = new WrittenDisk(root).segment(1, 0, 1, true, index -> batch);
+        DataDirectory directory = group.directory();
+        Files.move(
+                segment.getParent(),
+                data.resolve(directory.root().relativize(directory.raftGroup())).resolve("current"));
     }
 
     private void applyEntryOfTerm(long term) throws Exception {

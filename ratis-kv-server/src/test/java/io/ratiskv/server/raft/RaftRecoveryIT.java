@@ -6,8 +6,18 @@ import static io.ratiskv.server.raft.ScriptedGroup.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.protobuf.ByteString;
+import io.ratiskv.protocol.PutRequest;
+import io.ratiskv.server.apply.ReplicatedState;
+import io.ratiskv.server.apply.RevisionLimitException;
+import io.ratiskv.server.apply.StateLimits;
+import io.ratiskv.server.command.Command;
+import io.ratiskv.server.command.CommandBatch;
+import io.ratiskv.server.command.LogFormat;
+import io.ratiskv.server.raft.disk.DataDirectory;
 import io.ratiskv.server.raft.disk.DataDirectoryException;
 import io.ratiskv.server.raft.disk.DurableFiles;
+import io.ratiskv.server.storage.StoreConfig;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -86,6 +96,32 @@ class RaftRecoveryIT {
         assertThatThrownBy(() -> applyEntriesAndLoseTheTruncation(false))
                 .isInstanceOf(DataDirectoryException.class)
                 .hasMessageContaining("its log has an entry of another term there");
+    }
+
+    @Test
+    void a_log_that_lacks_a_partly_applied_entry_stops_the_start() throws Exception {
+        group.append(1, null, 1, entry(1, 0), entry(1, 1));
+        group.append(1, TermIndex.valueOf(1, 1), 1);
+        group.awaitApplied(1);
+        DataDirectory directory = group.directory();
+        group.close();
+        Command put = Command.newBuilder()
+                .setPut(PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("key")))
+                .build();
+        CommandBatch twoSteps = CommandBatch.newBuilder()
+                .setFormat(LogFormat.VERSION)
+                .addCommands(put)
+                .addCommands(put)
+                .build();
+        try (ReplicatedState state =
+                ReplicatedState.open(directory.store(), new StateLimits(StoreConfig.defaults(), 1 << 20, 1 << 20, 1))) {
+            assertThatThrownBy(() -> state.apply(1, 2, twoSteps, state.revision() + 1))
+                    .isInstanceOf(RevisionLimitException.class);
+            state.flush();
+        }
+
+        assertThat(OwnDisk.loss(directory)).get().asString().contains("a part of entry 2");
+        assertThatThrownBy(group::start).hasMessageContaining("a part of entry 2");
     }
 
     /** Entry 1 of term 2 is applied, but after the restart the log is again entries 0 to 2 of term 1. */

@@ -27,9 +27,11 @@ public final class LogLoss {
      *
      * @param group Ratis' directory of the group
      * @param snapshotEnd the last entry that the member has without its log; -1 if there is none
-     * @param store the last entry that the store has applied
+     * @param store the last entry that the store has applied completely
+     * @param withinNext whether the store has applied a part of the next entry
      */
-    public static Optional<String> find(Path group, long snapshotEnd, TermIndex store) throws IOException {
+    public static Optional<String> find(Path group, long snapshotEnd, TermIndex store, boolean withinNext)
+            throws IOException {
         if (!Files.isDirectory(group)) {
             return Optional.of("its Raft log and its votes are gone from " + group);
         }
@@ -37,6 +39,10 @@ public final class LogLoss {
         long end = Math.max(snapshotEnd, LogEnd.ofSegments(current));
         TermIndex mark = CommitMark.read(group);
         Optional<String> loss = lacks(current, snapshotEnd, end, store, "its store has applied");
+        // A snapshot may end within an entry too, and its receiver need not have that entry yet.
+        if (loss.isEmpty() && withinNext && store.getIndex() == end && end > snapshotEnd) {
+            loss = Optional.of(endsAt(end) + ", but its store has applied a part of entry " + (end + 1));
+        }
         if (loss.isEmpty()) {
             loss = lacks(current, snapshotEnd, end, mark, "it had committed");
         }

@@ -10,6 +10,7 @@ import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.util.function.CheckedSupplier;
 
 /**
  * Stops a member whose committed entry is contradicted by a leader. A leader has every committed entry (Raft paper,
@@ -22,22 +23,35 @@ import org.apache.ratis.server.protocol.TermIndex;
  * leader whose log differs steps back through it until it names that index, or sends a snapshot with its
  * {@link TermHistory}.
  *
+ * <p>Members that have forgotten a term may elect a second leader in it, whose entries differ only in their commands.
+ * These are compared in an entry that is sent again, in the one before the leader's first entries
+ * ({@link PreviousCommands}), and in the samples of a snapshot's history.
+ *
  * <p>Test: {@code CommitGuardIT}. Can go when Ratis stores the commit index and reports such a leader.
  *
  * <p>Thread: any.
  */
 public final class CommitGuard {
+    private static final String OTHER_COMMANDS = "other commands in that entry";
+
     private final RaftServer.Division division;
     private final Supplier<TermIndex> committed;
+    private final CheckedSupplier<TermHistory, IOException> history;
     private final Consumer<String> stop;
 
     /**
      * @param committed the newest entry that this member knows to be committed, also from before a restart
+     * @param history of the committed entries
      * @param stop receives the evidence, and terminates the process
      */
-    public CommitGuard(RaftServer.Division division, Supplier<TermIndex> committed, Consumer<String> stop) {
+    public CommitGuard(
+            RaftServer.Division division,
+            Supplier<TermIndex> committed,
+            CheckedSupplier<TermHistory, IOException> history,
+            Consumer<String> stop) {
         this.division = division;
         this.committed = committed;
+        this.history = history;
         this.stop = stop;
     }
 
@@ -49,7 +63,11 @@ public final class CommitGuard {
         }
         RaftRpcRequestProto sender = request.getServerRequest();
         if (request.hasPreviousLog()) {
-            compare(sender, own, TermIndex.valueOf(request.getPreviousLog()));
+            TermIndex previous = TermIndex.valueOf(request.getPreviousLog());
+            compare(sender, own, previous);
+            if (PreviousCommands.differ(request, division)) {
+                contradicted(sender, previous, OTHER_COMMANDS);
+            }
         }
         List<LogEntryProto> entries = request.getEntriesList();
         if (!entries.isEmpty() && entries.get(0).getIndex() <= own.getIndex()) {
@@ -69,11 +87,15 @@ public final class CommitGuard {
         }
     }
 
-    /** As above, for the entry of the snapshot's history that is nearest to the committed one. */
-    void check(RaftRpcRequestProto sender, long leaderTerm, TermHistory history) throws IOException {
-        TermIndex nearest = history.nearest(committed.get().getIndex());
+    /** As above, for the entry of the snapshot's history that is nearest to the committed one, and for its samples. */
+    void check(RaftRpcRequestProto sender, long leaderTerm, TermHistory theirs) throws IOException {
+        TermIndex nearest = theirs.nearest(committed.get().getIndex());
         if (nearest != null) {
             check(sender, leaderTerm, nearest);
+        }
+        TermIndex conflict = history.get().conflictWith(theirs);
+        if (conflict != null && !isFormerLeader(leaderTerm, conflict)) {
+            contradicted(sender, conflict, OTHER_COMMANDS);
         }
     }
 
@@ -90,7 +112,6 @@ public final class CommitGuard {
         }
     }
 
-    /** Members that have forgotten a term may elect a second leader in it, whose entries differ only in content. */
     private void compareCommands(RaftRpcRequestProto sender, LogEntryProto theirs) throws IOException {
         TermIndex position = TermIndex.valueOf(theirs);
         LogEntryProto own =
@@ -99,13 +120,14 @@ public final class CommitGuard {
                 && !own.getStateMachineLogEntry()
                         .getLogData()
                         .equals(theirs.getStateMachineLogEntry().getLogData())) {
-            contradicted(sender, position, "other commands in that entry");
+            contradicted(sender, position, OTHER_COMMANDS);
         }
     }
 
     private void contradicted(RaftRpcRequestProto sender, TermIndex own, String theirs) throws IOException {
-        String evidence = "this member has committed " + describe(own) + ", but the leader "
-                + sender.getRequestorId().toStringUtf8() + " has " + theirs;
+        String evidence = "this member has "
+                + (own.getIndex() <= committed.get().getIndex() ? "committed " : "acknowledged ") + describe(own)
+                + ", but the leader " + sender.getRequestorId().toStringUtf8() + " has " + theirs;
         stop.accept(evidence);
         throw new IOException(evidence);
     }

@@ -47,6 +47,13 @@ class LogLossTest {
     }
 
     @Test
+    void a_partly_applied_entry_must_be_in_the_log_unless_that_part_may_have_come_with_a_snapshot() throws IOException {
+        assertThat(LogLoss.find(group, -1, LAST, true)).get().asString().contains("a part of entry 10");
+        assertThat(LogLoss.find(group, -1, TermIndex.valueOf(2, 8), true)).isEmpty();
+        assertThat(LogLoss.find(group, 9, LAST, true)).isEmpty();
+    }
+
+    @Test
     void a_store_whose_entry_has_another_term_in_the_log_is_a_loss() throws IOException {
         assertThat(find(-1, TermIndex.valueOf(2, 4))).contains("another term");
     }
@@ -132,6 +139,6 @@ class LogLossTest {
     }
 
     private String find(long snapshotEnd, TermIndex store) throws IOException {
-        return LogLoss.find(group, snapshotEnd, store).orElse("");
+        return LogLoss.find(group, snapshotEnd, store, false).orElse("");
     }
 }

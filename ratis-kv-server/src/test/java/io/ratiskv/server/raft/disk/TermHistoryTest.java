@@ -2,8 +2,14 @@ package io.ratiskv.server.raft.disk;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ratiskv.server.command.CommandBatch;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.function.LongFunction;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** The log has ten entries in each term: 0 to 9 in term 1, 10 to 19 in term 2, and so on. */
 class TermHistoryTest {
@@ -46,6 +52,52 @@ class TermHistoryTest {
 
         assertThat(history.toMessages()).hasSize(TermHistory.TERMS_MAX);
         assertThat(history.nearest(0)).isEqualTo(entry(10));
+    }
+
+    @Test
+    void a_term_that_begins_at_another_index_is_a_conflict_for_both_sides(@TempDir Path root) throws IOException {
+        TermHistory early = onDisk(root.resolve("early"), 5, 19);
+        TermHistory late = onDisk(root.resolve("late"), 10, 19);
+
+        assertThat(early.conflictWith(late)).isEqualTo(TermIndex.valueOf(2, 5));
+        assertThat(late.conflictWith(early)).isEqualTo(TermIndex.valueOf(1, 5));
+    }
+
+    @Test
+    void histories_that_know_different_parts_of_one_log_do_not_conflict(@TempDir Path root) throws IOException {
+        TermHistory whole = onDisk(root, 10, 19);
+        Path log = DataDirectory.groupDirectory(root, "old").resolve("current");
+        TermHistory afterUpgrade = stored(TermHistory.NONE, 14)
+                .upTo(entry(19), TermHistoryTest::entry)
+                .sampledFrom(log);
+
+        assertThat(afterUpgrade.toMessages()).allMatch(TermStart::hasSample);
+        assertThat(whole.conflictWith(afterUpgrade)).isNull();
+        assertThat(whole.conflictWith(onDisk(root.resolve("short"), 10, 7))).isNull();
+        assertThat(whole.conflictWith(TermHistory.NONE)).isNull();
+    }
+
+    @Test
+    void a_damaged_entry_leaves_its_term_without_a_sample(@TempDir Path root) throws IOException {
+        onDisk(root, 10, 19);
+        Path log = DataDirectory.groupDirectory(root, "old").resolve("current");
+        Files.write(log.resolve("log_0-9"), new byte[100]);
+
+        assertThat(TermHistory.NONE
+                        .upTo(entry(19), TermHistoryTest::entry)
+                        .sampledFrom(log)
+                        .toMessages())
+                .extracting(TermStart::hasSample)
+                .containsExactly(false, true);
+    }
+
+    private static TermHistory onDisk(Path root, long startOfTerm2, long committed) throws IOException {
+        WrittenDisk disk = new WrittenDisk(root);
+        LongFunction<CommandBatch> commands =
+                index -> CommandBatch.newBuilder().setLogTimeMs(index).build();
+        disk.segment(1, 0, startOfTerm2 - 1, false, commands);
+        disk.segment(2, startOfTerm2, 19, true, commands);
+        return StoredHistory.read(DataDirectory.groupDirectory(root, "old"), committed);
     }
 
     private static TermHistory stored(TermHistory history, long index) {

@@ -47,6 +47,31 @@ public final class WrittenDisk {
                 bytes.toByteArray());
     }
 
+    /** Changes the time in an entry of a stopped member, as if another leader of its term had written it. */
+    public static void replaceCommands(Path log, long index) throws IOException {
+        for (LogStart.Segment segment : LogStart.segments(log)) {
+            byte[] old = Files.readAllBytes(segment.file());
+            ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+            bytes.write(old, 0, LogEnd.HEADER_BYTES);
+            SegmentRecord record = SegmentRecord.at(old, LogEnd.HEADER_BYTES);
+            while (record.whole()) {
+                LogEntryProto.Builder entry = record.entry().toBuilder();
+                if (entry.getIndex() == index) {
+                    StateMachineLogEntryProto.Builder commands = entry.getStateMachineLogEntryBuilder();
+                    CommandBatch other = CommandBatch.parseFrom(
+                                    commands.getLogData().toByteArray())
+                            .toBuilder()
+                            .setWallTimeMs(1)
+                            .build();
+                    commands.setLogData(ByteString.copyFrom(other.toByteArray()));
+                }
+                bytes.writeBytes(SegmentRecord.of(entry.build()));
+                record = SegmentRecord.at(old, (int) record.end());
+            }
+            Files.write(segment.file(), bytes.toByteArray());
+        }
+    }
+
     /** Where the checkpoint for {@link #seal} must be made. */
     public Path snapshot(long term, long index) {
         return group.resolve("sm").resolve("snapshot." + term + "_" + index);
