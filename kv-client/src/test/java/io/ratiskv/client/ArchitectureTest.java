@@ -10,7 +10,6 @@ import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.sli
 
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaModifier;
-import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchCondition;
@@ -18,10 +17,11 @@ import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.lang.ConditionEvents;
 import com.tngtech.archunit.lang.SimpleConditionEvent;
 import io.ratiskv.client.internal.support.ClientLog;
+import io.ratiskv.protocol.WithoutTests;
 import java.util.Set;
 
 /** Dependencies and conventions of the client. */
-@AnalyzeClasses(packages = "io.ratiskv.client", importOptions = ImportOption.DoNotIncludeTests.class)
+@AnalyzeClasses(packages = "io.ratiskv.client", importOptions = WithoutTests.class)
 class ArchitectureTest {
     @ArchTest
     static final ArchRule network_and_wire_stay_in_their_package = noClasses()

@@ -9,7 +9,7 @@ import com.tngtech.archunit.core.domain.JavaCodeUnit;
 import com.tngtech.archunit.core.domain.JavaFieldAccess;
 import com.tngtech.archunit.core.domain.JavaMethod;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
-import com.tngtech.archunit.core.importer.ImportOption.DoNotIncludeTests;
+import io.ratiskv.protocol.WithoutTests;
 import io.ratiskv.server.audit.AuditLevel;
 import io.ratiskv.server.command.CommandLimits;
 import io.ratiskv.server.config.ConfigProblems;
@@ -39,7 +39,7 @@ class ConversionsTest {
     @Test
     void every_setting_does_something() {
         JavaClasses classes = new ClassFileImporter()
-                .withImportOption(new DoNotIncludeTests())
+                .withImportOption(new WithoutTests())
                 .importPackages(PackageDependenciesTest.ROOT);
         List<String> idle = new ArrayList<>();
         for (RecordComponent group : ServerConfig.class.getRecordComponents()) {

@@ -13,10 +13,10 @@ import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaCall;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
-import com.tngtech.archunit.core.importer.ImportOption.DoNotIncludeTests;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import io.ratiskv.protocol.WithoutTests;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -31,7 +31,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.NullMarked;
 
 /** Which package may depend on which, and what the replicated ones may never use. */
-@AnalyzeClasses(packages = PackageDependenciesTest.ROOT, importOptions = DoNotIncludeTests.class)
+@AnalyzeClasses(packages = PackageDependenciesTest.ROOT, importOptions = WithoutTests.class)
 class PackageDependenciesTest {
     static final String ROOT = "io.ratiskv.server";
 

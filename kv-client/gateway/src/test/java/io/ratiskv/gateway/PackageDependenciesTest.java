@@ -5,12 +5,12 @@ import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.sli
 
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
-import com.tngtech.archunit.core.importer.ImportOption;
+import io.ratiskv.protocol.WithoutTests;
 import org.junit.jupiter.api.Test;
 
 class PackageDependenciesTest {
     private static final JavaClasses GATEWAY = new ClassFileImporter()
-            .withImportOption(new ImportOption.DoNotIncludeTests())
+            .withImportOption(new WithoutTests())
             .withImportOption(location -> !location.contains("/wire/"))
             .importPackages("io.ratiskv.gateway");
 

@@ -9,7 +9,7 @@ import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.sli
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
-import com.tngtech.archunit.core.importer.ImportOption;
+import io.ratiskv.protocol.WithoutTests;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -20,7 +20,7 @@ final class PackageDependenciesTest {
     private static final String API = "io.ratiskv.spring";
     private static final String INTERNAL = API + ".internal";
     private static final JavaClasses CLASSES = new ClassFileImporter()
-            .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
+            .withImportOption(new WithoutTests())
             .importPackages(API);
 
     @Test

@@ -4,13 +4,13 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
-import com.tngtech.archunit.core.importer.ImportOption;
+import io.ratiskv.protocol.WithoutTests;
 import org.junit.jupiter.api.Test;
 
 /** The dependencies that the packages of this module may have. */
 final class PackageDependenciesTest {
     private static final JavaClasses CLASSES = new ClassFileImporter()
-            .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
+            .withImportOption(new WithoutTests())
             .withImportOption(location -> !location.contains("/test/"))
             .importPackages("io.ratiskv.sync");
 

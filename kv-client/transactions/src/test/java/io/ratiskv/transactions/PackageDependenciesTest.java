@@ -4,13 +4,13 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
-import com.tngtech.archunit.core.importer.ImportOption;
+import io.ratiskv.protocol.WithoutTests;
 import org.junit.jupiter.api.Test;
 
 /** Who may know whom in this module. */
 final class PackageDependenciesTest {
     private static final JavaClasses CLASSES = new ClassFileImporter()
-            .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
+            .withImportOption(new WithoutTests())
             .importPackages("io.ratiskv.transactions");
 
     @Test
