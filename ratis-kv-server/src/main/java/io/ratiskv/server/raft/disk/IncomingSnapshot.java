@@ -73,7 +73,10 @@ public final class IncomingSnapshot {
     private void verifyWrittenTables() throws IOException {
         try {
             for (Path table : written) {
-                StoreFiles.verifyTable(table);
+                // requireComplete reports a table that has disappeared.
+                if (Files.exists(table)) {
+                    StoreFiles.verifyTable(table);
+                }
             }
             written.clear();
         } catch (DamagedFileException e) {
