@@ -12,9 +12,8 @@ import org.junit.jupiter.api.Test;
 
 /** Checks the allowed dependencies between the packages of this module. */
 final class PackageDependenciesTest {
-    private static final JavaClasses CLASSES = new ClassFileImporter()
-            .withImportOption(new WithoutTests())
-            .importPackages("io.ratiskv.cli");
+    private static final JavaClasses CLASSES =
+            new ClassFileImporter().withImportOption(new WithoutTests()).importPackages("io.ratiskv.cli");
 
     @Test
     void the_server_is_started_as_a_process_and_never_imported() {

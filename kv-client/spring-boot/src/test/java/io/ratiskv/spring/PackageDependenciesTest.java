@@ -19,9 +19,8 @@ import org.junit.jupiter.api.Test;
 final class PackageDependenciesTest {
     private static final String API = "io.ratiskv.spring";
     private static final String INTERNAL = API + ".internal";
-    private static final JavaClasses CLASSES = new ClassFileImporter()
-            .withImportOption(new WithoutTests())
-            .importPackages(API);
+    private static final JavaClasses CLASSES =
+            new ClassFileImporter().withImportOption(new WithoutTests()).importPackages(API);
 
     @Test
     void an_internal_package_uses_no_other_one_except_support() {

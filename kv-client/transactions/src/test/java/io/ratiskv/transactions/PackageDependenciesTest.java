@@ -9,9 +9,8 @@ import org.junit.jupiter.api.Test;
 
 /** Who may know whom in this module. */
 final class PackageDependenciesTest {
-    private static final JavaClasses CLASSES = new ClassFileImporter()
-            .withImportOption(new WithoutTests())
-            .importPackages("io.ratiskv.transactions");
+    private static final JavaClasses CLASSES =
+            new ClassFileImporter().withImportOption(new WithoutTests()).importPackages("io.ratiskv.transactions");
 
     @Test
     void the_database_participant_depends_on_neither_the_store_nor_the_coordinator() {
