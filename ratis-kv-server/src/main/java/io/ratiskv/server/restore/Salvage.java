@@ -52,6 +52,8 @@ final class Salvage {
     private final RestoreProgress steps;
     /** Why the copies that were tried could not be used. */
     private final List<String> problems = new ArrayList<>();
+    /** The last entry that is known to be committed, from the member's record and from every copy that was opened. */
+    private long committedIndex = -1;
 
     /** @param damage why the backup lacks entries that the member had; empty if it lacks none */
     record Saved(StateCopy state, String damage) {}
@@ -79,6 +81,12 @@ final class Salvage {
         Path parent = Objects.requireNonNull(file.toAbsolutePath().getParent());
         if (!Files.isDirectory(parent)) {
             throw new IOException("there is no directory " + parent);
+        }
+        try {
+            // Before the log is read, because a running member extends both.
+            committedIndex = disk.committedIndex();
+        } catch (IOException e) {
+            problems.add("the record of the last committed entry cannot be read: " + e.getMessage());
         }
         Position end = disk.end();
         Path work = Files.createTempDirectory(parent, file.getFileName() + ".work");
@@ -152,6 +160,7 @@ final class Salvage {
             Optional<String> damage;
             StateCopy made;
             try (ReplicatedState state = ReplicatedState.open(store, limits)) {
+                committedIndex = Math.max(committedIndex, state.applied().index());
                 if (state.applied().index() < base.minIndex()) {
                     return Optional.empty();
                 }
@@ -166,9 +175,14 @@ final class Salvage {
             RestoredStateInit.inspect(store, limits);
             Position reached =
                     new Position(made.position().term(), made.position().index());
+            boolean lacksCommitted = reached.index() < committedIndex;
+            if (lacksCommitted) {
+                problems.add("it lacks the committed entries " + (reached.index() + 1) + " to " + committedIndex
+                        + ", which this member once had, and the acknowledged writes in them");
+            }
             if (end.equals(Position.NONE)) {
                 problems.add("the log is missing, and the store may lack its last entries");
-            } else if (damage.isEmpty() && reached.compareTo(end) >= 0) {
+            } else if (damage.isEmpty() && !lacksCommitted && reached.compareTo(end) >= 0) {
                 return Optional.of(new Saved(made, ""));
             }
             damage.ifPresent(problems::add);

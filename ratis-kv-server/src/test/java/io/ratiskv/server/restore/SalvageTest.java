@@ -174,6 +174,26 @@ class SalvageTest {
     }
 
     @Test
+    void committed_entries_that_the_log_has_lost_are_named() throws Exception {
+        disk.markCommitted(2, 33);
+
+        Salvage.Saved saved = salvage();
+
+        assertThat(saved.state().keys()).isEqualTo(30);
+        assertThat(saved.damage()).contains("lacks the committed entries 30 to 33");
+    }
+
+    @Test
+    void a_store_that_is_ahead_of_the_log_supplies_the_committed_entries() throws Exception {
+        Files.delete(open);
+        Files.delete(closed);
+        disk.segment(1, 5, 11, true, SalvageTest::put);
+        disk.markCommitted(1, 14);
+
+        assertComplete(15);
+    }
+
+    @Test
     void entries_after_a_gap_are_not_applied() throws Exception {
         Files.delete(closed);
 

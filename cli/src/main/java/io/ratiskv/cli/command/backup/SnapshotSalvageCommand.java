@@ -93,10 +93,9 @@ final class SnapshotSalvageCommand implements Callable<Integer> {
         }
         session.console()
                 .note("the backup ends at term " + backup.term() + ", index " + backup.index()
-                        + ". Writes that had not reached member "
-                        + backup.memberId()
-                        + " are missing, even if they were acknowledged, and its last writes may be ones"
-                        + " that never were");
+                        + ". Writes that member " + backup.memberId()
+                        + " had not received or has lost are missing, even if they were acknowledged, and its last"
+                        + " writes may be ones that never were");
         return damage.isEmpty() ? ExitCode.OK : ExitCode.NO;
     }
 }

@@ -35,6 +35,7 @@ public final class SurvivorDisk implements Closeable {
     private static final Pattern SNAPSHOT = Pattern.compile("snapshot\\.(\\d+)_(\\d+)");
 
     private final MemberFile file;
+    private final Path root;
     private final Path data;
     private final Path group;
     /** Null if a member holds the lock. */
@@ -60,8 +61,9 @@ public final class SurvivorDisk implements Closeable {
         void accept(Position position, @Nullable ByteBuffer commands) throws IOException;
     }
 
-    private SurvivorDisk(MemberFile file, Path data, @Nullable Closeable lock) {
+    private SurvivorDisk(MemberFile file, Path root, Path data, @Nullable Closeable lock) {
         this.file = file;
+        this.root = root;
         this.data = data;
         this.group = DataDirectory.groupDirectory(data, file.clusterId());
         this.lock = lock;
@@ -71,9 +73,9 @@ public final class SurvivorDisk implements Closeable {
     public static SurvivorDisk open(Path root) throws IOException {
         MemberFile file = MemberFile.require(root);
         Closeable lock = share(root.resolve(DataDirectory.LOCK));
-        SurvivorDisk current = new SurvivorDisk(file, root, lock);
+        SurvivorDisk current = new SurvivorDisk(file, root, root, lock);
         // A member that has set its data aside may have received little of the new data, or none.
-        SurvivorDisk earlier = new SurvivorDisk(file, root.resolve(DataDirectory.EARLIER), lock);
+        SurvivorDisk earlier = new SurvivorDisk(file, root, root.resolve(DataDirectory.EARLIER), lock);
         try {
             return Files.isDirectory(earlier.data) && earlier.end().compareTo(current.end()) >= 0 ? earlier : current;
         } catch (IOException | RuntimeException e) {
@@ -123,6 +125,16 @@ public final class SurvivorDisk implements Closeable {
             }
         }
         return Collections.max(ends);
+    }
+
+    /** The last entry that the member has recorded as committed, also in data that it has set aside; -1 if none. */
+    public long committedIndex() throws IOException {
+        long index = -1;
+        for (Path directory : List.of(root, root.resolve(DataDirectory.EARLIER))) {
+            TermIndex mark = CommitMark.read(DataDirectory.groupDirectory(directory, file.clusterId()));
+            index = Math.max(index, mark.getIndex());
+        }
+        return index;
     }
 
     /** Newest first. */

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.function.LongFunction;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
+import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 
 /** A data directory of member n1 in cluster "old", whose log and snapshots a test writes. */
@@ -81,6 +82,10 @@ public final class WrittenDisk {
         Path snapshot = snapshot(term, index);
         SnapshotManifests.write(
                 snapshot, SnapshotManifests.describe(snapshot, SnapshotChecksums.NONE, "old", term, index));
+    }
+
+    public void markCommitted(long term, long index) throws IOException {
+        CommitMark.write(group, TermIndex.valueOf(term, index));
     }
 
     public Path store() {
