@@ -133,8 +133,11 @@ public abstract sealed class LocalProcess permits LocalMember, LocalGateway {
             byte[] tail = new byte[(int) (file.length() - from)];
             file.seek(from);
             file.readFully(tail);
-            List<String> lines =
-                    new String(tail, StandardCharsets.UTF_8).lines().toList();
+            // A stack trace would displace the line before it, which states the cause and the remedy.
+            List<String> lines = new String(tail, StandardCharsets.UTF_8)
+                    .lines()
+                    .filter(line -> !line.matches("\t+(at |\\.\\.\\. \\d+ ).*"))
+                    .toList();
             return lines.subList(Math.max(0, lines.size() - count), lines.size());
         } catch (IOException unreadable) {
             return List.of("(" + log + " cannot be read: " + unreadable.getMessage() + ")");

@@ -54,6 +54,15 @@ final class LocalMemberTest {
     }
 
     @Test
+    void stack_frames_do_not_displace_the_line_with_the_remedy() throws IOException {
+        LocalMember member = new LocalMember(PLACE, directory);
+        String frames = "\tat a.B.c(B.java:1)\n".repeat(20) + "\t... 5 common frames omitted\n";
+        Files.writeString(member.log(), "ERROR Free space.\n" + frames + "Caused by: full\n" + frames);
+
+        assertThat(member.lastLogLines(10)).containsExactly("ERROR Free space.", "Caused by: full");
+    }
+
+    @Test
     void a_pid_file_left_behind_does_not_make_another_process_the_member() throws IOException {
         LocalMember member = new LocalMember(PLACE, directory);
         ProcessHandle self = ProcessHandle.current();

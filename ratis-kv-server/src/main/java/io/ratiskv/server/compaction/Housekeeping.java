@@ -123,8 +123,7 @@ public final class Housekeeping implements AutoCloseable {
             if (isKnownDamage(e)) {
                 LOG.debug("Scrubbing cannot pass a damaged block: {}", e.toString());
             } else {
-                faults.halt(
-                        "The store could not free compacted history. Repair the disk, then restart this member.", e);
+                faults.halt("The store could not free compacted history. " + e.remedy(), e);
             }
         }
     }

@@ -42,6 +42,9 @@ public final class SpaceReclaimer implements AutoCloseable {
     /** Snapshots retain the tables that a round replaces, so this also bounds the disk space that a round needs. */
     private static final long ROUND_BYTES = 1L << 30;
 
+    /** What a flush may need beyond the buffered data, for indexes and the list of tables. */
+    private static final long FLUSH_MARGIN_BYTES = 1L << 20;
+
     private final LiveState live;
     private final SnapshotTaker snapshots;
     private final Supplier<SpaceReport> space;
@@ -110,6 +113,12 @@ public final class SpaceReclaimer implements AutoCloseable {
             compactRevisionNeeded = 0;
             return;
         }
+        if (now.figures().freeBytes() - now.figures().bufferedBytes() < FLUSH_MARGIN_BYTES) {
+            // A round begins with a flush, and RocksDB refuses all writes after a flush has failed.
+            compactRevisionNeeded = 0;
+            levelBefore = SpaceLevel.ROOMY; // Trigger a round when there is space for one.
+            return;
+        }
         try {
             if (live.get().damage().found().isPresent()) {
                 // A damaged store is not compacted, so giving up history would free nothing.
@@ -149,7 +158,7 @@ public final class SpaceReclaimer implements AutoCloseable {
         } catch (NotAppendedException | StoreClosedException e) {
             LOG.debug("Cannot reclaim space at the moment: {}", e.toString());
         } catch (StoreException e) {
-            faults.halt("The store could not be compacted. Repair the disk, then restart this member.", e);
+            faults.halt("The store could not be compacted. " + e.remedy(), e);
         }
     }
 

@@ -353,8 +353,8 @@ final class KvStateMachine extends BaseStateMachine implements ElectionFence.Own
     private void couldNotApply(long index, Throwable e) {
         faults.halt(
                 "Could not apply log entry " + index
-                        + ". If the disk is full or failing, repair it and start this member again; if it happens"
-                        + " again at the same entry, then " + StoreException.REFILL + ".",
+                        + ". If the disk is full, free space; if it is failing, repair it. Then start this member"
+                        + " again; if it happens again at the same entry, then " + StoreException.REFILL + ".",
                 e);
     }
 
@@ -391,7 +391,8 @@ final class KvStateMachine extends BaseStateMachine implements ElectionFence.Own
                 return;
             }
             faults.halt(
-                    "Could not record log entry " + index + " as applied. Repair the disk and start this member again.",
+                    "Could not record log entry " + index + " as applied. If the disk is full, free space;"
+                            + " otherwise repair it. Then start this member again.",
                     e);
         }
     }

@@ -43,4 +43,11 @@ public final class StoreException extends RuntimeException {
     public Kind kind() {
         return kind;
     }
+
+    /** What the operator must do after this fault has stopped the member. */
+    public String remedy() {
+        return kind == Kind.NO_SPACE
+                ? "The disk is full: free space on it or enlarge it, then restart this member."
+                : "Repair the disk, then restart this member.";
+    }
 }

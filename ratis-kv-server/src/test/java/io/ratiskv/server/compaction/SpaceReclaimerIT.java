@@ -29,6 +29,8 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.apache.ratis.util.ExitUtils;
 import org.junit.jupiter.api.Test;
@@ -41,8 +43,7 @@ class SpaceReclaimerIT {
     /** More than two of the shortest pauses between rounds. */
     private static final Duration WATCHED = Duration.ofSeconds(5);
 
-    private static final SpaceReport FULL = new SpaceReport(
-            SpaceLevel.ROOMY, SpaceLevel.FULL, new SpaceLimits(0, 0, 0), new SpaceMeasurement(0, 0, 0, 0, 0), 0);
+    private static final SpaceReport FULL = full(16 << 20);
 
     @TempDir
     Path root;
@@ -151,6 +152,36 @@ class SpaceReclaimerIT {
                     .until(() -> member.state().get().space().size().usedBytes() < body.length);
             assertThat(faults).isEmpty();
         }
+    }
+
+    @Test
+    void no_round_starts_until_the_disk_has_space_for_a_flush() throws Exception {
+        ExitUtils.disableSystemExit();
+        AtomicReference<SpaceReport> report = new AtomicReference<>(full(0));
+        AtomicInteger checks = new AtomicInteger();
+        Supplier<SpaceReport> space = () -> {
+            checks.incrementAndGet();
+            return report.get();
+        };
+        try (DataDirectory directory = DataDirectory.open(root, "test", "n1");
+                RatisMember member = start(directory);
+                SpaceReclaimer reclaimer = new SpaceReclaimer(
+                        member.state(), member.snapshots(), space, (sentence, cause) -> faults.add(sentence))) {
+            await().atMost(TIMEOUT).until(() -> member.log().status().leaderReady());
+            put(member, "key", 10_000);
+            reclaimer.start();
+            await().atMost(TIMEOUT).until(() -> checks.get() > 16);
+            assertThat(reclaimer.rounds()).isZero();
+
+            report.set(FULL);
+            await().atMost(TIMEOUT).until(() -> reclaimer.rounds() > 0);
+            assertThat(faults).isEmpty();
+        }
+    }
+
+    private static SpaceReport full(long freeBytes) {
+        SpaceMeasurement figures = new SpaceMeasurement(0, 0, 0, freeBytes, 0);
+        return new SpaceReport(SpaceLevel.ROOMY, SpaceLevel.FULL, new SpaceLimits(0, 0, 0), figures, 0);
     }
 
     private static Command.Builder parsed(String command) throws TextFormat.ParseException {
