@@ -105,8 +105,7 @@ record ProblemReport(int exitCode, String message, String next) {
             return new ProblemReport(
                     ExitCode.UNAVAILABLE,
                     text(failure),
-                    "'kvctl del', 'kvctl queue take' and 'kvctl queue purge' still work and free space automatically;"
-                            + " 'kvctl status' shows which member is low on space");
+                    "'kvctl status' shows which member is low on space; see 'A disk is full' in docs/operations.md");
         }
         if (failure instanceof UnavailableException) {
             return new ProblemReport(

@@ -93,6 +93,13 @@ public final class Doctor {
         double required = metrics.value("ratiskv_storage_required_disk_bytes").orElse(Double.NaN);
         String left = mebibytes(free) + " of " + mebibytes(total) + " are free";
         if (free < required) {
+            double critical =
+                    metrics.value("ratiskv_storage_critical_disk_bytes").orElse(Double.NaN);
+            String remedy = free < critical
+                    ? "free space on its disk or enlarge the volume, because deletes are throttled or rejected; if the"
+                            + " other members are a majority, you can also stop or remove this one"
+                    : "delete keys or consume messages (both still work and free space automatically), free other"
+                            + " space, or enlarge the volume";
             found(
                     Severity.CRITICAL,
                     report.member(),
@@ -100,8 +107,7 @@ public final class Doctor {
                             + (report.leads()
                                     ? "writes that add data are rejected"
                                     : "as leader, it would reject writes that add data"),
-                    "delete keys or consume messages (both still work and free space automatically), free other"
-                            + " space, or enlarge the volume; do not delete files in its data directory");
+                    remedy + "; do not delete files in its data directory");
         } else if (free < 2 * required || free / total < FREE_SHARE) {
             found(
                     Severity.WARNING,

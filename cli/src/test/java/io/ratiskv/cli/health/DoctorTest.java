@@ -108,6 +108,18 @@ class DoctorTest {
     }
 
     @Test
+    void deletes_are_not_recommended_for_a_critical_disk() {
+        String metrics = worse("ratiskv_storage_free_disk_bytes 0", "ratiskv_storage_critical_disk_bytes 1000");
+        MemberReport full = exam("n1", true, THREE, metrics, List.of(), 0, 0);
+
+        assertThat(Doctor.diagnose(List.of(full, member("n2", false), member("n3", false))))
+                .singleElement()
+                .asString()
+                .contains("free space on its disk", "stop or remove")
+                .doesNotContain("delete keys");
+    }
+
+    @Test
     void a_slow_disk_is_explained_by_what_it_leaves_a_client() {
         // fsyncs that all take 50 ms, and 0.12 ms of threads
         assertThat(findingsWith(

@@ -38,6 +38,7 @@ public final class GroupSpace {
     private final Map<String, Received> reports = new ConcurrentHashMap<>();
     private volatile Optional<Refusal> closed = Optional.empty();
     private volatile long movableBytes = SpaceReport.ANY;
+    private volatile Optional<String> atReserve = Optional.empty();
     private volatile boolean allowsOverdraft;
     private volatile boolean hasHalfOfOverdraft;
     private volatile boolean pressed;
@@ -56,7 +57,16 @@ public final class GroupSpace {
     public void look(String self, SpaceReport own, Collection<String> voters) {
         reports.keySet().retainAll(voters);
         reports.put(self, new Received(own, nanoTime.getAsLong()));
-        closed = evaluate(self, own, voters.size());
+        Optional<Map.Entry<String, Received>> exhausted = reports.entrySet().stream()
+                .filter(t -> isFresh(t.getValue()) && t.getValue().report().movableBytes() == SpaceReport.NOTHING)
+                .min(Map.Entry.comparingByKey());
+        atReserve = exhausted.map(Map.Entry::getKey);
+        // The other refusals recommend deletes, which such a member prevents.
+        closed = evaluate(self, own, voters.size())
+                .map(refusal -> exhausted
+                        .filter(t -> t.getValue().report().diskLevel().isAtLeast(SpaceLevel.FULL))
+                        .map(t -> disk(t.getKey(), t.getValue().report()))
+                        .orElse(refusal));
         allowsOverdraft = own.limits().isWithinOverdraft(own.figures().usedBytes())
                 && fresh().noneMatch(t -> t.report().diskLevel().isAtLeast(SpaceLevel.CRITICAL));
         hasHalfOfOverdraft = allowsOverdraft
@@ -91,6 +101,13 @@ public final class GroupSpace {
     /** The bytes that deletes may move into history on every responsive member. */
     long movableBytes() {
         return movableBytes;
+    }
+
+    /** Why deletes are refused, if a responsive member's disk has no space for them. */
+    Optional<String> deletesRefused() {
+        return atReserve.map(memberId -> "the disk of member "
+                + MemberId.parse(memberId).name() + " has only the reserve for the log left: "
+                + remedyWithoutDeletes(memberId));
     }
 
     /** Whether any responsive member needs space reclaimed. */
@@ -154,14 +171,23 @@ public final class GroupSpace {
         long required =
                 critical ? report.limits().criticalFreeBytes() : report.limits().minFreeBytes();
         long free = report.figures().freeBytes();
+        String remedy = report.movableBytes() == SpaceReport.NOTHING
+                ? "deletes are rejected too, so " + remedyWithoutDeletes(memberId)
+                : "delete keys or consume messages, which is still allowed and reclaims space automatically, or free"
+                        + " space on its disk";
         return refusal(
                 setting,
                 "the disk of member " + MemberId.parse(memberId).name() + " has " + ByteText.of(free)
                         + " of space left, less than " + setting + " (" + ByteText.of(required)
-                        + "): delete keys or consume messages, which is still allowed and reclaims space"
-                        + " automatically, or free space on its disk",
+                        + "): " + remedy,
                 required,
                 free);
+    }
+
+    private static String remedyWithoutDeletes(String memberId) {
+        return "free space on that disk or enlarge it; if the other members are a majority, you can also stop that"
+                + " member or run 'kvctl member remove "
+                + MemberId.parse(memberId).name() + "'";
     }
 
     private static Refusal refusal(String setting, String message, long limit, long actual) {

@@ -94,7 +94,7 @@ public final class MemberSpace {
             case CRITICAL ->
                 LOG.warn(
                         "Space is {}, was {}: {}. The cluster refuses writes that grow the data, and throttles"
-                                + " deletes.",
+                                + " or rejects deletes.",
                         now,
                         before,
                         what);

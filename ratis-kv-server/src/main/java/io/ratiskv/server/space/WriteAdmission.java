@@ -28,6 +28,7 @@ public final class WriteAdmission {
     static final long SMALL_BYTES = 2L << 20;
 
     private static final Duration RETRY_STEP = Duration.ofMillis(250);
+    private static final String THROTTLED = "deletes are throttled because very little space is left: try again";
 
     private final GroupSpace group;
     private final QueueFacts queues;
@@ -116,11 +117,8 @@ public final class WriteAdmission {
         }
         long moves = movedBytes(use, sizes);
         if (share == SpaceReport.NOTHING) {
-            return Optional.of(refusal(
-                    "a member's disk has only the reserve for the log left: free space on it, or retry when"
-                            + " the space of earlier deletes has been reclaimed",
-                    0,
-                    moves));
+            // The member may have recovered since the last refill.
+            return Optional.of(refusal(group.deletesRefused().orElse(THROTTLED), 0, moves));
         }
         if (moves > share && moves > SMALL_BYTES) {
             return Optional.of(refusal(
@@ -139,12 +137,7 @@ public final class WriteAdmission {
                             0,
                             bytes));
         }
-        return take(moves)
-                ? Optional.empty()
-                : Optional.of(refusal(
-                        "deletes are throttled because very little space is left: try again",
-                        Math.max(0, left.get()),
-                        moves));
+        return take(moves) ? Optional.empty() : Optional.of(refusal(THROTTLED, Math.max(0, left.get()), moves));
     }
 
     /** The last command before a refill may exceed the budget. */

@@ -152,6 +152,19 @@ class WriteAdmissionTest {
     }
 
     @Test
+    void at_a_followers_reserve_every_refusal_names_it_and_recommends_no_deletes() {
+        group.received("n2", new SpacePolicy(DISK, COMPACTION).evaluate(new SpaceMeasurement(0, 0, 0, MIB, 500 * MIB)));
+        group.look("n1", Reports.used(900), List.of("n1", "n2", "n3"));
+        admission.refill();
+
+        assertThat(List.of(delete(), GROWING.get(0)))
+                .allSatisfy(command -> assertThat(
+                                admission.refusal(command).orElseThrow().message())
+                        .contains("the disk of member n2", "enlarge it", "'kvctl member remove n2'")
+                        .doesNotContain("delete keys"));
+    }
+
+    @Test
     void no_delete_goes_into_the_reserve_which_the_log_needs() {
         look(32 * MIB);
         assertThat(admission.refusal(delete()))
