@@ -102,6 +102,22 @@ spec:
           annotations:
             summary: "{{ $labels.instance }} has found a damaged file on its disk."
             runbook_url: docs/alerts.md#ratiskvdamagedfile
+        - alert: RatisKvStoreDamaged
+          expr: ratiskv_member_damaged_store_state == 1
+          for: 1m
+          labels:
+            severity: critical
+          annotations:
+            summary: "{{ $labels.instance }} runs with a damaged store, and must be replaced."
+            runbook_url: docs/alerts.md#ratiskvstoredamaged
+        - alert: RatisKvLostWritesKept
+          expr: ratiskv_member_kept_writes_state == 1
+          for: 1m
+          labels:
+            severity: critical
+          annotations:
+            summary: "{{ $labels.instance }} keeps old data that may have the only copy of acknowledged writes."
+            runbook_url: docs/alerts.md#ratiskvlostwriteskept
         - alert: RatisKvMemberDiffers
           expr: max by (job, peer) (ratiskv_compare_outvoted_state) == 1
           for: 1m

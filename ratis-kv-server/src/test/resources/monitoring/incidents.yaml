@@ -257,6 +257,20 @@ tests:
         eval_time: 16m
         exp_samples:
           - {labels: '{alertname="RatisKvDamagedFile"}', value: 1}
+  - name: a damaged store and kept writes are reported until the operator has acted
+    interval: 1m
+    input_series:
+      - {series: 'ratiskv_member_damaged_store_state{job="kv", instance="n1"}', values: '0x9 1x19 0x9'}
+      - {series: 'ratiskv_member_kept_writes_state{job="kv", instance="n2"}', values: '0x9 1x19 0x9'}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 28m
+        exp_samples:
+          - {labels: '{alertname="RatisKvStoreDamaged"}', value: 1}
+          - {labels: '{alertname="RatisKvLostWritesKept"}', value: 1}
+      - expr: *firing
+        eval_time: 35m
+        exp_samples: []
   - name: two members differ, a third decides, and the outvoted member is replaced
     interval: 1m
     input_series:

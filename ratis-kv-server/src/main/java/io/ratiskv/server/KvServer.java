@@ -21,6 +21,7 @@ import io.ratiskv.server.membership.GroupMember;
 import io.ratiskv.server.membership.MembershipService;
 import io.ratiskv.server.membership.RejoinRequester;
 import io.ratiskv.server.monitoring.ComparisonMonitoring;
+import io.ratiskv.server.monitoring.DataAlarms;
 import io.ratiskv.server.monitoring.MemberHealth;
 import io.ratiskv.server.monitoring.MemberMonitoring;
 import io.ratiskv.server.monitoring.QueueGauges;
@@ -119,13 +120,15 @@ public final class KvServer implements AutoCloseable {
         WriteServices writing = WriteServices.open(on);
         ScheduledExecutorService timer = new BackgroundTasks(on, reading, writing).start();
         startHousekeeping(on, writing);
-        show(on, reading, writing, comparison, timer);
+        EarlierData earlier = new EarlierData(preGroup.directory(), on.member());
+        DataAlarms data = DataAlarms.of(on.member(), earlier);
+        show(on, reading, writing, comparison, data, timer);
         BackupService backups = openBackups(on, reading, writing, timer);
-        serve(preGroup, services(on, reading, writing, backups, comparison), on.member());
+        serve(preGroup, services(on, reading, writing, backups, comparison, data), on.member());
         preGroup.monitoring().gauges().of(preGroup.frontEnd());
         preGroup.monitoring().health().started();
         admit(preGroup, on.member(), timer);
-        reviewDisk(on);
+        reviewDisk(on, earlier);
     }
 
     private void trackMemberHosts(CoreServices on) {
@@ -168,6 +171,7 @@ public final class KvServer implements AutoCloseable {
             ReadServices reading,
             WriteServices writing,
             MemberComparison comparison,
+            DataAlarms data,
             ScheduledExecutorService timer) {
         LogWrites logWrites = on.member().logWrites(System::nanoTime);
         MemberHealth checks = new MemberHealth(
@@ -175,7 +179,8 @@ public final class KvServer implements AutoCloseable {
                 config.http().readyLagMax());
         PeriodicTask.every(timer, HEALTH_CHECK_MILLIS, "check that entries are being applied", checks::check);
         MemberMonitoring monitoring = on.preGroup().monitoring();
-        monitoring.health().setSource(ComparisonMonitoring.withCheck(checks, comparison));
+        monitoring.health().setSource(data.withCheck(ComparisonMonitoring.withCheck(checks, comparison)));
+        data.connect(monitoring.metrics().member);
         monitoring.gauges().of(on.member(), config.raft().electionTimeoutMax().multipliedBy(2));
         monitoring.gauges().of(logWrites);
         monitoring.gauges().of(writing.space());
@@ -222,7 +227,8 @@ public final class KvServer implements AutoCloseable {
             ReadServices reading,
             WriteServices writing,
             BackupService backups,
-            MemberComparison comparison) {
+            MemberComparison comparison,
+            DataAlarms data) {
         MemberConnections peers = on.preGroup().peers();
         MemberFacts facts = new MemberFacts(
                 config.cluster().id(),
@@ -235,7 +241,8 @@ public final class KvServer implements AutoCloseable {
                 on.parts().formats().newest(),
                 reading.access(),
                 on.preGroup().monitoring()::figures,
-                comparison);
+                comparison,
+                data::alarms);
         WriteAdmission space = writing.space().admission();
         return new RequestServices(
                 config.cluster().id(),
@@ -290,14 +297,13 @@ public final class KvServer implements AutoCloseable {
         PeriodicTask.every(timer, ADMISSION_CHECK_MILLIS, "admission", admission::look);
     }
 
-    private static void reviewDisk(CoreServices on) throws IOException {
+    private static void reviewDisk(CoreServices on, EarlierData earlier) {
         DiskReview review = on.preGroup().review();
         PeriodicTask.every(
                 on.timer(),
                 DiskReview.ASK_INTERVAL_MILLIS,
                 "ask whether this disk is current",
                 () -> review.askAgain(on.member(), on.faults()));
-        EarlierData earlier = new EarlierData(on.preGroup().directory(), on.member());
         PeriodicTask.every(on.timer(), ADMISSION_CHECK_MILLIS, "review the earlier data", earlier::review);
     }
 

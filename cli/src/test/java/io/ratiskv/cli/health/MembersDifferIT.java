@@ -124,6 +124,22 @@ final class MembersDifferIT {
         await().atMost(SOON).until(() -> members.value(empty, INSTALLED) > 1);
     }
 
+    @Test
+    void doctor_names_old_data_that_contradicts_the_cluster_until_it_is_moved_away() throws Exception {
+        int member = members.follower();
+        members.stop(member);
+        Path kept = Files.createDirectory(directory.resolve("n" + member).resolve("earlier.1"));
+        Files.createFile(kept.resolve("contradicts-cluster"));
+        members.start(member, NO_PAUSE);
+        await().atMost(SOON).until(() -> members.total("ratiskv_member_ready_state") == 3);
+
+        assertThat(kvctl(1, "doctor")).contains("earlier.1 may have the only copy");
+        assertThat(members.total("ratiskv_member_kept_writes_state")).isEqualTo(1);
+
+        Files.move(kept, directory.resolve("saved"));
+        await().atMost(SOON).until(() -> members.total("ratiskv_member_kept_writes_state") == 0);
+    }
+
     private void awaitOutvoted(int member) {
         await().atMost(SOON).until(() -> members.total(OUTVOTED + "{peer=\"n" + member + "\"}") == 3);
     }

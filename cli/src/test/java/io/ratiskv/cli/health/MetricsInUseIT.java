@@ -64,6 +64,9 @@ final class MetricsInUseIT {
             "ratiskv_raft_damaged_snapshots_total",
             "ratiskv_member_draining_state",
             "ratiskv_member_live_state",
+            // DataAlarmsTest.
+            "ratiskv_member_damaged_store_state",
+            "ratiskv_member_kept_writes_state",
             // MembersDifferIT, MemberComparisonTest.
             "ratiskv_compare_outvoted_state",
             "ratiskv_compare_undecided_state",

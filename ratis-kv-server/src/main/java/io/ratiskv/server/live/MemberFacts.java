@@ -24,6 +24,7 @@ import io.ratiskv.server.runtime.Version;
 import io.ratiskv.server.transport.AccessCheck;
 import io.ratiskv.server.transport.MemberAdmin;
 import java.io.IOException;
+import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -44,6 +45,7 @@ public final class MemberFacts implements MemberAdmin {
     private final AccessCheck access;
     private final Supplier<CompletableFuture<StatusResponse>> figures;
     private final MemberComparison comparison;
+    private final Supplier<List<String>> dataAlarms;
     private final long startNanos = System.nanoTime();
 
     /**
@@ -61,7 +63,8 @@ public final class MemberFacts implements MemberAdmin {
             int logFormatMax,
             AccessCheck access,
             Supplier<CompletableFuture<StatusResponse>> figures,
-            MemberComparison comparison) {
+            MemberComparison comparison,
+            Supplier<List<String>> dataAlarms) {
         this.clusterId = clusterId;
         this.self = self;
         this.member = member;
@@ -73,6 +76,7 @@ public final class MemberFacts implements MemberAdmin {
         this.access = access;
         this.figures = figures;
         this.comparison = comparison;
+        this.dataAlarms = dataAlarms;
     }
 
     @Override
@@ -191,6 +195,7 @@ public final class MemberFacts implements MemberAdmin {
                 .setUptimeMs((System.nanoTime() - startNanos) / 1_000_000);
         member.group().configuration().members().forEach(m -> status.addMembers(m.toMessage()));
         status.addAllAlarms(space.alarms()).setSpace(space.message());
+        status.addAllAlarms(dataAlarms.get());
         status.addAllDifferences(comparison.differences());
         try {
             describeState(status, member.state().get());

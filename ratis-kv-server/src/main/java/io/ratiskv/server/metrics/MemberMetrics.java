@@ -7,6 +7,8 @@ public final class MemberMetrics {
     public final SampledGauge live;
     public final SampledGauge ready;
     public final SampledGauge draining;
+    public final SampledGauge damagedStore;
+    public final SampledGauge keptWrites;
     public final SampledGauge wallClock;
     public final Count slowRequests;
 
@@ -24,6 +26,9 @@ public final class MemberMetrics {
         ready = meters.gauge(
                 SUBSYSTEM, "ready", Unit.STATE, "Result of /readyz; 0 if clients should use another member.");
         draining = meters.gauge(SUBSYSTEM, "draining", Unit.STATE, "Whether this member is stopping.");
+        damagedStore = meters.gauge(SUBSYSTEM, "damaged_store", Unit.STATE, "Whether this member's store is damaged.");
+        keptWrites = meters.gauge(
+                SUBSYSTEM, "kept_writes", Unit.STATE, "Whether earlier/ has committed entries that the cluster lacks.");
         wallClock = meters.gauge(
                 SUBSYSTEM,
                 "wall_clock",

@@ -5,8 +5,11 @@ import io.ratiskv.server.raft.disk.DataDirectory;
 import io.ratiskv.server.raft.disk.DurableFiles;
 import io.ratiskv.server.raft.disk.StoredHistory;
 import java.io.IOException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -16,21 +19,32 @@ import org.slf4j.LoggerFactory;
  * and has applied the last entry that the earlier one knew to be committed. If the cluster has another entry there, or
  * no longer knows which it had, the data may be the last copy and is left to the operator.
  *
- * <p>Thread: {@link #review} on one thread.
+ * <p>Data that contradicts the cluster is marked with a file, because a later process may be unable to compare it.
+ *
+ * <p>Thread: {@link #review} on one thread; {@link #contradicting} on any.
  */
 public final class EarlierData {
     private static final Logger LOG = LoggerFactory.getLogger(EarlierData.class);
+    private static final String MARK = "contradicts-cluster";
 
     private final RatisMember member;
     private final Path data;
     private final Path group;
     private final TermIndex committed;
+    private final List<Path> contradicting = new CopyOnWriteArrayList<>();
     private boolean decided;
 
     public EarlierData(DataDirectory directory, RatisMember member) throws IOException {
         this.member = member;
         this.data = directory.earlier();
-        this.decided = !Files.exists(data);
+        try (DirectoryStream<Path> all = Files.newDirectoryStream(directory.root(), data.getFileName() + "*")) {
+            for (Path kept : all) {
+                if (Files.exists(kept.resolve(MARK))) {
+                    contradicting.add(kept);
+                }
+            }
+        }
+        this.decided = !Files.exists(data) || contradicting.contains(data);
         TermIndex store = OwnDisk.storePosition(inEarlier(directory, directory.store()));
         this.group = inEarlier(directory, directory.raftGroup());
         TermIndex mark = CommitMark.read(group);
@@ -41,8 +55,14 @@ public final class EarlierData {
         return directory.earlier().resolve(directory.root().relativize(path));
     }
 
-    /** Decides as soon as that is possible, and does nothing afterwards. */
+    /** The directories that are kept because they have committed entries that the cluster lacks. */
+    public List<Path> contradicting() {
+        return List.copyOf(contradicting);
+    }
+
+    /** Decides as soon as that is possible. Afterwards it only notices what the operator has removed. */
     public void review() {
+        contradicting.removeIf(Files::notExists);
         if (decided
                 || !member.group().configuration().contains(member.group().self())
                 || member.log().status().appliedIndex() < committed.getIndex()) {
@@ -64,6 +84,7 @@ public final class EarlierData {
                     committed.getIndex(),
                     committed.getTerm(),
                     now.getTerm());
+            mark();
         } else {
             deleteUnlessForked();
         }
@@ -90,6 +111,17 @@ public final class EarlierData {
                             + " commands in its committed entry {}. Delete it once you have saved what you need.",
                     data,
                     conflict.getIndex());
+            mark();
+        }
+    }
+
+    private void mark() {
+        contradicting.add(data);
+        try {
+            Files.writeString(data.resolve(MARK), "This may be the only copy of acknowledged writes.\n");
+            DurableFiles.syncDirectory(data);
+        } catch (IOException e) {
+            LOG.warn("{} could not be marked, so the next start must compare it again.", data, e);
         }
     }
 

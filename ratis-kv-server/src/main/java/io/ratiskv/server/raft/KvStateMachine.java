@@ -527,7 +527,7 @@ final class KvStateMachine extends BaseStateMachine implements ElectionFence.Own
                 && with != null
                 && System.nanoTime() - due >= 0
                 && transferDueNanos.compareAndSet(due, System.nanoTime() + TRANSFER_INTERVAL.toNanos())) {
-            with.toAnother(TRANSFER_TIMEOUT);
+            with.resignToAnother(TRANSFER_TIMEOUT);
         }
     }
 

@@ -80,20 +80,29 @@ public final class LeadershipTransfer {
     }
 
     /**
-     * Like {@link #toAnother}, but also works for a leader that has not applied an entry of its term, whose transfer
-     * Ratis refuses. It then tells a follower to start an election. Stepping down would not do: the former leader's
-     * election timer expires first, and it is elected again.
+     * Like {@link #toAnother}, but also works for a leader that has not applied an entry of its term or is changing the
+     * membership, whose transfer Ratis refuses. It then tells a follower to start an election. Stepping down would not
+     * do: the former leader's election timer expires first, and it is elected again.
      *
      * @param memberIds the members that may take over
      * @return whether another member leads or has started an election
      */
     public boolean resign(Set<String> memberIds, Duration atMost) throws InterruptedException {
-        if (toOneOf(memberIds::contains, atMost)) {
+        return resignTo(memberIds::contains, atMost);
+    }
+
+    /** Like {@link #resign}, to any other voter. */
+    boolean resignToAnother(Duration atMost) throws InterruptedException {
+        return resignTo(memberId -> true, atMost);
+    }
+
+    private boolean resignTo(Predicate<String> isEligible, Duration atMost) throws InterruptedException {
+        if (toOneOf(isEligible, atMost)) {
             return true;
         }
         for (RaftPeerId successor : successors(division.getInfo().getRoleInfoProto(), silenceMillis)) {
             // A member that is still being added would shut itself down.
-            if (memberIds.contains(successor.toString())
+            if (isEligible.test(successor.toString())
                     && division.getRaftConf().getPeer(successor) != null
                     && startsElection(successor)) {
                 return true;

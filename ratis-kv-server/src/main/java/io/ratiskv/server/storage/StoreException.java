@@ -9,8 +9,9 @@ import org.jspecify.annotations.Nullable;
 public final class StoreException extends RuntimeException {
     /** The remedy for a store that cannot be used. It deletes nothing, because this may be the last copy of the data. */
     public static final String REFILL =
-            "if a majority of the members is running without this one, move its data directory"
-                    + " aside, and start it on an empty one: they will send it the data";
+            "if the other members are a majority of ready voters without this one (each responds with 200 on /readyz;"
+                    + " an empty member that waits to be admitted does not count), stop this member, move its data"
+                    + " directory aside, and start it on an empty one: they will send it the data";
 
     private static final long serialVersionUID = 1L;
 

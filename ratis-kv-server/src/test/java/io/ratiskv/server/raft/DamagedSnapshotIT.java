@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.ratiskv.server.membership.Group;
+import io.ratiskv.server.membership.GroupMember;
 import io.ratiskv.server.raft.disk.DurableFiles;
 import io.ratiskv.server.raft.disk.OldSnapshots;
 import io.ratiskv.server.raft.disk.SnapshotArchive;
@@ -11,6 +13,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -54,6 +57,33 @@ class DamagedSnapshotIT {
             group.start(leader);
             group.stop("n3");
             group.put("with the vote of the damaged member", 1);
+            assertThat(group.faults).isEmpty();
+        }
+    }
+
+    @Test
+    void a_leader_with_a_damaged_table_gives_up_leadership_while_a_new_member_waits_for_its_snapshot()
+            throws Exception {
+        try (LocalGroup group = new LocalGroup(root, 3)) {
+            group.start("n1");
+            group.start("n2");
+            flipBit(largest(snapshotThatReplacesTheLog(group), ".*\\.sst"));
+            String damaged = group.leader();
+            GroupMember added = group.startOutside("n4");
+
+            await().atMost(LocalGroup.TIMEOUT).until(() -> {
+                Group leader = group.member(group.leader()).group();
+                List<GroupMember> from = leader.configuration().members();
+                if (!from.contains(added)) {
+                    List<GroupMember> to =
+                            Stream.concat(from.stream(), Stream.of(added)).toList();
+                    var unused = leader.change(from, to);
+                }
+                return from.contains(added);
+            });
+
+            group.awaitAllApplied();
+            assertThat(group.leader()).isNotEqualTo(damaged);
             assertThat(group.faults).isEmpty();
         }
     }
@@ -130,6 +160,7 @@ class DamagedSnapshotIT {
             group.stop("n1");
             group.start("n1");
             group.put("zz", 1);
+            assertThat(group.member("n1").state().get().damage().found()).isPresent();
             assertThat(group.faults).isEmpty();
         }
     }

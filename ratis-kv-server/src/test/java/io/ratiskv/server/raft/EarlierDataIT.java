@@ -59,6 +59,21 @@ class EarlierDataIT {
     }
 
     @Test
+    void contradicting_data_is_reported_also_after_a_restart_and_a_rename_until_it_is_gone() throws Exception {
+        assertThat(earlier.contradicting()).isEmpty();
+        applyEntryOfTerm(2);
+        assertThat(earlier.contradicting()).containsExactly(data);
+
+        Path renamed = Files.move(data, data.resolveSibling("earlier.1"));
+        EarlierData restarted = new EarlierData(group.directory(), group.member());
+        assertThat(restarted.contradicting()).containsExactly(renamed);
+
+        Files.move(renamed, data.resolveSibling("saved"));
+        restarted.review();
+        assertThat(restarted.contradicting()).isEmpty();
+    }
+
+    @Test
     void the_data_is_kept_if_the_term_of_the_entry_is_no_longer_known() throws Exception {
         for (InstallSnapshotRequestProto chunk :
                 group.snapshot(2, TermIndex.valueOf(2, 5), group.configuration(1, 0, "n1", "n2", "n3"))) {

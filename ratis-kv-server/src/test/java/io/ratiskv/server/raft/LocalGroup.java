@@ -9,6 +9,7 @@ import io.ratiskv.server.command.Command;
 import io.ratiskv.server.command.CommandBatch;
 import io.ratiskv.server.command.LogFormat;
 import io.ratiskv.server.fakes.FreePorts;
+import io.ratiskv.server.membership.GroupMember;
 import io.ratiskv.server.raft.disk.DataDirectory;
 import io.ratiskv.server.raft.disk.MemberAddresses;
 import io.ratiskv.server.tls.MemberTls;
@@ -25,6 +26,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.apache.ratis.util.ExitUtils;
 
 /**
@@ -42,6 +44,7 @@ final class LocalGroup implements AutoCloseable {
     final List<String> faults = new CopyOnWriteArrayList<>();
     private final Path root;
     private final List<MemberAddresses> members = new ArrayList<>();
+    private final List<MemberAddresses> outside = new ArrayList<>();
     private final Map<String, Running> running = new TreeMap<>();
 
     private final Map<String, MemberTls> certificates = new HashMap<>();
@@ -73,6 +76,13 @@ final class LocalGroup implements AutoCloseable {
         return member;
     }
 
+    /** Starts a member that is not in the group, and waits to be added. */
+    GroupMember startOutside(String id) throws IOException {
+        MemberAddresses addresses = new MemberAddresses(id, "127.0.0.1:" + FreePorts.free(), "127.0.0.1:99");
+        outside.add(addresses);
+        return new GroupMember(start(id).group().self(), addresses.raftAddress(), addresses.clientAddress());
+    }
+
     /** From its next start on it uses TLS. */
     void give(String id, MemberTls tls) {
         certificates.put(id, tls);
@@ -94,7 +104,7 @@ final class LocalGroup implements AutoCloseable {
     }
 
     int raftPort(String id) {
-        return members.stream()
+        return Stream.concat(members.stream(), outside.stream())
                 .filter(member -> member.id().equals(id))
                 .mapToInt(member -> Integer.parseInt(member.raftAddress().split(":")[1]))
                 .findFirst()
@@ -190,7 +200,7 @@ final class LocalGroup implements AutoCloseable {
         return new RaftMemberConfig(
                 "test",
                 id,
-                members,
+                outside.stream().anyMatch(member -> member.id().equals(id)) ? List.of() : members,
                 new RaftMemberConfig.Bind("127.0.0.1", raftPort(id), certificates.get(id), direct),
                 new RaftMemberConfig.Timeouts(
                         ELECTION_TIMEOUT,

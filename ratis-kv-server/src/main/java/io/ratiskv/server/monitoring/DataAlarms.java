@@ -1,0 +1,88 @@
+package io.ratiskv.server.monitoring;
+
+import io.ratiskv.server.consensus.NotAppendedException;
+import io.ratiskv.server.http.Check;
+import io.ratiskv.server.http.Health;
+import io.ratiskv.server.metrics.MemberMetrics;
+import io.ratiskv.server.raft.EarlierData;
+import io.ratiskv.server.raft.RatisMember;
+import io.ratiskv.server.storage.StoreException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.function.IntSupplier;
+import java.util.function.Supplier;
+
+/**
+ * Shows the findings about this member's data that need an operator in its status, metrics and readiness probe.
+ *
+ * <p>Thread: any.
+ */
+public final class DataAlarms {
+    private final BooleanSupplier isStoreDamaged;
+    private final Supplier<List<Path>> contradicting;
+    private final IntSupplier members;
+
+    DataAlarms(BooleanSupplier isStoreDamaged, Supplier<List<Path>> contradicting, IntSupplier members) {
+        this.isStoreDamaged = isStoreDamaged;
+        this.contradicting = contradicting;
+        this.members = members;
+    }
+
+    public static DataAlarms of(RatisMember member, EarlierData earlier) {
+        return new DataAlarms(
+                () -> hasDamagedStore(member),
+                earlier::contradicting,
+                () -> member.group().configuration().members().size());
+    }
+
+    private static boolean hasDamagedStore(RatisMember member) {
+        try {
+            return member.state().get().damage().found().isPresent();
+        } catch (NotAppendedException beingReplaced) {
+            return false;
+        }
+    }
+
+    /** Returns the current alarms, as messages for the operator. */
+    public List<String> alarms() {
+        List<String> alarms = new ArrayList<>();
+        if (isStoreDamaged.getAsBoolean()) {
+            alarms.add("its store is damaged, and reads of the damaged part fail. Check the disk; "
+                    + StoreException.REFILL);
+        }
+        for (Path kept : contradicting.get()) {
+            alarms.add(kept + " may have the only copy of acknowledged writes. Move it out of the data directory, and"
+                    + " see 'A disk has lost writes' in docs/operations.md");
+        }
+        return alarms;
+    }
+
+    public void connect(MemberMetrics metrics) {
+        metrics.damagedStore.when(isStoreDamaged);
+        metrics.keptWrites.when(() -> !contradicting.get().isEmpty());
+    }
+
+    /**
+     * Adds a readiness check, so that a rolling restart does not rely on a member that any write may stop. The only
+     * member stays ready, because clients have no other.
+     */
+    public Health.Source withCheck(Health.Source checks) {
+        return new Health.Source() {
+            @Override
+            public List<Check> liveness() {
+                return checks.liveness();
+            }
+
+            @Override
+            public List<Check> readiness() {
+                boolean damaged = isStoreDamaged.getAsBoolean();
+                boolean passed = !damaged || members.getAsInt() == 1;
+                List<Check> all = new ArrayList<>(checks.readiness());
+                all.add(Check.of("damage", passed, damaged ? "the store is damaged" : "none is known"));
+                return all;
+            }
+        };
+    }
+}

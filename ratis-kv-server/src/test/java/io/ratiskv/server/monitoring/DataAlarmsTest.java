@@ -1,0 +1,67 @@
+package io.ratiskv.server.monitoring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ratiskv.server.http.Check;
+import io.ratiskv.server.http.Health;
+import io.ratiskv.server.metrics.ServerMetrics;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class DataAlarmsTest {
+    private static final Health.Source NO_CHECKS = new Health.Source() {
+        @Override
+        public List<Check> liveness() {
+            return List.of();
+        }
+
+        @Override
+        public List<Check> readiness() {
+            return List.of();
+        }
+    };
+
+    @Test
+    void a_healthy_member_has_no_alarm() {
+        DataAlarms data = new DataAlarms(() -> false, List::of, () -> 3);
+
+        assertThat(data.alarms()).isEmpty();
+        assertThat(isReady(data)).isTrue();
+        assertThat(gauges(data)).containsExactly(0.0, 0.0);
+    }
+
+    @Test
+    void a_damaged_store_is_reported_with_its_remedy_and_fails_readiness() {
+        DataAlarms data = new DataAlarms(() -> true, List::of, () -> 3);
+
+        assertThat(data.alarms()).singleElement().asString().contains("is damaged", "ready voters", "/readyz");
+        assertThat(isReady(data)).isFalse();
+        assertThat(gauges(data)).containsExactly(1.0, 0.0);
+    }
+
+    @Test
+    void the_only_member_stays_ready_with_a_damaged_store() {
+        assertThat(isReady(new DataAlarms(() -> true, List::of, () -> 1))).isTrue();
+    }
+
+    @Test
+    void kept_writes_are_reported_and_do_not_fail_readiness() {
+        DataAlarms data = new DataAlarms(() -> false, () -> List.of(Path.of("earlier.1")), () -> 3);
+
+        assertThat(data.alarms()).singleElement().asString().contains("earlier.1", "only copy");
+        assertThat(isReady(data)).isTrue();
+        assertThat(gauges(data)).containsExactly(0.0, 1.0);
+    }
+
+    private static boolean isReady(DataAlarms data) {
+        return data.withCheck(NO_CHECKS).readiness().stream().allMatch(Check::passed);
+    }
+
+    private static List<Double> gauges(DataAlarms data) {
+        try (ServerMetrics metrics = new ServerMetrics("c", "m", "v")) {
+            data.connect(metrics.member);
+            return List.of(metrics.member.damagedStore.now(), metrics.member.keptWrites.now());
+        }
+    }
+}
