@@ -16,6 +16,7 @@ import io.ratiskv.protocol.RangeRequest;
 import io.ratiskv.protocol.Request;
 import io.ratiskv.protocol.Response;
 import io.ratiskv.protocol.SnapshotRequest;
+import io.ratiskv.protocol.StatusRequest;
 import io.ratiskv.server.config.ServerConfig;
 import io.ratiskv.server.fakes.FreePorts;
 import io.ratiskv.server.mvcc.MvccStore;
@@ -50,8 +51,9 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * In each round, one of three members stops or crashes, has one random file damaged, and starts. It must either serve
- * the cluster's state again or stop with a message, and no read may return wrong data in between. A member that stops is
- * wiped, as its message advises. Damage that nothing has read yet stays for the following rounds.
+ * the cluster's state again, or stop with a message, or report in its status that its store is damaged. No read may
+ * return wrong data in between. A member that does not heal is wiped, as its message advises. Damage that nothing has
+ * read yet stays for the following rounds.
  *
  * <p>All members run in this process, which makes a round cheap. The seed determines the choices, but not the timing.
  */
@@ -59,6 +61,7 @@ class RandomDamageIT {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final int VICTIM = 2;
     private static final int KEYS = 40;
+    private static final String DAMAGE_ALARM = "its store is damaged";
 
     @TempDir
     Path root;
@@ -177,13 +180,22 @@ class RandomDamageIT {
         return healsOrStops(what);
     }
 
-    private String healsOrStops(String what) {
+    private String healsOrStops(String what) throws IOException {
         eventually(what).until(() -> {
             readsCorrectly(Consistency.LOCAL, what);
             return !faultsOfVictim.isEmpty()
+                    || reportsDamage()
                     || (isMember() && readsCorrectly(Consistency.LINEARIZABLE, what) && hasSameHash(what));
         });
-        return faultsOfVictim.isEmpty() ? "" : faultsOfVictim.get(0);
+        if (!faultsOfVictim.isEmpty()) {
+            return faultsOfVictim.get(0);
+        }
+        return reportsDamage() ? DAMAGE_ALARM : "";
+    }
+
+    private boolean reportsDamage() throws IOException {
+        Response status = ask(VICTIM, Request.newBuilder().setStatus(StatusRequest.getDefaultInstance()));
+        return status.getStatus().getAlarmsList().stream().anyMatch(alarm -> alarm.contains(DAMAGE_ALARM));
     }
 
     /** Returns whether the victim has responded with data. */

@@ -61,7 +61,10 @@ public record MemberFile(String clusterId, MemberId member, Stage stage, List<Me
         try (var in = Files.newInputStream(root.resolve(NAME))) {
             file.load(in);
         }
-        String format = file.getProperty("format", "?");
+        String format = file.getProperty("format", "");
+        if (format.isEmpty()) {
+            throw new IllegalArgumentException("every release writes a format");
+        }
         if (!format.equals(FORMAT) && !format.equals(OLD_FORMAT)) {
             throw new DataDirectoryException("member.data-directory " + root + " has format " + format
                     + ", this build knows format " + FORMAT + ": run the version that wrote it.");

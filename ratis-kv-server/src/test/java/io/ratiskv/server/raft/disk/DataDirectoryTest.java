@@ -11,6 +11,8 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class DataDirectoryTest {
     @TempDir
@@ -94,9 +96,10 @@ class DataDirectoryTest {
         assertThat(root.resolve("earlier/store/second")).exists();
     }
 
-    @Test
-    void a_damaged_member_file_is_refused_with_the_remedy() throws IOException {
-        Files.writeString(root.resolve("member.properties"), "format=2\nstage=BEG");
+    @ParameterizedTest
+    @ValueSource(strings = {"format=2\nstage=BEG", "# Whose directory this is.", ""})
+    void a_damaged_member_file_is_refused_with_the_remedy(String content) throws IOException {
+        Files.writeString(root.resolve("member.properties"), content);
 
         assertThatThrownBy(() -> DataDirectory.open(root, "shop", "n1"))
                 .isInstanceOf(DataDirectoryException.class)
