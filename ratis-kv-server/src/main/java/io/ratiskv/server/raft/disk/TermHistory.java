@@ -60,7 +60,7 @@ public final class TermHistory {
     }
 
     /**
-     * Continues this history up to an applied entry. It starts anew after any entry that the log lacks.
+     * Continues this history up to an applied entry. It restarts after any entry that the log lacks.
      *
      * @param log returns the entry at an index, or null
      */
