@@ -46,9 +46,8 @@ class StateSpaceTest {
             while (state.scrub(STATES)) {
                 // Until all is freed.
             }
+            // The size is not asserted here, because this flush may start a compaction in the background.
             state.flush();
-            assertThat(state.space().history().bytes(0, state.compactRevision()))
-                    .isGreaterThan(STATES * VALUE_LENGTH / 4);
             assertThat(state.space().rewriteHistory()).isTrue();
             assertThat(state.space().history().bytes(0, state.compactRevision()))
                     .isLessThan(VALUE_LENGTH);
