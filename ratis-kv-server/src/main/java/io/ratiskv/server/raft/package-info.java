@@ -30,6 +30,8 @@
  * <tr><td>{@code current/raft-meta.conf}: the configuration</td><td>Ratis; {@link ConfigurationFile} what Ratis did not
  * write</td> <td>{@link DurableNames}</td><td>a snapshot is published, and so before the log that holds it is
  * dropped</td></tr>
+ * <tr><td>{@code configuration/}: its copy with a checksum</td><td>{@link ConfigurationFile}</td>
+ * <td>{@link ConfigurationFile}</td><td>a snapshot is published</td></tr>
  * <tr><td>{@code raft-meta.conf} in a received snapshot</td><td>{@link ConfigurationFile}</td>
  * <td>{@link ReceivedSnapshots}</td><td>the snapshot replaces the log</td></tr>
  * <tr><td>{@code committed}</td><td></td><td></td><td>nothing: {@link CommitMark} is a lower bound</td></tr>

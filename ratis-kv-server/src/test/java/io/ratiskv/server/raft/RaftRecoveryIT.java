@@ -19,6 +19,7 @@ import io.ratiskv.server.raft.disk.DataDirectoryException;
 import io.ratiskv.server.raft.disk.DurableFiles;
 import io.ratiskv.server.storage.StoreConfig;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
@@ -69,7 +70,7 @@ class RaftRecoveryIT {
     }
 
     @Test
-    void a_damaged_configuration_file_stops_the_start_only_if_the_log_cannot_replace_it() throws Exception {
+    void a_damaged_configuration_file_stops_the_start_only_if_nothing_can_replace_it() throws Exception {
         replaceN3();
         Files.write(current.resolve("raft-meta.conf"), new byte[0]);
         group.restart();
@@ -78,10 +79,38 @@ class RaftRecoveryIT {
         takeSnapshot();
         eventually().until(() -> !Files.exists(current.resolve("log_0-0")));
         Files.write(current.resolve("raft-meta.conf"), new byte[0]);
+        Files.write(current.resolveSibling("configuration/raft-meta.conf"), new byte[0]);
 
         assertThatThrownBy(group::restart)
                 .isInstanceOf(DataDirectoryException.class)
                 .hasMessageContaining("raft-meta.conf is damaged");
+    }
+
+    @Test
+    void a_changed_member_in_the_configuration_file_or_in_its_copy_is_repaired() throws Exception {
+        Path file = current.resolve("raft-meta.conf");
+        replaceN3();
+        renameN4(file);
+        group.restart();
+        assertThat(group.voters()).containsExactly("n1", "n2", "n4");
+
+        takeSnapshot();
+        eventually().until(() -> !Files.exists(current.resolve("log_0-0")));
+        for (Path damaged : List.of(current.resolveSibling("configuration/raft-meta.conf"), file)) {
+            renameN4(damaged);
+            group.restart();
+            assertThat(group.voters()).as(damaged.toString()).containsExactly("n1", "n2", "n4");
+        }
+
+        Files.delete(file);
+        group.restart();
+        assertThat(group.voters()).containsExactly("n1", "n2", "n4");
+    }
+
+    private static void renameN4(Path file) throws IOException {
+        String bytes = Files.readString(file, StandardCharsets.ISO_8859_1);
+        assertThat(bytes).contains("n4");
+        Files.writeString(file, bytes.replace("n4", "n5"), StandardCharsets.ISO_8859_1);
     }
 
     @Test

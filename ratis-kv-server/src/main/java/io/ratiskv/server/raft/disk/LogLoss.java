@@ -47,7 +47,7 @@ public final class LogLoss {
             loss = lacks(current, snapshotEnd, end, mark, "it had committed");
         }
         if (loss.isEmpty()) {
-            loss = lacksConfiguration(current, end);
+            loss = lacksConfiguration(group, end);
         }
         if (loss.isEmpty()) {
             loss = emptiedSegment(current, snapshotEnd);
@@ -72,8 +72,8 @@ public final class LogLoss {
         return Optional.empty();
     }
 
-    private static Optional<String> lacksConfiguration(Path current, long end) throws IOException {
-        LogEntryProto stored = ConfigurationFile.read(current.resolve(ConfigurationFile.NAME));
+    private static Optional<String> lacksConfiguration(Path group, long end) throws IOException {
+        LogEntryProto stored = new ConfigurationFile(group).last();
         return stored != null && stored.getIndex() > end
                 ? Optional.of(endsAt(end) + ", but it has applied the configuration of entry " + stored.getIndex())
                 : Optional.empty();

@@ -12,7 +12,9 @@ import java.util.OptionalLong;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.protocol.TermIndex;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -106,6 +108,21 @@ public final class LogStart {
             }
         }
         return UNKNOWN_TERM;
+    }
+
+    /** Returns null if the log does not have this entry, or is damaged before it. */
+    static @Nullable LogEntryProto entryAt(Path current, long index) throws IOException {
+        for (Segment segment : segments(current)) {
+            if (segment.first() <= index && index <= segment.last()) {
+                byte[] bytes = Files.readAllBytes(segment.file());
+                SegmentRecord record = SegmentRecord.at(bytes, LogEnd.HEADER_BYTES);
+                for (long at = segment.first(); at < index && record.whole(); at++) {
+                    record = SegmentRecord.at(bytes, (int) record.end());
+                }
+                return record.whole() ? record.entry() : null;
+            }
+        }
+        return null;
     }
 
     /** Whether any entry of the log is a configuration. May read the whole log. */

@@ -2,18 +2,25 @@ package io.ratiskv.server.raft.disk;
 
 import io.ratiskv.server.consensus.MemberId;
 import io.ratiskv.server.storage.StoreException;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Properties;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.zip.CRC32C;
 
 /**
  * The file {@code member.properties}, which records the owner of the directory and the stage that its incarnation has
  * reached. It is written atomically, and is durable before any other member learns its content.
+ *
+ * <p>A checksum precedes the other properties and covers them. Files of release 0.3 and earlier have none.
  *
  * @param stage whether Raft has been started on this disk
  * @param group the members that formed the group with this one; empty if it joined an existing group
@@ -24,6 +31,8 @@ public record MemberFile(String clusterId, MemberId member, Stage stage, List<Me
     private static final String FORMAT = "2";
     /** Before there were incarnations. */
     private static final String OLD_FORMAT = "1";
+
+    private static final Pattern CHECKSUM = Pattern.compile("checksum=(.*)\n");
 
     enum Stage {
         /** Raft has not started yet, so this incarnation has neither voted nor acknowledged entries. */
@@ -57,10 +66,14 @@ public record MemberFile(String clusterId, MemberId member, Stage stage, List<Me
     }
 
     private static MemberFile parse(Path root) throws IOException {
-        Properties file = new Properties();
-        try (var in = Files.newInputStream(root.resolve(NAME))) {
-            file.load(in);
+        byte[] bytes = Files.readAllBytes(root.resolve(NAME));
+        String text = new String(bytes, StandardCharsets.UTF_8);
+        Matcher checksum = CHECKSUM.matcher(text);
+        if (checksum.find() && !checksum.group(1).equals(checksum(text.substring(checksum.end())))) {
+            throw new IllegalArgumentException("its checksum does not match");
         }
+        Properties file = new Properties();
+        file.load(new ByteArrayInputStream(bytes));
         String format = file.getProperty("format", "");
         if (format.isEmpty()) {
             throw new IllegalArgumentException("every release writes a format");
@@ -79,17 +92,23 @@ public record MemberFile(String clusterId, MemberId member, Stage stage, List<Me
 
     void write(Path root) throws IOException {
         Path tmp = root.resolve(NAME + ".tmp");
-        String text = "# Whose directory this is. Do not edit.\nformat=" + FORMAT
+        String text = "format=" + FORMAT
                 + "\ncluster.id=" + clusterId
                 + "\nmember.id=" + member.name()
                 + "\nmember.incarnation=" + member.incarnation()
                 + "\nstage=" + stage
                 + "\ngroup=" + group.stream().map(MemberFile::text).collect(Collectors.joining(","))
                 + (origin.isEmpty() ? "" : "\norigin=" + origin) + "\n";
-        Files.writeString(tmp, text);
+        Files.writeString(tmp, "# Whose directory this is. Do not edit.\nchecksum=" + checksum(text) + "\n" + text);
         DurableFiles.syncFile(tmp);
         Files.move(tmp, root.resolve(NAME), StandardCopyOption.ATOMIC_MOVE);
         DurableFiles.syncDirectory(root);
+    }
+
+    private static String checksum(String text) {
+        CRC32C crc = new CRC32C();
+        crc.update(text.getBytes(StandardCharsets.UTF_8));
+        return Long.toHexString(crc.getValue());
     }
 
     private static String text(MemberAddresses member) {

@@ -38,9 +38,7 @@ public final class StoredAddresses {
     /** The members of the last configuration that this disk has applied, with their names as IDs. */
     public static List<MemberAddresses> read(Path root) throws IOException {
         MemberFile file = MemberFile.require(root);
-        LogEntryProto stored = ConfigurationFile.read(DataDirectory.groupDirectory(root, file.clusterId())
-                .resolve("current")
-                .resolve(ConfigurationFile.NAME));
+        LogEntryProto stored = new ConfigurationFile(DataDirectory.groupDirectory(root, file.clusterId())).last();
         Stream<MemberAddresses> members = stored == null
                 ? file.group().stream()
                 : stored.getConfigurationEntry().getPeersList().stream().map(StoredAddresses::addresses);
@@ -83,14 +81,18 @@ public final class StoredAddresses {
     private void replaceIn(Path root, MemberFile file) throws IOException {
         Path group = DataDirectory.groupDirectory(root, file.clusterId());
         if (Files.isDirectory(group.resolve("current"))) {
+            // A damaged file must not get a valid checksum.
+            new ConfigurationFile(group).recover();
             for (Segment segment : LogStart.segments(group.resolve("current"))) {
                 replaceInSegment(segment.file());
             }
-            // Received snapshots have copies of the file.
+            // The file has copies, among others in received snapshots.
             try (Stream<Path> files = Files.walk(group, DEPTH)) {
                 for (Path path : files.filter(found -> found.endsWith(ConfigurationFile.NAME))
                         .toList()) {
-                    LogEntryProto entry = ConfigurationFile.read(path);
+                    LogEntryProto entry = path.startsWith(group.resolve("current"))
+                            ? ConfigurationFile.parse(path)
+                            : ConfigurationFile.read(path);
                     if (entry != null) {
                         ConfigurationFile.write(moved(entry), path);
                     }

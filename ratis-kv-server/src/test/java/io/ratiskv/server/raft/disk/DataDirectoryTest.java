@@ -96,6 +96,24 @@ class DataDirectoryTest {
         assertThat(root.resolve("earlier/store/second")).exists();
     }
 
+    @Test
+    void a_flipped_bit_in_the_member_file_is_refused_or_changes_nothing() throws IOException {
+        DataDirectory.open(root, "shop", "n1").close();
+        MemberFile written = MemberFile.read(root);
+        Path file = root.resolve("member.properties");
+        byte[] bytes = Files.readAllBytes(file);
+        for (int bit = 0; bit < bytes.length * Byte.SIZE; bit++) {
+            byte[] damaged = bytes.clone();
+            damaged[bit / Byte.SIZE] = (byte) (damaged[bit / Byte.SIZE] ^ (1 << (bit % Byte.SIZE)));
+            Files.write(file, damaged);
+            try {
+                assertThat(MemberFile.read(root)).as("bit %d", bit).isEqualTo(written);
+            } catch (DataDirectoryException refused) {
+                assertThat(refused).hasMessageContaining("member.properties is damaged");
+            }
+        }
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"format=2\nstage=BEG", "# Whose directory this is.", ""})
     void a_damaged_member_file_is_refused_with_the_remedy(String content) throws IOException {
