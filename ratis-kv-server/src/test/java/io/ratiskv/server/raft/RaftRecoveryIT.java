@@ -22,13 +22,17 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A follower restarts after a failed or interrupted write of one of Ratis' files. */
 class RaftRecoveryIT {
@@ -105,6 +109,33 @@ class RaftRecoveryIT {
         Files.delete(file);
         group.restart();
         assertThat(group.voters()).containsExactly("n1", "n2", "n4");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void a_member_without_a_copy_of_its_configuration_starts_although_it_cannot_write_one(boolean received)
+            throws Exception {
+        if (received) {
+            for (InstallSnapshotRequestProto chunk :
+                    group.snapshot(2, TermIndex.valueOf(2, 6), group.configuration(1, 1, "n1", "n2", "n4"))) {
+                group.n1().installSnapshot(chunk);
+            }
+            group.awaitApplied(6);
+        } else {
+            replaceN3();
+            takeSnapshot();
+            eventually().until(() -> !Files.exists(current.resolve("log_0-0")));
+        }
+        Path copy = current.resolveSibling("configuration/raft-meta.conf");
+        Files.delete(copy);
+        Path obstacle = Files.createDirectory(copy.resolveSibling("raft-meta.conf.new"));
+
+        group.restart();
+        assertThat(group.voters()).containsExactly("n1", "n2", "n4");
+
+        Files.delete(obstacle);
+        group.restart();
+        assertThat(copy).exists();
     }
 
     private static void renameN4(Path file) throws IOException {

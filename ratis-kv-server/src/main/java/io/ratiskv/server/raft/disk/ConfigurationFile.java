@@ -15,6 +15,7 @@ import org.apache.ratis.server.raftlog.LogEntryHeader;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnknownFieldSet;
+import org.apache.ratis.util.function.CheckedConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -60,7 +61,7 @@ public final class ConfigurationFile {
      * @throws IOException if the file is damaged, and neither its copy nor the log contains a configuration
      */
     public void recover() throws IOException {
-        adoptReceived();
+        adoptReceived(this::tryToCopy);
         LogEntryProto last = last();
         if (last == null) {
             if (Files.exists(file)) {
@@ -73,7 +74,17 @@ public final class ConfigurationFile {
             LOG.warn("{} is damaged or outdated, and is restored from {}.", file, copy);
             write(last, file);
         } else if (!last.equals(read(copy)) && !last.equals(inLog(last))) {
-            write(last, copy);
+            tryToCopy(last);
+        }
+    }
+
+    /** The start does not need the copy, so a full disk must not stop it. An outdated copy could mislead a later one. */
+    private void tryToCopy(LogEntryProto entry) throws IOException {
+        try {
+            write(entry, copy);
+        } catch (IOException e) {
+            LOG.warn("{} cannot be written; this is retried at the next start: {}", copy, e.toString());
+            Files.deleteIfExists(copy);
         }
     }
 
@@ -104,13 +115,17 @@ public final class ConfigurationFile {
 
     /** Stores the configuration of an installed snapshot, unless the file holds that one or a later one. */
     public synchronized void adoptReceived() throws IOException {
+        adoptReceived(received -> write(received, copy));
+    }
+
+    private void adoptReceived(CheckedConsumer<LogEntryProto, IOException> copier) throws IOException {
         for (Path snapshot : new ReceivedSnapshots(group).inPlace()) {
             LogEntryProto received = read(snapshot.resolve(NAME));
             if (received != null && received.getIndex() > indexOf(parse(file))) {
                 write(received, file);
             }
             if (received != null && received.getIndex() > indexOf(read(copy))) {
-                write(received, copy);
+                copier.accept(received);
             }
         }
     }
