@@ -120,11 +120,9 @@ final class QueuedMessage {
 
     /**
      * Whether a suspect may not even run beside other suspects: its crashes have been counted as its own failures, or
-     * one more would reach the limit of failures. Sharing a consumer thus adds at most one crash to that limit.
+     * one more would reach the limit of failures. Sharing a consumer thus adds no crash to that limit.
      */
     boolean mustRunAlone() {
-        return failures >= crashes
-                || (crashes > QueueBounds.CRASHES_BEFORE_ISOLATION
-                        && crashes + 1 >= Math.min(queue.settings.failuresMax(), Byte.MAX_VALUE));
+        return failures >= crashes || crashes + 1 >= Math.min(queue.settings.failuresMax(), Byte.MAX_VALUE);
     }
 }

@@ -44,7 +44,7 @@ class SuspectMessagesTest extends QueueScenario {
     }
 
     @ParameterizedTest
-    @CsvSource({"1, 1, 3", "3, 1, 3", "3, 63, 4", "10, 2, 10", "10, 31, 10", "10, 63, 10"})
+    @CsvSource({"1, 1, 3", "1, 63, 3", "3, 63, 3", "4, 63, 4", "10, 2, 10", "10, 31, 10", "10, 63, 10"})
     void the_message_that_causes_the_crashes_becomes_the_only_dead_letter(
             int failuresMax, long poison, int crashesExpected) {
         crashTwice(failuresMax, WORKERS);
@@ -86,7 +86,7 @@ class SuspectMessagesTest extends QueueScenario {
 
     @Test
     void a_suspect_is_delivered_as_soon_as_a_higher_limit_of_failures_lets_it_share_a_consumer() {
-        crashTwice(3, 7);
+        crashTwice(4, 7);
         assertThat(rounds(2)).containsExactly(1, 2);
         crash();
         acknowledgeAll();
