@@ -6,7 +6,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +26,12 @@ final class QueueDirectory {
      */
     private final NavigableMap<String, MessageQueue> backlog = new TreeMap<>();
 
+    /** For each name of a dead-letter queue, the number of queues that use it. */
+    private final Map<String, Integer> sources = new TreeMap<>();
+
+    /** The keys of {@link #sources} that are the name of no queue. */
+    private final Set<String> reserved = new TreeSet<>();
+
     QueueDirectory(QueueRows rows, LastNumbers last, QueueRoutes routes, ColdRows cold) {
         this.tiers = new MessageTiers(cold, rows, this);
         this.routes = routes;
@@ -37,6 +45,15 @@ final class QueueDirectory {
 
     int size() {
         return byName.size();
+    }
+
+    /** The number of deleted dead-letter queues that their next letter will create again. */
+    int reservedCount() {
+        return reserved.size();
+    }
+
+    boolean isReserved(String name) {
+        return reserved.contains(name);
     }
 
     @Nullable
@@ -85,7 +102,29 @@ final class QueueDirectory {
         return queue;
     }
 
-    /** Makes it if it is not there. */
+    void redefine(MessageQueue queue, QueueSettings settings) {
+        countSource(queue.settings, -1);
+        queue.settings = settings;
+        countSource(settings, 1);
+    }
+
+    private void countSource(QueueSettings source, int change) {
+        if (!source.holdsDeadLetters()) {
+            sources.merge(source.deadLetterQueue(), change, Integer::sum);
+            sources.remove(source.deadLetterQueue(), 0);
+            updateReserved(source.deadLetterQueue());
+        }
+    }
+
+    private void updateReserved(String name) {
+        if (sources.containsKey(name) && !byName.containsKey(name)) {
+            reserved.add(name);
+        } else {
+            reserved.remove(name);
+        }
+    }
+
+    /** Creates it if it does not exist. A dead letter cannot be refused, so its queue's place is reserved. */
     MessageQueue deadLettersOf(MessageQueue queue) {
         MessageQueue dead = byName.get(queue.settings.deadLetterQueue());
         return dead != null ? dead : create(queue.settings.forDeadLetters());
@@ -104,12 +143,16 @@ final class QueueDirectory {
     void add(MessageQueue queue) {
         byName.put(queue.id.name(), queue);
         byNumber.put(queue.id.number(), queue);
+        countSource(queue.settings, 1);
+        updateReserved(queue.id.name());
         routes.update(queue);
     }
 
     void remove(MessageQueue queue) {
         byName.remove(queue.id.name());
         byNumber.remove(queue.id.number());
+        countSource(queue.settings, -1);
+        updateReserved(queue.id.name());
         changed.remove(queue.id.name());
         backlog.remove(queue.id.name());
         routes.deleted(queue.id.name());

@@ -82,14 +82,15 @@ public final class QueueTable {
      */
     public boolean define(QueueSettings settings) {
         MessageQueue known = queues.find(settings.name());
-        boolean addsLetters = !settings.holdsDeadLetters() && queues.find(settings.deadLetterQueue()) == null;
-        int more = (known == null ? 1 : 0) + (addsLetters ? 1 : 0);
+        boolean addsLetters = !settings.holdsDeadLetters() && needsPlace(settings.deadLetterQueue());
+        int more = (needsPlace(settings.name()) ? 1 : 0) + (addsLetters ? 1 : 0);
+        int taken = queues.size() + (budget.isFormat6 ? queues.reservedCount() : 0);
         // Below log format 6, the new dead-letter queue of an existing queue is not limited.
-        if (more > 0 && (known == null || budget.isFormat6) && queues.size() + more > QueueBounds.QUEUES_MAX) {
+        if (more > 0 && (known == null || budget.isFormat6) && taken + more > QueueBounds.QUEUES_MAX) {
             throw QueueRefusedException.tooMany("queues", QueueBounds.QUEUES_MAX);
         }
         MessageQueue queue = known != null ? known : queues.create(settings);
-        queue.settings = settings;
+        queues.redefine(queue, settings);
         routes.update(queue);
         rows.changed(queue);
         if (budget.isFormat6) {
@@ -100,6 +101,11 @@ public final class QueueTable {
             queues.deadLettersOf(queue);
         }
         return known == null;
+    }
+
+    /** From log format 6 on, a deleted dead-letter queue keeps its place within the limit while a queue uses it. */
+    private boolean needsPlace(String name) {
+        return queues.find(name) == null && !(budget.isFormat6 && queues.isReserved(name));
     }
 
     /** A paused queue takes messages and hands none out. */
