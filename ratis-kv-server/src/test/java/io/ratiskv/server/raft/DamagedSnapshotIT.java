@@ -54,7 +54,10 @@ class DamagedSnapshotIT {
             group.awaitAllApplied();
             assertThat(group.leader()).isNotEqualTo(leader);
             group.stop(leader);
-            group.start(leader);
+            RatisMember restarted = group.start(leader);
+            // A leader that has not reconnected to it would step down without n3, and fail the write.
+            await().atMost(LocalGroup.TIMEOUT)
+                    .until(() -> restarted.log().status().leaderId() != null);
             group.stop("n3");
             group.put("with the vote of the damaged member", 1);
             assertThat(group.faults).isEmpty();
