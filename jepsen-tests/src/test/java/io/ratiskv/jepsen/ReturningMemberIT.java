@@ -68,8 +68,12 @@ class ReturningMemberIT {
         Directories.copy(member.dataDirectory(), copy);
         member.start();
         cluster.awaitServing(member, TIMEOUT);
+        long copied = member.logEnd().orElseThrow();
         client.put("after", "2");
-        cluster.awaitSameState(TIMEOUT);
+        await("another member to learn what " + member.id() + " has committed")
+                .atMost(TIMEOUT)
+                .until(() -> cluster.members().stream()
+                        .anyMatch(other -> !other.id().equals(member.id()) && other.knownCommitOf(member) > copied));
 
         member.killAndWipe();
         Directories.copy(copy, member.dataDirectory());
