@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -22,7 +23,7 @@ final class RandomDamage {
     /** The content of each file at the previous call. */
     private final Map<Path, byte[]> previous = new HashMap<>();
 
-    private enum Kind {
+    enum Kind {
         FLIPPED_BIT,
         ZEROED_BLOCK,
         RANDOM_BLOCK,
@@ -40,16 +41,7 @@ final class RandomDamage {
 
     /** Returns a description of the damage. */
     String inflict(Path directory) throws IOException {
-        List<Path> files;
-        try (Stream<Path> tree = Files.walk(directory)) {
-            files = tree.filter(
-                            file -> Files.isRegularFile(file) && file.toFile().length() > 0)
-                    .filter(file -> !NEVER_READ
-                            .matcher(directory.relativize(file).toString())
-                            .find())
-                    .sorted()
-                    .toList();
-        }
+        List<Path> files = filesIn(directory);
         Map<String, List<Path>> byKind = files.stream()
                 .collect(Collectors.groupingBy(
                         file -> directory.relativize(file).toString().replaceAll("\\d+", ""),
@@ -62,8 +54,31 @@ final class RandomDamage {
         for (Path each : files) {
             previous.put(each, Files.readAllBytes(each));
         }
+        return inflict(directory, file, kind, random.nextInt(writtenLength(Files.readAllBytes(file))), earlier);
+    }
+
+    /** Damages the middle of the largest file whose path matches, whatever other files exist at the moment. */
+    String inflict(Path directory, String pathRegex, Kind kind) throws IOException {
+        Path file = filesIn(directory).stream()
+                .filter(each -> directory.relativize(each).toString().matches(pathRegex))
+                .max(Comparator.comparingLong(each -> each.toFile().length()))
+                .orElseThrow(() -> new AssertionError("no file matches " + pathRegex));
+        return inflict(directory, file, kind, writtenLength(Files.readAllBytes(file)) / 2, new byte[0]);
+    }
+
+    private static List<Path> filesIn(Path directory) throws IOException {
+        try (Stream<Path> tree = Files.walk(directory)) {
+            return tree.filter(file -> Files.isRegularFile(file) && file.toFile().length() > 0)
+                    .filter(file -> !NEVER_READ
+                            .matcher(directory.relativize(file).toString())
+                            .find())
+                    .sorted()
+                    .toList();
+        }
+    }
+
+    private String inflict(Path directory, Path file, Kind kind, int at, byte[] earlier) throws IOException {
         byte[] bytes = Files.readAllBytes(file);
-        int at = random.nextInt(writtenLength(bytes));
         if (kind == Kind.DELETED) {
             Files.delete(file);
         } else {

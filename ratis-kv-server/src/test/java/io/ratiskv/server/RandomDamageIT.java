@@ -17,6 +17,7 @@ import io.ratiskv.protocol.Request;
 import io.ratiskv.protocol.Response;
 import io.ratiskv.protocol.SnapshotRequest;
 import io.ratiskv.protocol.StatusRequest;
+import io.ratiskv.server.RandomDamage.Kind;
 import io.ratiskv.server.config.ServerConfig;
 import io.ratiskv.server.fakes.FreePorts;
 import io.ratiskv.server.mvcc.MvccStore;
@@ -30,6 +31,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -55,7 +57,8 @@ import org.junit.jupiter.api.io.TempDir;
  * return wrong data in between. A member that does not heal is wiped, as its message advises. Damage that nothing has
  * read yet stays for the following rounds.
  *
- * <p>All members run in this process, which makes a round cheap. The seed determines the choices, but not the timing.
+ * <p>All members run in this process, which makes a round cheap. The seed determines the choices, but not the timing,
+ * which decides what files there are to choose from. The short test therefore names its files.
  */
 class RandomDamageIT {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
@@ -79,7 +82,15 @@ class RandomDamageIT {
 
     @Test
     void a_member_with_a_damaged_file_heals_or_stops_and_never_returns_wrong_data() throws Exception {
-        run(1, 6);
+        run(
+                1,
+                List.of(
+                        fixed("store/.*\\.sst", Kind.FLIPPED_BIT),
+                        fixed(".*/current/log_.*", Kind.TRUNCATED),
+                        fixed(".*/current/raft-meta", Kind.ZEROED_TAIL),
+                        fixed(".*/current/raft-meta\\.conf", Kind.FLIPPED_BIT),
+                        fixed("member\\.properties", Kind.FLIPPED_BIT),
+                        fixed("store/MANIFEST-.*", Kind.EMPTIED)));
     }
 
     @Test
@@ -88,7 +99,15 @@ class RandomDamageIT {
     void the_same_holds_for_hundreds_of_damaged_files() throws Exception {
         run(
                 Long.getLong("damage.seed", ThreadLocalRandom.current().nextLong(1_000_000_000)),
-                Integer.getInteger("damage.rounds", 300));
+                Collections.nCopies(Integer.getInteger("damage.rounds", 300), RandomDamage::inflict));
+    }
+
+    private interface Round {
+        String inflict(RandomDamage damage, Path directory) throws IOException;
+    }
+
+    private static Round fixed(String pathRegex, Kind kind) {
+        return (damage, directory) -> damage.inflict(directory, pathRegex, kind);
     }
 
     @AfterEach
@@ -99,7 +118,7 @@ class RandomDamageIT {
         }
     }
 
-    private void run(long seed, int rounds) throws Exception {
+    private void run(long seed, List<Round> rounds) throws Exception {
         ExitUtils.disableSystemExit();
         random = new Random(seed);
         RandomDamage damage = new RandomDamage(new Random(random.nextLong()));
@@ -108,12 +127,12 @@ class RandomDamageIT {
         startVictim();
         write(KEYS);
         assertThat(healsOrStops("the first start")).isEmpty();
-        for (int round = 1; round <= rounds; round++) {
+        for (int round = 1; round <= rounds.size(); round++) {
             work();
             boolean crashed = random.nextBoolean() && crashVictim();
             stopVictim();
             String what = "seed " + seed + ", round " + round + ", " + (crashed ? "crashed, " : "stopped, ")
-                    + damage.inflict(directory(VICTIM));
+                    + rounds.get(round - 1).inflict(damage, directory(VICTIM));
             write(1);
             String refusal = restart(what);
             System.out.println(what + ": " + (refusal.isEmpty() ? "healed" : refusal));
