@@ -26,6 +26,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** When a message counts as failed, and when it comes again. */
 class QueueRetriesTest extends QueueScenario {
@@ -120,11 +121,9 @@ class QueueRetriesTest extends QueueScenario {
                 .containsExactly(tuple(3L, 0));
     }
 
-    /** On log format 6 its third crash is beside another suspect, and does not identify it. */
     @ParameterizedTest
-    @CsvSource({"5, 3", "6, 4"})
-    void a_message_that_crashes_its_consumers_becomes_a_dead_letter_without_its_neighbours(
-            int logFormat, int crashesExpected) {
+    @ValueSource(ints = {5, 6})
+    void a_message_that_crashes_its_consumers_becomes_a_dead_letter_without_its_neighbours(int logFormat) {
         format = logFormat;
         start(spec("jobs").setFailuresMax(3), 12, 8, 4);
 
@@ -146,7 +145,7 @@ class QueueRetriesTest extends QueueScenario {
         assertThat(peek("jobs.dead"))
                 .extracting(PeekedMessage::getId, PeekedMessage::getReason)
                 .containsExactly(tuple(POISON, "its consumer died"));
-        assertThat(crashes).isEqualTo(crashesExpected);
+        assertThat(crashes).isEqualTo(3);
     }
 
     @Test

@@ -479,8 +479,7 @@ final class PlainQueues {
     private boolean mayShare(Message message) {
         return message.crashes >= 2
                 && message.failures < message.crashes
-                && (message.crashes == 2
-                        || message.crashes + 1 < queues.get(message.queue).failuresMax());
+                && message.crashes + 1 < queues.get(message.queue).failuresMax();
     }
 
     private Optional<Taker> nextTaker(Message message) {
