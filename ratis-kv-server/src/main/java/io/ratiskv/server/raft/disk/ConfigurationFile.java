@@ -78,7 +78,7 @@ public final class ConfigurationFile {
         }
     }
 
-    /** The start does not need the copy, so a full disk must not stop it. An outdated copy could mislead a later one. */
+    /** A start does not need the copy, so a full disk must not stop it. An outdated copy could mislead the next. */
     private void tryToCopy(LogEntryProto entry) throws IOException {
         try {
             write(entry, copy);
