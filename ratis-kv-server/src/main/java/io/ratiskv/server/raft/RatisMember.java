@@ -163,6 +163,8 @@ public final class RatisMember implements AutoCloseable {
             return member;
         } catch (IOException | RuntimeException e) {
             server.close();
+            // Ratis does not close a state machine whose log it could not open.
+            machine.close();
             throw explain(directory, e);
         }
     }
