@@ -97,6 +97,7 @@ final class CaptureWorker implements TableCopy {
         relay.reconcile();
         columns.requireKept(plan);
         record(columns, plan);
+        SourceSchema.of(capture.name(), plan.source()).publish(db);
         if (!database.autoCommit(bookmark::read).definition().equals(definition)) {
             database.update(session -> {
                 if (!bookmark.lock(session).definition().equals(definition)) {

@@ -19,11 +19,31 @@ import java.util.Set;
 final class Checks {
     private final KvClient db;
     private final Database database;
+    private final List<Job> others;
     private final Set<String> problems = new LinkedHashSet<>();
+    private final Set<String> notes = new LinkedHashSet<>();
 
     Checks(KvClient db, Database database) {
+        this(db, database, List.of());
+    }
+
+    Checks(KvClient db, Database database, List<Job> others) {
         this.db = db;
         this.database = database;
+        this.others = others;
+    }
+
+    /** Returns the jobs that are checked together with this one. They need not have run. */
+    List<Job> others() {
+        return others;
+    }
+
+    List<String> notes() {
+        return List.copyOf(notes);
+    }
+
+    void note(String note) {
+        notes.add(note);
     }
 
     List<String> problems() {

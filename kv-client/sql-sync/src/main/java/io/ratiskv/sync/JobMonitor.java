@@ -157,7 +157,8 @@ final class JobMonitor {
                 backlog.rewinds(),
                 backlog.duplicates(),
                 differences,
-                Instant.now());
+                Instant.now(),
+                worker.notes());
     }
 
     private void run() {

@@ -2,6 +2,7 @@ package io.ratiskv.sync;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.OptionalLong;
 
 /**
@@ -18,6 +19,7 @@ import java.util.OptionalLong;
  * @param duplicates the messages that the reporting process dropped because their queue already had their message id
  * @param differences the number of differences that the latest verification found; empty if none has run
  * @param reported when the status was determined, by the clock of the reporting process
+ * @param notes what an operator should know although the job can work, such as the fields that a follower ignores
  */
 public record JobStatus(
         String name,
@@ -30,7 +32,28 @@ public record JobStatus(
         long rewinds,
         long duplicates,
         OptionalLong differences,
-        Instant reported) {
+        Instant reported,
+        List<String> notes) {
+
+    public JobStatus {
+        notes = List.copyOf(notes);
+    }
+
+    /** Creates a status without notes. */
+    public JobStatus(
+            String name,
+            Job.Type type,
+            State state,
+            String problem,
+            long waiting,
+            long held,
+            Duration lag,
+            long rewinds,
+            long duplicates,
+            OptionalLong differences,
+            Instant reported) {
+        this(name, type, state, problem, waiting, held, lag, rewinds, duplicates, differences, reported, List.of());
+    }
 
     /** What a job is doing. */
     public enum State {

@@ -66,6 +66,18 @@ final class Names {
         return ROOT + job + "/columns";
     }
 
+    static String schemaKey(String job) {
+        return ROOT + job + "/schema";
+    }
+
+    static String strictKey(String job) {
+        return ROOT + job + "/strict";
+    }
+
+    static String incarnationsKey(String job) {
+        return ROOT + job + "/incarnations";
+    }
+
     static String followerKey(String job) {
         return ROOT + job + "/follower";
     }

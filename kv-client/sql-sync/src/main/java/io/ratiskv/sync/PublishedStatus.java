@@ -20,6 +20,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.UnaryOperator;
 
 /** Stores the status of jobs in the cluster as JSON, where tools can read it without access to the databases. */
 final class PublishedStatus {
@@ -43,6 +44,7 @@ final class PublishedStatus {
         fields.put("rewinds", status.rewinds());
         fields.put("duplicates", status.duplicates());
         fields.put("reported_ms", status.reported().toEpochMilli());
+        fields.put("notes", status.notes());
         Store.commit(db, Txn.of(Put.of(Bytes.of(Names.statusKey(status.name())), Json.write(fields))));
     }
 
@@ -61,8 +63,17 @@ final class PublishedStatus {
         return db.get(Names.statusKey(job)).flatMap(entry -> parse(job, entry.value(), readDifferences(db, job)));
     }
 
-    /** Applications of earlier releases may have many keys under the root. At most a page of each folder is read. */
     static List<JobStatus> readAll(Kv db) {
+        return jobsWith(db, Names::statusKey).stream()
+                .flatMap(job -> read(db, job).stream())
+                .toList();
+    }
+
+    /**
+     * Returns the sorted names of the jobs that may have this key. Applications of earlier releases may have many keys
+     * under the root, so at most a page of each folder is read.
+     */
+    static Set<String> jobsWith(Kv db, UnaryOperator<String> keyOfJob) {
         Set<String> jobs = new TreeSet<>();
         Bytes end = Bytes.of(Names.ROOT).prefixEnd();
         Bytes from = Bytes.of(Names.ROOT);
@@ -72,7 +83,7 @@ final class PublishedStatus {
             from = null;
             for (KeyValue entry : page.entries()) {
                 folderOf(entry)
-                        .filter(job -> entry.key().equals(Bytes.of(Names.statusKey(job))))
+                        .filter(job -> entry.key().equals(Bytes.of(keyOfJob.apply(job))))
                         .ifPresent(jobs::add);
             }
             if (page.more()) {
@@ -84,7 +95,7 @@ final class PublishedStatus {
                         .orElse(last.key().next());
             }
         }
-        return jobs.stream().flatMap(job -> read(db, job).stream()).toList();
+        return jobs;
     }
 
     /** Returns the part of the key between the root and the next slash, if there is one and it is text. */
@@ -112,7 +123,10 @@ final class PublishedStatus {
                     Json.integer(fields.get("rewinds")),
                     Json.integer(fields.get("duplicates")),
                     differences,
-                    reported));
+                    reported,
+                    Json.array(fields.getOrDefault("notes", List.of())).stream()
+                            .map(Json::string)
+                            .toList()));
         } catch (IllegalArgumentException e) {
             // Applications of earlier releases may use this prefix for their own keys.
             LOG.log(Level.DEBUG, "{0} is not the status of a job: {1}", Names.statusKey(job), e.getMessage());

@@ -11,6 +11,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -124,11 +125,20 @@ public final class TableSync implements AutoCloseable {
      * running process has last reported the job as blocked or holding rows. Changes nothing.
      */
     public List<String> check(Job job) throws SQLException {
-        return OwnThread.call(job, () -> problemsOf(job));
+        return check(job, List.of()).problems();
     }
 
-    private List<String> problemsOf(Job job) throws SQLException {
-        Checks checks = new Checks(db, new Database(job.pool()));
+    /**
+     * Like {@link #check(Job)}, but also returns notes, and compares a follower with the table of its capture if that is
+     * among the other jobs. Otherwise a follower can only be compared with a capture that has run.
+     */
+    public Readiness check(Job job, Collection<? extends Job> others) throws SQLException {
+        List<Job> related = List.copyOf(others);
+        return OwnThread.call(job, () -> readinessOf(job, related));
+    }
+
+    private Readiness readinessOf(Job job, List<Job> others) throws SQLException {
+        Checks checks = new Checks(db, new Database(job.pool()), others);
         try (Worker worker = worker(job)) {
             worker.check(checks);
         } catch (SyncException e) {
@@ -148,7 +158,7 @@ public final class TableSync implements AutoCloseable {
                             + ", the running job was " + status.state().name().toLowerCase(Locale.ROOT) + ": "
                             + status.problem()));
         }
-        return checks.problems();
+        return new Readiness(checks.problems(), checks.notes());
     }
 
     /** Returns the status of a job that runs here; see {@link RunningJob#status}. */
@@ -179,7 +189,8 @@ public final class TableSync implements AutoCloseable {
                 backlog.rewinds(),
                 report.map(JobStatus::duplicates).orElse(0L),
                 PublishedStatus.readDifferences(db, job.name()),
-                Instant.now());
+                Instant.now(),
+                report.map(JobStatus::notes).orElse(List.of()));
     }
 
     /** Verifies a job that runs here; see {@link #verify(Job, LongConsumer)}. */

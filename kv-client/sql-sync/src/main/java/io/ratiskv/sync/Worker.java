@@ -2,11 +2,12 @@ package io.ratiskv.sync;
 
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.List;
 
 /**
  * The behavior of one kind of job. {@link RunningJob} calls {@link #step} in a loop; commands such as a verification use
- * an instance of their own. One thread calls the methods of an instance, except for {@link #condition} and
- * {@link #measure}.
+ * an instance of their own. One thread calls the methods of an instance, except for {@link #condition},
+ * {@link #notes} and {@link #measure}.
  */
 interface Worker extends AutoCloseable {
     /** How often a job reads its tables' definitions again, and compares its bookmark with the store while idle. */
@@ -46,6 +47,11 @@ interface Worker extends AutoCloseable {
     Pause step() throws SQLException, InterruptedException;
 
     Condition condition();
+
+    /** See {@link JobStatus#notes}. */
+    default List<String> notes() {
+        return List.of();
+    }
 
     /** Measures the backlog, without changing anything. */
     Backlog measure() throws SQLException;

@@ -101,6 +101,15 @@ public sealed interface Dialect permits PostgresDialect, MysqlDialect {
     /** Returns the constraints that can reject the upserts of a follower, which skips intermediate states. */
     List<String> orderDependentConstraints(Session session, TableName table) throws SQLException;
 
+    /** Returns why a follower cannot overwrite these columns of existing rows, each reason with its remedy. */
+    List<String> overwriteDefects(Session session, TableName table, List<Column> columns) throws SQLException;
+
+    /** The result holds until the transaction ends if that has already read or written the table. */
+    Incarnation incarnation(Session session, TableName table) throws SQLException;
+
+    /** Returns whether another transaction may have inserted rows into a table that appears to be empty. */
+    boolean hasUncommittedRows(Session session, TableName table) throws SQLException;
+
     /** Returns how to make a column compare texts exactly. */
     String exactCollationRemedy(TableName table, Column column);
 

@@ -280,6 +280,35 @@ final class MysqlDialect implements Dialect {
     }
 
     @Override
+    public List<String> overwriteDefects(Session session, TableName table, List<Column> columns) {
+        return List.of();
+    }
+
+    @Override
+    public Incarnation incarnation(Session session, TableName table) throws SQLException {
+        return session.first(
+                        "SELECT COALESCE(CAST(create_time AS CHAR), 'unknown') FROM information_schema.tables"
+                                + OF_TABLE,
+                        row -> new Incarnation(row.getString(1), ""),
+                        table.schema(),
+                        table.name())
+                .orElse(Incarnation.NONE);
+    }
+
+    /** The errors are those of MySQL and MariaDB for a row that is locked. */
+    @Override
+    public boolean hasUncommittedRows(Session session, TableName table) throws SQLException {
+        try {
+            return session.any("SELECT 1 FROM " + quote(table) + " LIMIT 1 FOR UPDATE NOWAIT");
+        } catch (SQLException e) {
+            if (e.getErrorCode() == 3572 || e.getErrorCode() == 1205) {
+                return true;
+            }
+            throw e;
+        }
+    }
+
+    @Override
     public String exactCollationRemedy(TableName table, Column column) {
         return "run ALTER TABLE " + quote(table) + " MODIFY " + quote(column.name()) + " " + column.type()
                 + " CHARACTER SET utf8mb4 COLLATE " + (this == MARIADB ? "utf8mb4_nopad_bin" : "utf8mb4_0900_bin")
