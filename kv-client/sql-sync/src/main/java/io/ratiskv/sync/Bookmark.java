@@ -63,19 +63,26 @@ final class Bookmark {
                 OwnTables.grant(session, String.join(", ", PRIVILEGES), subject.sibling(TABLE)));
     }
 
+    static Bookmark open(Database database, String job, TableName subject, boolean createsTable) throws SQLException {
+        return open(database, job, subject, Creation.of(createsTable));
+    }
+
     /**
-     * Returns the job's bookmark, and creates it if necessary.
+     * Returns the job's bookmark, and creates it if the job is new.
      *
      * @param subject the table that the job empties or fills. Two jobs with the same one would duplicate messages or
      *     delete each other's rows
      */
-    static Bookmark open(Database database, String job, TableName subject, boolean createsTable) throws SQLException {
+    static Bookmark open(Database database, String job, TableName subject, Creation creation) throws SQLException {
         TableName table = subject.sibling(TABLE);
         OwnTables.ensure(
-                database, table, createsTable, database.autoCommit(session -> createTable(session.dialect(), subject)));
+                database, table, creation, database.autoCommit(session -> createTable(session.dialect(), subject)));
         Optional<Bookmark> existing = database.transaction(session -> find(session, job, subject));
         if (existing.isPresent()) {
             return existing.get();
+        }
+        if (creation.isKnown()) {
+            throw missing(job, subject, creation);
         }
         Bookmark created = new Bookmark(table, job, UUID.randomUUID().toString());
         try {
@@ -90,6 +97,20 @@ final class Bookmark {
             // Another process may have inserted the row first.
             return database.transaction(session -> find(session, job, subject)).orElseThrow(() -> e);
         }
+    }
+
+    /** For a check: fails as {@link #open} would if the job is known and has no bookmark. */
+    static void requireIfKnown(Database database, String job, TableName subject, Creation creation)
+            throws SQLException {
+        if (creation.isKnown()
+                && database.transaction(session -> findIfCreated(session, job, subject))
+                        .isEmpty()) {
+            throw missing(job, subject, creation);
+        }
+    }
+
+    private static SyncException missing(String job, TableName subject, Creation creation) {
+        return creation.refusal("the row of job " + job + " in table " + subject.sibling(TABLE));
     }
 
     /** Returns the job's bookmark, without creating anything. */

@@ -51,6 +51,9 @@ final class JobMonitor {
     /** Used by the job's thread only. */
     private final Map<JobStatus.State, Ticker> warnings = new EnumMap<>(JobStatus.State.class);
 
+    /** Used by the monitor's thread only. */
+    private long reportedMillis;
+
     private boolean hasWarned;
     private volatile boolean isNameTaken;
 
@@ -186,6 +189,7 @@ final class JobMonitor {
         JobStatus status = status();
         // Other processes may still run the job.
         if (status.state() != JobStatus.State.STOPPED && !(isNameTaken && isReportedByOwner())) {
+            reportedMillis = status.reported().toEpochMilli();
             PublishedStatus.write(db, status);
             if (worker instanceof TableCopy) {
                 differences = PublishedStatus.readDifferences(db, job.name());
@@ -195,6 +199,7 @@ final class JobMonitor {
 
     private boolean isReportedByOwner() {
         return PublishedStatus.read(db, job.name())
+                .filter(other -> other.reported().toEpochMilli() != reportedMillis)
                 .filter(other -> other.state() != JobStatus.State.STOPPED && other.state() != JobStatus.State.BLOCKED)
                 .isPresent();
     }

@@ -17,7 +17,8 @@ import java.util.OptionalLong;
  *     to date
  * @param rewinds how often the database or the store was found to have lost commits, after a restore or failover
  * @param duplicates the messages that the reporting process dropped because their queue already had their message id
- * @param differences the number of differences that the latest verification found; empty if none has run
+ * @param differences the number of differences that the latest verification found, or that the continuous comparison
+ *     has recently corrected; empty if there has been neither
  * @param reported when the status was determined, by the clock of the reporting process
  * @param notes what an operator should know although the job can work, such as the fields that a follower ignores
  */

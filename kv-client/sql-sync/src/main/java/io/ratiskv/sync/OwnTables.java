@@ -20,16 +20,23 @@ final class OwnTables {
         return session.dialect().describe(session, table).isPresent();
     }
 
-    /** @throws SyncException if the table is missing and cannot be created, or would not be transactional */
     static void ensure(Database database, TableName table, boolean creates, String statement) throws SQLException {
+        ensure(database, table, Creation.of(creates), statement);
+    }
+
+    /** @throws SyncException if the table is missing and cannot be created, or would not be transactional */
+    static void ensure(Database database, TableName table, Creation creation, String statement) throws SQLException {
         Optional<TableInfo> found =
                 database.transaction(session -> session.dialect().describe(session, table));
         if (found.isPresent()) {
             SyncException.throwIfAny(found.get().defects());
             return;
         }
-        if (!creates) {
+        if (!creation.isEnabled()) {
             throw new SyncException(missing(table, CREATION_OFF));
+        }
+        if (creation.isKnown()) {
+            throw creation.refusal("table " + table);
         }
         try {
             database.define(List.of(statement));

@@ -62,7 +62,9 @@ final class PostgresDialect implements Dialect {
                 + "; SET LOCAL lock_timeout = '" + lockTimeoutSeconds + "s'; SET LOCAL statement_timeout = '"
                 + STATEMENT_TIMEOUT_SECONDS + "s'"
                 + "; SET LOCAL TimeZone = 'UTC'; SET LOCAL IntervalStyle = 'iso_8601'; SET LOCAL bytea_output = 'hex'"
-                + "; SET LOCAL extra_float_digits = 3");
+                + "; SET LOCAL extra_float_digits = 3"
+                // A statement then fails instead of skipping hidden rows, which would count as deleted.
+                + "; SET LOCAL row_security = off");
         return () -> {};
     }
 

@@ -1,0 +1,127 @@
+package io.ratiskv.sync;
+
+import io.ratiskv.client.Bytes;
+import io.ratiskv.client.KeyValue;
+import io.ratiskv.client.KvClient;
+import java.lang.System.Logger.Level;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Compares a running job's table with the store, slowly and without end, to find the changes that nothing else reports.
+ * It has the job correct the differences, and publishes their number as {@link JobStatus#differences}.
+ *
+ * <p>While it finds few differences, it compares at most one chunk per second and takes at most 2% of the job's time.
+ * One thread calls the methods of an instance, which should outlive the job's errors so that a pass can complete.
+ */
+final class ContinuousComparison {
+    /** The wait before each pass, including the first. */
+    static final Duration PASS_PAUSE = Duration.ofSeconds(30);
+
+    static final Duration CHUNK_PAUSE_MIN = Duration.ofSeconds(1);
+
+    /** Differences stay published for this long after their correction, so that an alert can fire. */
+    static final Duration RETENTION = Duration.ofMinutes(10);
+
+    private static final int PAUSE_FACTOR = 49;
+
+    /** A chunk that has waited for a lock must not suspend the comparison for an hour. */
+    private static final Duration CHUNK_PAUSE_MAX = Duration.ofMinutes(1);
+
+    /** After a chunk with this many differences, much of the copy is probably wrong, and the next follows at once. */
+    private static final int URGENT_DIFFERENCES = KeyedTable.KEYS_MAX / 10;
+
+    private static final System.Logger LOG = System.getLogger("io.ratiskv.sync");
+
+    /** The job's part of the work. */
+    @FunctionalInterface
+    interface Corrector {
+        /** Corrects the suspects that no change in flight explains, and returns their number. */
+        int correct(List<Bytes> suspects) throws SQLException;
+    }
+
+    private final KvClient db;
+    private final String job;
+    private final LongSupplier nanoTime;
+    private long dueNanos;
+    private Comparison.@Nullable Scan scan;
+    private @Nullable KeyedTable table;
+    private long found;
+
+    /** The revision of the published number, and when this process first saw it. */
+    private long publishedRevision;
+
+    private long publishedNanos;
+
+    ContinuousComparison(KvClient db, String job) {
+        this(db, job, System::nanoTime);
+    }
+
+    ContinuousComparison(KvClient db, String job, LongSupplier nanoTime) {
+        this.db = db;
+        this.job = job;
+        this.nanoTime = nanoTime;
+        this.dueNanos = nanoTime.getAsLong() + PASS_PAUSE.toNanos();
+    }
+
+    /** Compares the next chunk with the store's latest state, if one is due. Call this while the job is up to date. */
+    void step(Comparison comparison, Corrector corrector) throws SQLException {
+        long start = nanoTime.getAsLong();
+        if (start - dueNanos < 0) {
+            return;
+        }
+        // A chunk that keeps failing must not fail every step of the job.
+        dueNanos = start + PASS_PAUSE.toNanos();
+        if (scan == null || !comparison.table().equals(table)) {
+            scan = comparison.scan(0);
+            table = comparison.table();
+            found = 0;
+        }
+        Comparison.Scan current = scan;
+        List<Bytes> suspects = current.next();
+        boolean isLast = current.isDone();
+        if (isLast) {
+            scan = null;
+        }
+        int corrected = suspects.isEmpty() ? 0 : corrector.correct(suspects);
+        if (corrected > 0) {
+            publish(corrected, comparison);
+        } else if (isLast && found == 0) {
+            withdraw();
+        }
+        long end = nanoTime.getAsLong();
+        long pause = corrected >= URGENT_DIFFERENCES
+                ? 0
+                : Math.min(CHUNK_PAUSE_MAX.toNanos(), Math.max(CHUNK_PAUSE_MIN.toNanos(), PAUSE_FACTOR * (end - start)));
+        dueNanos = end + (isLast ? Math.max(pause, PASS_PAUSE.toNanos()) : pause);
+    }
+
+    private void publish(int corrected, Comparison comparison) {
+        if (found == 0) {
+            LOG.log(
+                    Level.WARNING,
+                    "job {0} corrects differences between table {1} and the store that no recorded change explains",
+                    job,
+                    comparison.table().name());
+        }
+        found += corrected;
+        PublishedStatus.writeDifferences(db, job, found);
+    }
+
+    /** Another process or a verification may have published the number. */
+    private void withdraw() {
+        long revision = db.get(Names.differencesKey(job))
+                .filter(entry -> !entry.valueText().equals("0"))
+                .map(KeyValue::modRevision)
+                .orElse(0L);
+        if (revision != publishedRevision) {
+            publishedRevision = revision;
+            publishedNanos = nanoTime.getAsLong();
+        } else if (revision != 0 && nanoTime.getAsLong() - publishedNanos >= RETENTION.toNanos()) {
+            PublishedStatus.writeDifferences(db, job, 0);
+        }
+    }
+}
