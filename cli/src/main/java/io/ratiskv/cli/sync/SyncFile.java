@@ -169,7 +169,7 @@ public final class SyncFile {
     }
 
     private FileJob follow(String name, YamlMapping entry) {
-        entry.allow(DATABASE, PREFIX, "queue", TABLE, COLUMNS, "key", CREATE_TABLES);
+        entry.allow(DATABASE, PREFIX, "queue", TABLE, COLUMNS, "key", "optional", "ignore", "base64", CREATE_TABLES);
         DatabasePool database = database(entry);
         Follow follow = YamlMapping.checked(entry.place(), "follower", () -> Follow.of(name, database));
         if (entry.has(PREFIX) == entry.has("queue")) {
@@ -180,6 +180,9 @@ public final class SyncFile {
         follow = entry.apply(follow, TABLE, entry::text, follow::toTable);
         follow = entry.apply(follow, COLUMNS, entry::names, follow::columns);
         follow = entry.apply(follow, "key", entry::names, follow::key);
+        follow = entry.apply(follow, "optional", entry::names, follow::optional);
+        follow = entry.apply(follow, "ignore", entry::names, follow::ignore);
+        follow = entry.apply(follow, "base64", entry::names, follow::base64);
         follow = entry.apply(follow, CREATE_TABLES, entry::flag, follow::createTables);
         return new FileJob(follow, database, entry.place(), entry.text(TABLE).orElse(name), entry.text(PREFIX));
     }

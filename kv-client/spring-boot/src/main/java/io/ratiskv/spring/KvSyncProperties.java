@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import org.springframework.boot.context.properties.bind.ConstructorBinding;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
 /**
@@ -45,7 +46,26 @@ public record KvSyncProperties(
             @Nullable String table,
             @Nullable List<String> columns,
             @Nullable List<String> key,
-            @DefaultValue("true") boolean createTables) {}
+            @DefaultValue("true") boolean createTables,
+            @Nullable List<String> optional,
+            @Nullable List<String> ignore,
+            @Nullable List<String> base64) {
+        /** The constructor that Spring uses to bind the properties. */
+        @ConstructorBinding
+        public Follow {}
+
+        /** Uses the defaults for all other properties. */
+        public Follow(
+                @Nullable String dataSource,
+                @Nullable String prefix,
+                @Nullable String queue,
+                @Nullable String table,
+                @Nullable List<String> columns,
+                @Nullable List<String> key,
+                boolean createTables) {
+            this(dataSource, prefix, queue, table, columns, key, createTables, null, null, null);
+        }
+    }
 
     /** Returns whether this process runs at least one of these jobs. */
     public boolean runsJobs() {

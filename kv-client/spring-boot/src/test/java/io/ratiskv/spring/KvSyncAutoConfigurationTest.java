@@ -93,6 +93,8 @@ class KvSyncAutoConfigurationTest {
             1 | sync.follows.a.table=a                     | neither a prefix nor a queue
             1 | sync.follows.a.queue=a sync.follows.a.prefix=a/ | both a prefix and a queue
             1 | sync.follows.a.queue=a sync.follows.a.key=id    | ratis-kv.sync.follows.a.key has an invalid value
+            1 | sync.follows.a.queue=a sync.follows.a.optional=n,n | ratis-kv.sync.follows.a.optional has an invalid
+            1 | sync.follows.a.queue=a sync.follows.a.base64=n,n   | ratis-kv.sync.follows.a.base64 has an invalid
             1 | outbox.name=a sync.captures.a.table=a      | define two jobs with the same name
             """)
     void an_invalid_setup_stops_the_startup_and_names_the_property(int pools, String properties, String problem) {
@@ -106,6 +108,7 @@ class KvSyncAutoConfigurationTest {
             outbox.name=a outbox.relay=false sync.outboxes.b.table=b       | b       | false
             outbox.name=a required=true                                    | a       | true
             sync.outboxes.b.table=b sync.enabled=false                     | ''      | true
+            sync.follows.c.queue=c sync.follows.c.ignore=trace,span        | c       | false
             """)
     void the_properties_select_the_jobs_and_whether_the_cluster_is_required(
             String properties, String jobs, boolean isRequired) {

@@ -6,6 +6,7 @@ import io.ratiskv.client.Op;
 import io.ratiskv.client.PermissionDeniedException;
 import io.ratiskv.client.Put;
 import io.ratiskv.client.Txn;
+import io.ratiskv.sync.sql.Column;
 import io.ratiskv.sync.sql.Database;
 import io.ratiskv.sync.sql.Dialect;
 import io.ratiskv.sync.sql.TableName;
@@ -113,6 +114,42 @@ final class Checks {
                 }
             });
         }
+    }
+
+    /**
+     * Checks the columns of a follower that no value can fill.
+     *
+     * @param predictsNulls whether to find the columns that reject their default, which writing a row shows better
+     */
+    void fields(FieldMapping mapping, boolean predictsNulls) throws SQLException {
+        TableName table = mapping.table().name();
+        boolean isDescribed = mapping.rules().source().isPresent();
+        for (Column column : mapping.table().columns()) {
+            boolean isWritten = mapping.columns().contains(column);
+            if (isWritten && !isDescribed && mapping.rules().isStrict() && mapping.isEncodingUnknown(column)) {
+                add(FieldMapping.unknownEncoding(column));
+            }
+            boolean isFilled = mapping.key().contains(column)
+                    || (isWritten && (!isDescribed || mapping.sources().containsKey(column)));
+            // The first value of MySQL's ENUM is its implicit default.
+            boolean needsValue = !column.nullable()
+                    && !column.hasDefault()
+                    && !column.generated()
+                    && !column.type().startsWith("enum(");
+            if (predictsNulls && needsValue && !isFilled && !hasTriggerBeforeInsert(table)) {
+                add("column " + column.name() + " of table " + table + " is NOT NULL and has no default, but "
+                        + (isWritten ? "the capture has no field for it" : "is not one of the job's columns")
+                        + "; give it a default, or allow NULL");
+            }
+        }
+    }
+
+    private boolean hasTriggerBeforeInsert(TableName table) throws SQLException {
+        return database.autoCommit(session -> session.any(
+                "SELECT 1 FROM information_schema.triggers WHERE event_object_schema = ? AND event_object_table = ?"
+                        + " AND action_timing = 'BEFORE' AND event_manipulation = 'INSERT'",
+                table.schema(),
+                table.name()));
     }
 
     /** Checks that the store's user may read and write the job's own keys. */

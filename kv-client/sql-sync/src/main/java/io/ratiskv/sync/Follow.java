@@ -6,11 +6,14 @@ import io.ratiskv.client.InvalidRequestException;
 import io.ratiskv.client.Message;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import javax.sql.DataSource;
 
 /**
  * Defines a follower, which keeps a prefix or a queue in a table. Values and message bodies are JSON objects, whose
- * fields are written to the columns of the same name. A column without a field gets its default.
+ * fields are written to the columns of the same name. Names that differ only in case and underscores, such as
+ * {@code customerId} and {@code customer_id}, match if that is unambiguous. A column without a field gets its default,
+ * unless it is {@linkplain #columns listed}.
  *
  * <p><b>Guarantee for a prefix.</b> Except while the follower is loading, every snapshot of the table equals the prefix
  * at one revision, and that revision only increases. The follower owns the table: it deletes rows that have no key.
@@ -30,6 +33,9 @@ public final class Follow implements Job {
         String queue = "";
         List<String> columns = List.of();
         List<String> key = List.of();
+        List<String> optional = List.of();
+        List<String> ignored = List.of();
+        List<String> base64 = List.of();
         boolean createsTables = true;
 
         private Settings(TableRef table) {
@@ -67,9 +73,34 @@ public final class Follow implements Job {
         return with(copy -> copy.table = TableRef.parse(tableName));
     }
 
-    /** Sets the columns that the follower writes, and leaves the others alone. The default is all columns. */
+    /**
+     * Sets the columns that the follower writes, and leaves the others alone. The default is all columns. Every value
+     * needs a field for each listed column that is not {@linkplain #optional optional}.
+     */
     public Follow columns(String... names) {
         return with(copy -> copy.columns = Names.columns(names));
+    }
+
+    /** Sets the listed columns that get their default if a value has no field for them. */
+    public Follow optional(String... columnNames) {
+        return with(copy -> copy.optional = Names.columns(columnNames));
+    }
+
+    /**
+     * Sets the fields that are not written to any column, by their exact names. The follower of a queue rejects a message
+     * with any other field that has no column, because the field would be lost.
+     */
+    public Follow ignore(String... fieldNames) {
+        List<String> names = Stream.of(fieldNames).distinct().sorted().toList();
+        return with(copy -> copy.ignored = names);
+    }
+
+    /**
+     * Sets the columns whose fields are Base64: a binary column gets the decoded bytes, and a text column the Base64
+     * itself. This is not needed if a capture fills a binary column from a binary column.
+     */
+    public Follow base64(String... columnNames) {
+        return with(copy -> copy.base64 = Names.columns(columnNames));
     }
 
     /** Sets the order of the primary key's columns in the keys, if it differs from their order in the table. */
@@ -110,6 +141,9 @@ public final class Follow implements Job {
         copy.queue = settings.queue;
         copy.columns = settings.columns;
         copy.key = settings.key;
+        copy.optional = settings.optional;
+        copy.ignored = settings.ignored;
+        copy.base64 = settings.base64;
         copy.createsTables = settings.createsTables;
         change.accept(copy);
         if (!copy.queue.isEmpty() && !(copy.prefix.isEmpty() && copy.key.isEmpty())) {

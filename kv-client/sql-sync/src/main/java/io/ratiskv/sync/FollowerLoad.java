@@ -9,6 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -26,6 +27,7 @@ final class FollowerLoad {
     private final KvClient db;
     private final Database database;
     private final TargetTable target;
+    private final TableContinuity continuity;
     private final long revision;
     private final Comparison.Scan scan;
     private List<Bytes> unloaded = List.of();
@@ -35,10 +37,11 @@ final class FollowerLoad {
 
     private boolean isObsolete;
 
-    FollowerLoad(KvClient db, Database database, TargetTable target, long revision) {
+    FollowerLoad(KvClient db, Database database, TargetTable target, TableContinuity continuity, long revision) {
         this.db = db;
         this.database = database;
         this.target = target;
+        this.continuity = continuity;
         this.revision = revision;
         this.scan = FollowerVerification.comparison(db, database, target).scan(revision);
     }
@@ -82,12 +85,15 @@ final class FollowerLoad {
 
     private void apply(Bookmark bookmark, Map<Bytes, Optional<Bytes>> changes) throws SQLException {
         if (!changes.isEmpty() && target.apply(database, changes, session -> move(session, bookmark, -revision))) {
+            continuity.written(target, changes, revision, revision);
             isObsolete = !canContinue(database.autoCommit(bookmark::read));
         }
         changes.clear();
     }
 
     private boolean move(Session session, Bookmark bookmark, long to) throws SQLException {
-        return canContinue(bookmark.lock(session)) && bookmark.move(session, -revision, to);
+        Bookmark.State state = bookmark.lock(session);
+        isObsolete = !canContinue(state) || !continuity.isIntact(session, target, state, revision, Set.of());
+        return !isObsolete && bookmark.move(session, -revision, to);
     }
 }

@@ -3,9 +3,11 @@ package io.ratiskv.sync;
 import io.ratiskv.client.Bytes;
 import io.ratiskv.client.CompactedException;
 import io.ratiskv.client.KvClient;
+import io.ratiskv.client.Range;
 import io.ratiskv.sync.sql.Database;
 import java.sql.SQLException;
 import java.util.HashSet;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongConsumer;
 
@@ -14,7 +16,8 @@ final class FollowerVerification {
     private FollowerVerification() {}
 
     static Comparison comparison(KvClient db, Database database, TargetTable target) {
-        return new Comparison(db, database, target.rows(), target.info().key(), target::difference);
+        return new Comparison(
+                db, database, target.rows(), target.info().key(), (key, row, value) -> target.difference(row, value));
     }
 
     static Differences run(KvClient db, Database database, String job, TargetTable target, LongConsumer progress)
@@ -23,8 +26,33 @@ final class FollowerVerification {
                         Bookmark.findIfCreated(session, job, target.info().name()))
                 .orElseThrow(() -> new SyncException("follower " + job + " has never run; start it first"));
         Comparison comparison = comparison(db, database, target);
-        return new Verification(comparison, job, bookmark, (session, state) -> backlog(comparison, state, target))
-                .run("", progress);
+        Differences found = new Verification(
+                        comparison, job, bookmark, (session, state) -> backlog(comparison, state, target))
+                .run(unwritten(db, target).orElse(""), progress);
+        return new Differences(
+                found.equal(),
+                found.inFlight(),
+                found.different(),
+                found.examples(),
+                found.incomplete(),
+                target.mapping().rules().notes().sentences());
+    }
+
+    /** An empty table equals any mistyped prefix. Returns that doubt, unless the prefix has keys or a capture. */
+    static Optional<String> unwritten(KvClient db, TargetTable target) {
+        String prefix = target.rows().keys().prefix();
+        SourceLookup.Writer writer = target.source().writer();
+        if (writer == SourceLookup.Writer.CAPTURE
+                || !db.range(Range.prefix(prefix).withKeysOnly().limit(1))
+                        .entries()
+                        .isEmpty()) {
+            return Optional.empty();
+        }
+        return Optional.of("the prefix " + prefix + " has no keys, and "
+                + (writer == SourceLookup.Writer.NO_CAPTURE
+                        ? "no capture writes it; check its spelling, or start its capture"
+                        : "the store's user cannot see whether a capture writes it; check its spelling, or grant read"
+                                + " on the prefix " + Names.ROOT));
     }
 
     private static Verification.Backlog backlog(Comparison comparison, Bookmark.State state, TargetTable target) {

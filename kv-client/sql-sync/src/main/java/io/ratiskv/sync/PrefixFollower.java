@@ -1,7 +1,6 @@
 package io.ratiskv.sync;
 
 import io.ratiskv.client.CompactedException;
-import io.ratiskv.client.Compare;
 import io.ratiskv.client.KeyValue;
 import io.ratiskv.client.KvClient;
 import io.ratiskv.client.Put;
@@ -15,9 +14,12 @@ import java.sql.SQLTransientConnectionException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongConsumer;
+import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,7 +27,8 @@ import org.jspecify.annotations.Nullable;
  * revisions and moves the bookmark. Of several processes, the first applies a revision and the others skip it.
  *
  * <p>If the changes since the bookmark are not available, the follower sets the bookmark to the negated
- * current revision, and {@linkplain FollowerLoad loads} that revision.
+ * current revision, and {@linkplain FollowerLoad loads} that revision. It does the same if the table has been
+ * {@linkplain TableContinuity replaced}.
  */
 final class PrefixFollower implements TableCopy {
     /** Without changes, the bookmark moves at this interval, so that it stays within the store's history. */
@@ -42,7 +45,16 @@ final class PrefixFollower implements TableCopy {
     private final Database database;
     private final Ticker inspection = new Ticker(INSPECTION_INTERVAL);
     private final Ticker bookmarkMove = new Ticker(BOOKMARK_INTERVAL);
+    private final FieldNotes fieldNotes = new FieldNotes();
+    private final SourceLookup sources;
+    private final TableContinuity continuity;
+    private final ContinuousComparison comparison;
     private @Nullable Open open;
+
+    /** Whether the source was looked up after the prefix had keys. A capture publishes its schema before its first. */
+    private boolean isSourceSettled;
+
+    private volatile Optional<String> unwritten = Optional.empty();
     private @Nullable PendingChanges pending;
 
     /** Survives errors, so that the load of a large table does not start again after each of them. */
@@ -56,17 +68,28 @@ final class PrefixFollower implements TableCopy {
     private volatile @Nullable Long upToDateNanos;
 
     PrefixFollower(KvClient db, Follow follow) {
+        this(db, follow, QuietPeriod.DEFAULT, System::nanoTime);
+    }
+
+    PrefixFollower(KvClient db, Follow follow, Duration quietPeriod, LongSupplier nanoTime) {
         this.db = db;
         this.follow = follow;
         this.settings = follow.settings();
         this.database = new Database(follow.pool());
+        this.sources = new SourceLookup(db, settings.prefix);
+        this.continuity = new TableContinuity(db, database, follow.name(), new QuietPeriod(quietPeriod, nanoTime));
+        this.comparison = new ContinuousComparison(db, follow.name(), nanoTime);
     }
 
     @Override
     public Pause step() throws SQLException, InterruptedException {
         Open current = open;
-        if (inspection.isDue() || current == null) {
-            current = inspect(false);
+        if (inspection.isDue() || current == null || continuity.needsExamination()) {
+            current = inspect().orElse(null);
+            if (current == null) {
+                isLoading = true;
+                return QuietPeriod.POLL_PAUSE;
+            }
         }
         try {
             if (pending == null) {
@@ -94,62 +117,78 @@ final class PrefixFollower implements TableCopy {
     }
 
     /**
-     * Reads the table's definition, and starts a load if it has changed.
+     * Reads the table's definition, and starts a load if that has changed or the table has been replaced.
      *
-     * @param mayReplace whether an operator has allowed replacing rows that this follower did not write
+     * @return empty while a restore may still be loading the table
      */
-    private Open inspect(boolean mayReplace) throws SQLException {
-        TargetTable target = target();
-        Bookmark bookmark = Bookmark.open(database, follow.name(), target.info().name(), settings.createsTables);
-        requireUnusedName();
-        String anchorKey = Names.followerKey(follow.name());
-        if (mayReplace) {
-            Store.commit(db, Txn.of(Put.of(anchorKey, bookmark.identity())));
-        } else {
-            requireOwnRows(target, Optional.of(bookmark));
+    private Optional<Open> inspect() throws SQLException {
+        Open opened = openOwn();
+        TableContinuity.Verdict verdict = continuity.examine(opened.target(), opened.bookmark());
+        if (verdict == TableContinuity.Verdict.CHANGING) {
+            close();
+            return Optional.empty();
         }
-        if (db.get(anchorKey).isEmpty()) {
-            Store.commit(db, Txn.when(Compare.absent(anchorKey)).then(Put.of(anchorKey, bookmark.identity())));
-        }
-        Open opened = new Open(target, bookmark);
         if (open != null
-                && !(open.target().equals(target) && open.bookmark().identity().equals(bookmark.identity()))) {
+                && !(open.target().equals(opened.target())
+                        && open.bookmark().identity().equals(opened.bookmark().identity()))) {
             close();
         }
-        record Found(Bookmark.State state, boolean isEmpty) {}
-        Found found = database.snapshot(
-                target.info().name(), session -> new Found(bookmark.read(session), target.isEmpty(session)));
-        Bookmark.State state = found.state();
-        if (mayReplace || !state.definition().equals(target.definition())) {
-            long revision = Store.revision(db, settings.prefix);
-            database.update(session -> {
-                Bookmark.State locked = bookmark.lock(session);
-                if (mayReplace || !locked.definition().equals(target.definition())) {
-                    bookmark.define(session, target.definition());
-                    bookmark.move(session, locked.revision(), -Math.max(1, revision));
-                }
-            });
-            close();
-            load = null;
-        } else if (found.isEmpty() && state.revision() > 0 && mayHaveKeys(state.revision())) {
-            // The table has been truncated or created again.
-            startLoad(opened, state.revision());
+        if (verdict == TableContinuity.Verdict.REPLACED) {
+            define(opened, true);
+            continuity.accept();
+        } else if (!database.autoCommit(opened.bookmark()::read)
+                .definition()
+                .equals(opened.target().definition())) {
+            define(opened, false);
         }
         open = opened;
-        return opened;
+        return Optional.of(opened);
     }
 
-    private boolean mayHaveKeys(long revision) {
+    /** @throws SyncException unless the table and the name are the follower's own */
+    private Open openOwn() throws SQLException {
+        TargetTable target = target();
+        Creation creation = creation();
+        TableName table = target.info().name();
+        Bookmark bookmark;
         try {
-            return !db.range(Range.prefix(settings.prefix)
-                            .withKeysOnly()
-                            .limit(1)
-                            .atRevision(revision))
-                    .entries()
-                    .isEmpty();
-        } catch (CompactedException e) {
-            return true;
+            bookmark = Bookmark.open(database, follow.name(), table, creation);
+        } catch (SyncException e) {
+            if (e.isNameTaken()) {
+                continuity.missBookmark();
+            }
+            throw e;
         }
+        requireUnusedName();
+        requireOwnRows(target, Optional.of(bookmark));
+        if (!creation.isKnown()) {
+            FieldMapping.anchor(db, follow.name(), Names.followerKey(follow.name()), bookmark.identity());
+        }
+        unwritten = FollowerVerification.unwritten(db, target);
+        return new Open(target, bookmark);
+    }
+
+    private Creation creation() {
+        return Creation.unlessKnown(db, settings.createsTables, repairRemedy(), Names.followerKey(follow.name()));
+    }
+
+    private String repairRemedy() {
+        return "run 'kvctl sync repair FILE " + follow.name() + "', which replaces the table's rows";
+    }
+
+    /** Records the table's definition and starts a load; unless that is forced, only if the definition has changed. */
+    private void define(Open opened, boolean isForced) throws SQLException {
+        String definition = opened.target().definition();
+        long revision = Store.revision(db, settings.prefix);
+        database.update(session -> {
+            Bookmark.State locked = opened.bookmark().lock(session);
+            if (isForced || !locked.definition().equals(definition)) {
+                opened.bookmark().define(session, definition);
+                opened.bookmark().move(session, locked.revision(), -Math.max(1, revision));
+            }
+        });
+        stopWatching();
+        load = null;
     }
 
     private void requireUnusedName() {
@@ -168,7 +207,7 @@ final class PrefixFollower implements TableCopy {
                         target.isEmpty(session),
                         bookmark.isPresent() ? bookmark.get().read(session).definition() : ""));
         Optional<String> anchor = db.get(Names.followerKey(follow.name())).map(KeyValue::valueText);
-        String remedy = ", run 'kvctl sync repair FILE " + follow.name() + "', which replaces the table's rows";
+        String remedy = ", " + repairRemedy();
         String reason;
         if (anchor.isPresent() && !anchor.equals(bookmark.map(Bookmark::identity))) {
             throw SyncException.nameTaken("the name " + follow.name()
@@ -189,7 +228,24 @@ final class PrefixFollower implements TableCopy {
     }
 
     private TargetTable target() throws SQLException {
-        return database.transaction(session -> TargetTable.read(session, settings));
+        return target(sources.find(), isStrict());
+    }
+
+    private boolean isStrict() {
+        return FieldMapping.isStrict(db, follow.name(), Names.followerKey(follow.name()));
+    }
+
+    private TargetTable target(SourceLookup.Source source, boolean isStrict) throws SQLException {
+        FieldMapping.Rules rules = new FieldMapping.Rules(settings, isStrict, source.schema(), fieldNotes);
+        return database.transaction(session -> TargetTable.read(session, rules, source));
+    }
+
+    /** Call this after values were received, or a load's revision was chosen, and before the values are written. */
+    private boolean hasSourceChanged(Open current) {
+        SourceLookup.Source known = current.target().source();
+        // Searching all jobs for each change of a prefix that an application writes would be too slow.
+        return (known.schema().isPresent() || !isSourceSettled)
+                && !sources.find().equals(known);
     }
 
     private void followChanges(Open current, PendingChanges batch) throws SQLException, InterruptedException {
@@ -209,6 +265,14 @@ final class PrefixFollower implements TableCopy {
             return;
         }
         boolean isDue = batch.received() > batch.applied() && (!batch.changes().isEmpty() || bookmarkMove.isDue());
+        if (!batch.changes().isEmpty()) {
+            if (hasSourceChanged(current)) {
+                close();
+                return;
+            }
+            isSourceSettled = true;
+            unwritten = Optional.empty();
+        }
         if (isDue && !apply(current, batch)) {
             stopWatching();
             return;
@@ -216,21 +280,43 @@ final class PrefixFollower implements TableCopy {
         misfit = "";
         if (isDrained) {
             upToDateNanos = System.nanoTime();
+            comparison.step(
+                    FollowerVerification.comparison(db, database, current.target()),
+                    new FollowerCorrection(db, database, current.target(), current.bookmark(), continuity));
         }
     }
 
-    /** Returns false if the bookmark is no longer where these changes start: a load has begun, or the database is older. */
+    /**
+     * Returns false if the table has been replaced, or the bookmark is no longer where these changes start: a load has
+     * begun, or the database is older.
+     */
     private boolean apply(Open current, PendingChanges batch) throws SQLException {
+        TargetTable target = current.target();
+        if (!batch.changes().isEmpty()
+                && !continuity.hasWitnessSince(batch.applied())
+                && continuity.examine(target, current.bookmark()) != TableContinuity.Verdict.INTACT) {
+            return false;
+        }
         AtomicBoolean isValid = new AtomicBoolean();
-        current.target().apply(database, batch.changes(), session -> {
+        target.apply(database, batch.changes(), session -> {
             Bookmark.State state = current.bookmark().lock(session);
             isValid.set(state.revision() >= batch.applied()
-                    && state.definition().equals(current.target().definition()));
+                    && state.definition().equals(target.definition())
+                    && (state.revision() >= batch.received()
+                            || continuity.isIntact(
+                                    session,
+                                    target,
+                                    state,
+                                    batch.applied(),
+                                    batch.changes().keySet())));
             // If another process has applied some of the revisions, their latest values still give the right result.
             return isValid.get()
                     && state.revision() < batch.received()
                     && current.bookmark().move(session, state.revision(), batch.received());
         });
+        if (isValid.get()) {
+            continuity.written(target, batch.changes(), batch.applied(), batch.received());
+        }
         batch.markApplied();
         waiting = 0;
         return isValid.get();
@@ -247,7 +333,10 @@ final class PrefixFollower implements TableCopy {
     private void continueLoad(Open current, Bookmark.State state) throws SQLException {
         if (state.revision() == 0) {
             startLoad(current, 0);
+        } else if (hasSourceChanged(current)) {
+            close();
         } else if (misfit.isEmpty()) {
+            isSourceSettled |= unwritten.isEmpty() && current.target().source().writer() != SourceLookup.Writer.CAPTURE;
             loadChunk(current, state);
         } else {
             // A later revision may have corrected the value. The whole load is one step, so that the job stays blocked,
@@ -261,7 +350,7 @@ final class PrefixFollower implements TableCopy {
     /** Returns the number of rows and keys compared so far. */
     private long loadChunk(Open current, Bookmark.State state) throws SQLException {
         if (load == null || !load.canContinue(state)) {
-            load = new FollowerLoad(db, database, current.target(), -state.revision());
+            load = new FollowerLoad(db, database, current.target(), continuity, -state.revision());
         }
         try {
             load.advance(current.bookmark());
@@ -281,6 +370,11 @@ final class PrefixFollower implements TableCopy {
             if (state.revision() >= 0) {
                 return;
             }
+            if (continuity.needsExamination()) {
+                throw new SQLTransientConnectionException(
+                        "table " + current.target().info().name() + " has been replaced or emptied during its load",
+                        "40001");
+            }
             if (Thread.currentThread().isInterrupted()) {
                 throw new SQLTransientConnectionException("interrupted while loading table "
                         + current.target().info().name());
@@ -296,10 +390,22 @@ final class PrefixFollower implements TableCopy {
 
     @Override
     public void repair(TableSync.ForeignRows foreignRows, LongConsumer progress) throws SQLException {
-        if (foreignRows == TableSync.ForeignRows.REFUSE) {
-            inspect(false);
-        }
-        finishLoad(inspect(true), progress);
+        Open opened = foreignRows == TableSync.ForeignRows.REFUSE ? openOwn() : takeOver();
+        define(opened, true);
+        continuity.acceptAsFound(opened.target());
+        finishLoad(opened, progress);
+    }
+
+    /** An operator has allowed replacing rows that this follower did not write. */
+    private Open takeOver() throws SQLException {
+        TargetTable target = target();
+        Bookmark bookmark =
+                Bookmark.open(database, follow.name(), target.info().name(), Creation.of(settings.createsTables));
+        requireUnusedName();
+        String anchorKey = Names.followerKey(follow.name());
+        FieldMapping.anchor(db, follow.name(), anchorKey, bookmark.identity());
+        Store.commit(db, Txn.of(Put.of(anchorKey, bookmark.identity())));
+        return new Open(target, bookmark);
     }
 
     @Override
@@ -309,6 +415,12 @@ final class PrefixFollower implements TableCopy {
             return new Condition(JobStatus.State.BLOCKED, problem);
         }
         return isLoading ? Condition.LOADING : Condition.RUNNING;
+    }
+
+    @Override
+    public List<String> notes() {
+        return Stream.concat(unwritten.stream(), fieldNotes.sentences().stream())
+                .toList();
     }
 
     @Override
@@ -339,17 +451,29 @@ final class PrefixFollower implements TableCopy {
     public void check(Checks checks) throws SQLException {
         checks.ownKeys(follow.name());
         checks.permitted(follow.name(), "read on the prefix " + settings.prefix, Range.prefix(settings.prefix));
+        FirstRows first = checks.problems().isEmpty()
+                ? FirstRows.read(db, settings.prefix, checks)
+                : new FirstRows(new SourceLookup.Source(SourceLookup.Writer.UNKNOWN, Optional.empty()), Map.of());
+        boolean isStrict = !checks.problems().isEmpty() || isStrict();
         TableName table = database.autoCommit(settings.table::resolve);
         checks.bookmark(follow.name(), table, settings.createsTables);
-        TargetTable target = target();
+        TargetTable target = target(first.source(), isStrict);
         List<String> columns =
                 target.rows().values().columns().stream().map(Column::name).toList();
         checks.privileges(table, columns, "SELECT", "INSERT", "UPDATE", "DELETE");
         if (checks.problems().isEmpty()) {
+            Bookmark.requireIfKnown(database, follow.name(), table, creation());
             requireUnusedName();
             requireOwnRows(
                     target, database.transaction(session -> Bookmark.findIfCreated(session, follow.name(), table)));
+            FollowerVerification.unwritten(db, target).ifPresent(checks::note);
+            if (first.source().writer() == SourceLookup.Writer.UNKNOWN) {
+                checks.note("the table cannot be compared with the schema of a capture; grant the store's user read on"
+                        + " the prefix " + Names.ROOT);
+            }
+            first.check(database, target, checks);
         }
+        fieldNotes.sentences().forEach(checks::note);
     }
 
     private void stopWatching() {

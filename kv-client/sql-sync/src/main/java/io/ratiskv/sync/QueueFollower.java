@@ -1,32 +1,32 @@
 package io.ratiskv.sync;
 
-import io.ratiskv.client.Compare;
 import io.ratiskv.client.Consume;
 import io.ratiskv.client.ConsumeHandle;
 import io.ratiskv.client.KvClient;
 import io.ratiskv.client.KvException;
 import io.ratiskv.client.PermissionDeniedException;
-import io.ratiskv.client.Put;
 import io.ratiskv.client.QueueInfo;
+import io.ratiskv.client.QueuedMessage;
 import io.ratiskv.client.ReceivedMessage;
 import io.ratiskv.client.RetryLaterException;
-import io.ratiskv.client.Txn;
 import io.ratiskv.client.recipes.JdbcInbox;
 import io.ratiskv.sync.sql.Column;
 import io.ratiskv.sync.sql.Database;
 import io.ratiskv.sync.sql.Dialect;
 import io.ratiskv.sync.sql.Session;
-import io.ratiskv.sync.sql.TableInfo;
 import io.ratiskv.sync.sql.TableName;
 import java.lang.System.Logger.Level;
 import java.security.SecureRandom;
 import java.sql.SQLException;
+import java.sql.SQLTransientException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -56,13 +56,13 @@ final class QueueFollower implements Worker {
         }
     }
 
-    private record Target(TableName name, RowValues values) {}
-
     private final KvClient db;
     private final Follow follow;
     private final Follow.Settings settings;
     private final Database database;
     private final JdbcInbox inbox = JdbcInbox.inTable(INBOX.name());
+    private final InboxContinuity continuity;
+    private final FieldNotes fieldNotes = new FieldNotes();
     private final Ticker inspection = new Ticker(INSPECTION_INTERVAL);
     private final Ticker cleanup = new Ticker(CLEANUP_INTERVAL);
 
@@ -70,26 +70,42 @@ final class QueueFollower implements Worker {
     private volatile @Nullable Exception failure;
 
     private volatile Condition condition = Condition.STARTING;
+    /** Whether a batch has found that the table or the inbox is not the one that was last examined. */
+    private volatile boolean isReplaced;
+
     private volatile long idMask;
+    private volatile boolean isStrict = true;
     private @Nullable ConsumeHandle consumer;
 
     QueueFollower(KvClient db, Follow follow) {
+        this(db, follow, QuietPeriod.DEFAULT, System::nanoTime);
+    }
+
+    QueueFollower(KvClient db, Follow follow, Duration quietPeriod, LongSupplier nanoTime) {
         this.db = db;
         this.follow = follow;
         this.settings = follow.settings();
         this.database = new Database(follow.pool());
+        this.continuity = new InboxContinuity(db, database, follow.name(), new QuietPeriod(quietPeriod, nanoTime));
     }
 
     @Override
     public Pause step() throws SQLException {
-        if (inspection.isDue() || consumer == null) {
-            Target target = database.transaction(this::target);
+        if (inspection.isDue() || consumer == null || isReplaced) {
+            isStrict = readStrictness();
+            MessageTable target = database.transaction(this::target);
             TableName inboxTable = database.autoCommit(INBOX::resolve);
             OwnTables.ensure(
                     database,
                     inboxTable,
-                    settings.createsTables,
+                    creation(),
                     createInbox(target.values().dialect(), inboxTable));
+            isReplaced = false;
+            if (!continuity.examine(target.name(), inboxTable)) {
+                close();
+                condition = Condition.LOADING;
+                return QuietPeriod.POLL_PAUSE;
+            }
             if (failure != null
                     && queue().map(info -> info.ready() + info.delayed() + info.held() == 0)
                             .orElse(true)) {
@@ -111,11 +127,19 @@ final class QueueFollower implements Worker {
         return Pause.of(SUPERVISION_MILLIS);
     }
 
+    private Creation creation() {
+        return Creation.unlessKnown(db, settings.createsTables, OwnTables.RUN_DDL, Names.inboxKey(follow.name()));
+    }
+
+    private boolean readStrictness() {
+        return FieldMapping.isStrict(db, follow.name(), Names.inboxKey(follow.name()));
+    }
+
     /** Returns a random number that is kept in the cluster, and so survives its restore but not its replacement. */
     private long readIdMask() {
         String key = Names.inboxKey(follow.name());
         String random = Long.toString(new SecureRandom().nextLong() & Long.MAX_VALUE);
-        Store.commit(db, Txn.when(Compare.absent(key)).then(Put.of(key, random)));
+        FieldMapping.anchor(db, follow.name(), key, random);
         return Long.parseLong(db.get(key).orElseThrow().valueText());
     }
 
@@ -151,12 +175,8 @@ final class QueueFollower implements Worker {
         }
     }
 
-    private Target target(Session session) throws SQLException {
-        TableInfo info = settings.table.describe(session);
-        List<String> problems = new ArrayList<>(info.defects());
-        RowValues values = RowValues.select(session.dialect(), info, settings.columns, true, problems);
-        SyncException.throwIfAny(problems);
-        return new Target(info.name(), values);
+    private MessageTable target(Session session) throws SQLException {
+        return MessageTable.read(session, new FieldMapping.Rules(settings, isStrict, Optional.empty(), fieldNotes));
     }
 
     /** The consumer splits a batch that fails, until the rejected message is alone. */
@@ -179,15 +199,17 @@ final class QueueFollower implements Worker {
     /** Returns the reason if the table rejects a message; nothing is inserted then. */
     private Optional<String> insert(List<ReceivedMessage> messages) throws SQLException {
         // Read for each batch, because the field for a column that has just been added would otherwise be lost.
-        Target target = database.transaction(this::target);
+        TableName inboxTable = database.autoCommit(INBOX::resolve);
+        MessageTable target = database.transaction(session -> {
+            MessageTable read = target(session);
+            // A table that is being restored could also reject a good message.
+            requireIntact(session, read.name(), inboxTable);
+            return read;
+        });
         List<Map<Column, Session.Value>> rows = new ArrayList<>();
         try {
             for (ReceivedMessage message : messages) {
-                Map<Column, Session.Value> row = target.values().decode(message.body());
-                if (row.isEmpty()) {
-                    throw new IllegalArgumentException("none of its fields is named like a column");
-                }
-                rows.add(row);
+                rows.add(target.decode(message.body()));
             }
         } catch (IllegalArgumentException e) {
             return Optional.of(rejection(target, String.valueOf(e.getMessage())));
@@ -201,16 +223,17 @@ final class QueueFollower implements Worker {
                     boolean isNew = inbox.receive(session.connection(), withUniqueId(messages.get(i)));
                     isReceiving.set(false);
                     if (isNew) {
-                        session.update(
-                                session.dialect()
-                                        .insert(
-                                                target.name(),
-                                                List.copyOf(rows.get(i).keySet())),
-                                rows.get(i).values().toArray());
+                        target.insert(session, rows.get(i));
                     }
                 }
+                requireIntact(session, target.name(), inboxTable);
             });
             return Optional.empty();
+        } catch (IllegalArgumentException e) {
+            if (isReceiving.get()) {
+                throw e;
+            }
+            return Optional.of(rejection(target, String.valueOf(e.getMessage())));
         } catch (SQLException e) {
             if (isReceiving.get() || !Dialect.isDataError(e)) {
                 throw e;
@@ -221,7 +244,15 @@ final class QueueFollower implements Worker {
         }
     }
 
-    private static String rejection(Target target, String reason) {
+    private void requireIntact(Session session, TableName table, TableName inboxTable) throws SQLException {
+        if (!continuity.isIntact(session, table, inboxTable)) {
+            isReplaced = true;
+            throw new SQLTransientException(
+                    "table " + table + " or table " + inboxTable + " has just been replaced", "40001");
+        }
+    }
+
+    private static String rejection(MessageTable target, String reason) {
         return "the message cannot be inserted into table " + target.name() + ": " + reason;
     }
 
@@ -236,6 +267,12 @@ final class QueueFollower implements Worker {
     @Override
     public Condition condition() {
         return condition;
+    }
+
+    @Override
+    public List<String> notes() {
+        return Stream.concat(continuity.note().stream(), fieldNotes.sentences().stream())
+                .toList();
     }
 
     @Override
@@ -258,21 +295,47 @@ final class QueueFollower implements Worker {
     @Override
     public void check(Checks checks) throws SQLException {
         checks.ownKeys(follow.name());
+        isStrict = !checks.problems().isEmpty() || readStrictness();
+        List<QueuedMessage> next = List.of();
         try {
             if (queue().isEmpty()) {
                 checks.add("queue " + settings.queue + " does not exist; create it with 'kvctl queue define'");
             } else {
-                db.queues().peek(settings.queue, 0, 1);
+                next = db.queues().peek(settings.queue, 0, FirstRows.ROWS_MAX);
             }
         } catch (PermissionDeniedException e) {
             checks.add(e.getMessage() + "; grant the store's user receive on the queue " + settings.queue);
         }
-        checks.ownTable(database.autoCommit(INBOX::resolve), settings.createsTables, "state", INBOX_PRIVILEGES);
-        Target target = database.transaction(this::target);
+        TableName inboxTable = database.autoCommit(INBOX::resolve);
+        checks.ownTable(inboxTable, settings.createsTables, "state", INBOX_PRIVILEGES);
+        if (checks.problems().isEmpty()) {
+            Creation creation = creation();
+            if (creation.isKnown() && !database.transaction(session -> OwnTables.exists(session, inboxTable))) {
+                creation.refusal("table " + inboxTable).problems().forEach(checks::add);
+            }
+        }
+        MessageTable target = database.transaction(this::target);
         checks.privileges(
                 target.name(),
                 target.values().columns().stream().map(Column::name).toList(),
                 "INSERT");
+        checks.fields(target.mapping(), true);
+        List<String> rejections = new ArrayList<>();
+        for (QueuedMessage message : next) {
+            try {
+                target.decode(message.sent().body());
+            } catch (IllegalArgumentException e) {
+                rejections.add("a waiting message cannot be inserted into table " + target.name() + ": "
+                        + e.getMessage());
+            }
+        }
+        // A single bad message among good ones is not a fault of the job.
+        if (rejections.size() == next.size()) {
+            rejections.forEach(checks::add);
+        } else {
+            rejections.forEach(checks::note);
+        }
+        fieldNotes.sentences().forEach(checks::note);
     }
 
     @Override

@@ -16,7 +16,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 
 /** Converts between the columns of a row and a JSON object with a field for each of them. */
 record RowValues(Dialect dialect, List<Column> columns) {
@@ -66,20 +65,15 @@ record RowValues(Dialect dialect, List<Column> columns) {
     }
 
     /**
-     * Returns the value of each column that has a field, in the order of the columns. Other fields are ignored.
+     * Converts the result of {@link FieldMapping#read}.
      *
-     * @throws IllegalArgumentException if the JSON is not an object, or a value does not fit its column
+     * @throws IllegalArgumentException if a value does not fit its column
      */
-    Map<Column, Session.Value> decode(Bytes json) {
-        Map<String, Object> fields = Json.parseObject(json);
-        Map<String, Object> folded = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
-        folded.putAll(fields);
+    Map<Column, Session.Value> decode(Map<Column, Object> fields) {
         Map<Column, Session.Value> values = new LinkedHashMap<>();
-        for (Column column : columns) {
-            Object field = fields.getOrDefault(column.name(), folded.get(column.name()));
-            if (field == null) {
-                continue;
-            }
+        for (Map.Entry<Column, Object> entry : fields.entrySet()) {
+            Column column = entry.getKey();
+            Object field = entry.getValue();
             if (field == Json.Null.NULL) {
                 values.put(column, new Session.Value(column, null));
                 continue;
@@ -122,25 +116,6 @@ record RowValues(Dialect dialect, List<Column> columns) {
                     : database.rejection(session -> session.dialect().probe(session, value.column(), text));
             if (reason.isPresent()) {
                 return Optional.ofNullable(misfit(value.column(), reason.get()).getMessage());
-            }
-        }
-        return Optional.empty();
-    }
-
-    /** Returns the first column of the row that does not hold what {@link #decode} has returned. */
-    Optional<Column> firstDifferent(Map<Column, String> row, Map<Column, Session.Value> wanted) {
-        for (Column column : columns) {
-            Session.Value value = wanted.get(column);
-            if (value == null && column.hasDefault()) {
-                continue;
-            }
-            String stored = row.get(column);
-            String expected = value == null ? null : value.canonical();
-            boolean isSame = (stored == null || expected == null)
-                    ? stored == null && expected == null
-                    : column.kind().holds(stored, expected);
-            if (!isSame) {
-                return Optional.of(column);
             }
         }
         return Optional.empty();

@@ -7,8 +7,11 @@ import io.ratiskv.sync.sql.Column;
 import io.ratiskv.sync.sql.Database;
 import io.ratiskv.sync.sql.Dialect;
 import io.ratiskv.sync.sql.Digests;
+import io.ratiskv.sync.sql.Json;
+import io.ratiskv.sync.sql.Kind;
 import io.ratiskv.sync.sql.Session;
 import io.ratiskv.sync.sql.TableInfo;
+import io.ratiskv.sync.sql.ValueComparison;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -21,7 +24,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /** Writes the keys of a prefix to a follower's table, and verifies that the table holds exactly what was written. */
-record TargetTable(TableInfo info, KeyedTable rows) {
+record TargetTable(TableInfo info, KeyedTable rows, FieldMapping mapping, SourceLookup.Source source) {
     private static final int PREFIX_DIGITS = 16;
     private static final int COLUMNS_DIGITS = 32;
 
@@ -36,7 +39,8 @@ record TargetTable(TableInfo info, KeyedTable rows) {
     }
 
     /** @throws SyncException with all reasons why the table cannot follow a prefix */
-    static TargetTable read(Session session, Follow.Settings settings) throws SQLException {
+    static TargetTable read(Session session, FieldMapping.Rules rules, SourceLookup.Source source) throws SQLException {
+        Follow.Settings settings = rules.settings();
         Dialect dialect = session.dialect();
         TableInfo info = settings.table.describe(session);
         List<String> problems = new ArrayList<>(info.defects());
@@ -64,16 +68,24 @@ record TargetTable(TableInfo info, KeyedTable rows) {
         Set<Column> columns = new LinkedHashSet<>(key);
         columns.addAll(RowValues.select(dialect, info, settings.columns, true, problems)
                 .columns());
+        problems.addAll(dialect.overwriteDefects(
+                session,
+                info.name(),
+                columns.stream().filter(column -> !key.contains(column)).toList()));
+        SyncException.throwIfAny(problems);
+        RowValues values = new RowValues(dialect, List.copyOf(columns));
+        FieldMapping mapping = FieldMapping.of(rules, info, values.columns(), key, problems);
+        source.schema().ifPresent(schema -> problems.addAll(SourceFit.reinterpretations(mapping, schema)));
         SyncException.throwIfAny(problems);
         return new TargetTable(
-                info,
-                new KeyedTable(
-                        info.name(), new RowKeys(settings.prefix, key), new RowValues(dialect, List.copyOf(columns))));
+                info, new KeyedTable(info.name(), new RowKeys(settings.prefix, key), values), mapping, source);
     }
 
     /** Changes whenever the table must be loaded again. It starts with {@link #prefixDigest}. */
     String definition() {
-        return prefixDigest() + Digests.of(rows.values().definition(), COLUMNS_DIGITS);
+        List<String> ignored = mapping.rules().settings().ignored;
+        return prefixDigest()
+                + Digests.of(rows.values().definition() + (ignored.isEmpty() ? "" : ignored), COLUMNS_DIGITS);
     }
 
     String prefixDigest() {
@@ -85,16 +97,32 @@ record TargetTable(TableInfo info, KeyedTable rows) {
     }
 
     /** Returns how a row differs from the value of its key; empty if it does not. */
-    Optional<String> difference(Bytes key, KeyedTable.Row row, Bytes value) {
+    Optional<String> difference(KeyedTable.Row row, Bytes value) {
         try {
             return row.isOversized()
                     ? Optional.of("the row is larger than any value")
-                    : rows.values()
-                            .firstDifferent(row.columns(), wanted(key, value))
+                    : firstDifferent(row, mapping.read(value))
                             .map(column -> "column " + column.name() + " differs");
         } catch (IllegalArgumentException e) {
             return Optional.of(String.valueOf(e.getMessage()));
         }
+    }
+
+    private Optional<Column> firstDifferent(KeyedTable.Row row, Map<Column, Object> fields) {
+        for (Column column : mapping.columns()) {
+            Object field = fields.get(column);
+            if (field == null && (column.hasDefault() || mapping.key().contains(column))) {
+                continue;
+            }
+            String stored = row.columns().get(column);
+            boolean isSame = (field == null || field == Json.Null.NULL)
+                    ? stored == null
+                    : stored != null && ValueComparison.holds(column.kind(), stored, field);
+            if (!isSame) {
+                return Optional.of(column);
+            }
+        }
+        return Optional.empty();
     }
 
     /**
@@ -131,10 +159,17 @@ record TargetTable(TableInfo info, KeyedTable rows) {
 
     private void write(Session session, Map<Bytes, Optional<Bytes>> changes) throws SQLException {
         List<Bytes> deleted = new ArrayList<>();
-        Map<Bytes, Map<Column, Session.Value>> written = new LinkedHashMap<>();
+        Map<Bytes, Map<Column, Object>> fields = new LinkedHashMap<>();
+        List<Map<Column, Session.Value>> written = new ArrayList<>();
         changes.forEach((key, value) -> {
             try {
-                value.ifPresentOrElse(json -> written.put(key, wanted(key, json)), () -> deleted.add(key));
+                value.map(mapping::read)
+                        .ifPresentOrElse(
+                                read -> {
+                                    fields.put(key, read);
+                                    written.add(wanted(key, read));
+                                },
+                                () -> deleted.add(key));
             } catch (IllegalArgumentException e) {
                 throw blocked(key, String.valueOf(e.getMessage()));
             }
@@ -150,7 +185,7 @@ record TargetTable(TableInfo info, KeyedTable rows) {
             }
         }
         Map<List<Column>, List<List<Object>>> byColumns = new LinkedHashMap<>();
-        for (Map<Column, Session.Value> row : written.values()) {
+        for (Map<Column, Session.Value> row : written) {
             byColumns
                     .computeIfAbsent(List.copyOf(row.keySet()), columns -> new ArrayList<>())
                     .add(List.copyOf(row.values()));
@@ -164,11 +199,11 @@ record TargetTable(TableInfo info, KeyedTable rows) {
                     dialect.insert(info.name(), group.getKey()) + dialect.onConflict(info.key(), overwritten),
                     group.getValue());
         }
-        readBack(session, written);
+        readBack(session, fields);
     }
 
     /** Even in strict mode, databases round numbers and times, and drop or add trailing spaces, without an error. */
-    private void readBack(Session session, Map<Bytes, Map<Column, Session.Value>> written) throws SQLException {
+    private void readBack(Session session, Map<Bytes, Map<Column, Object>> written) throws SQLException {
         List<Bytes> keys = List.copyOf(written.keySet());
         while (!keys.isEmpty()) {
             KeyedTable.Rows stored = rows.read(session, keys);
@@ -177,14 +212,16 @@ record TargetTable(TableInfo info, KeyedTable rows) {
                 if (row == null) {
                     throw blocked(key, "the primary key " + rows.keys().names() + " cannot hold it exactly");
                 }
-                Optional<Column> changed =
-                        rows.values().firstDifferent(row.columns(), requireNonNull(written.get(key)));
+                Optional<Column> changed = firstDifferent(row, requireNonNull(written.get(key)));
                 if (changed.isPresent()) {
                     throw blocked(
                             key,
                             String.valueOf(RowValues.misfit(
                                             changed.get(),
-                                            "the database stores another value, by rounding, padding or a trigger")
+                                            "the database stores another value, by rounding, padding or a trigger"
+                                                    + (changed.get().kind() == Kind.JSON
+                                                            ? "; a text column keeps a document exactly"
+                                                            : ""))
                                     .getMessage()));
                 }
             }
@@ -193,7 +230,8 @@ record TargetTable(TableInfo info, KeyedTable rows) {
     }
 
     /** Returns the columns to write. The primary key comes from the key, because the value need not contain it. */
-    private Map<Column, Session.Value> wanted(Bytes key, Bytes json) {
+    private Map<Column, Session.Value> wanted(Bytes key, Map<Column, Object> json) {
+        requireKnownKeyOrder(json);
         Map<Column, Session.Value> fields = rows.values().decode(json);
         Map<Column, Session.Value> row = new LinkedHashMap<>();
         for (Session.Value part : rows.keys().decode(rows.dialect(), key)) {
@@ -212,19 +250,52 @@ record TargetTable(TableInfo info, KeyedTable rows) {
         return row;
     }
 
-    /** Finds the rejected change by repeating the changes one by one, in transactions that roll back. */
+    /** Without the capture's schema, only the fields of a value can show that the parts of its key would be swapped. */
+    private void requireKnownKeyOrder(Map<Column, Object> fields) {
+        if (source.schema().isEmpty()
+                && source.writer() != SourceLookup.Writer.NO_CAPTURE
+                && mapping.rules().isStrict()
+                && mapping.rules().settings().key.isEmpty()
+                && mapping.key().stream().filter(part -> !fields.containsKey(part)).count() > 1) {
+            throw new IllegalArgumentException("the value lacks the columns of the primary key, and the capture's"
+                    + " schema is not readable; set the job's key to " + rows.keys().names()
+                    + " in the source's order");
+        }
+    }
+
+    /** Finds the rejected change by repeating the changes one by one. */
     private SQLException explain(Database database, Rejection rejection) throws SQLException {
         for (Map.Entry<Bytes, Optional<Bytes>> change : rejection.changes.entrySet()) {
-            Bytes key = change.getKey();
-            Optional<String> reason = database.rejection(session -> write(session, Map.of(key, change.getValue())));
-            if (reason.isPresent()) {
-                Collection<Session.Value> values = change.getValue()
-                        .map(json -> wanted(key, json).values())
-                        .orElse(List.of());
-                throw blocked(key, RowValues.explain(database, values).orElse(reason.get()));
-            }
+            rehearse(database, change.getKey(), change.getValue());
         }
         return rejection;
+    }
+
+    /**
+     * Applies a change in a transaction that rolls back.
+     *
+     * @throws SyncException if the value does not fit
+     */
+    void rehearse(Database database, Bytes key, Optional<Bytes> value) throws SQLException {
+        Optional<String> reason = database.rejection(session -> write(session, Map.of(key, value)));
+        if (reason.isPresent()) {
+            Collection<Session.Value> values =
+                    value.map(json -> wanted(key, mapping.read(json)).values()).orElse(List.of());
+            throw blocked(key, RowValues.explain(database, values).orElse(reason.get()));
+        }
+    }
+
+    /**
+     * Converts a value without writing it.
+     *
+     * @throws SyncException if the value does not fit
+     */
+    void requireConvertible(Bytes key, Bytes value) {
+        try {
+            wanted(key, mapping.read(value));
+        } catch (IllegalArgumentException e) {
+            throw blocked(key, String.valueOf(e.getMessage()));
+        }
     }
 
     private SyncException blocked(Bytes key, String reason) {

@@ -9,6 +9,7 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -92,9 +93,11 @@ final class PrefixFollowerIT {
     }
 
     private static String definition(SyncedTables tables) throws SQLException {
+        FieldMapping.Rules rules =
+                new FieldMapping.Rules(tables.follow().settings(), true, Optional.empty(), new FieldNotes());
+        SourceLookup.Source source = new SourceLookup.Source(SourceLookup.Writer.NO_CAPTURE, Optional.empty());
         return new Database(tables.database().pool())
-                .transaction(
-                        session -> TargetTable.read(session, tables.follow().settings()))
+                .transaction(session -> TargetTable.read(session, rules, source))
                 .definition();
     }
 
@@ -326,6 +329,10 @@ final class PrefixFollowerIT {
     @Test
     void check_names_the_value_that_blocks_a_running_follower() throws Exception {
         SyncedTables tables = SyncedTables.on(fixture, Engine.POSTGRESQL, COPIES);
+        // A check tries the first keys itself.
+        for (int id = 1; id <= FirstRows.ROWS_MAX; id++) {
+            tables.put(String.valueOf(-id), "{}");
+        }
         tables.put("1", "{'n':'many'}");
         tables.sync().run(tables.follow());
 

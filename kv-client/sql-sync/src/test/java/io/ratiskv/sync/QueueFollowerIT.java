@@ -213,7 +213,7 @@ final class QueueFollowerIT {
         SyncedTables tables = SyncedTables.on(fixture, Engine.POSTGRESQL, COPIES);
         Follow follow = follow(tables);
         tables.sync().run(follow);
-        send(follow, "{'n':1,'m':1}");
+        send(follow, "{'n':1}");
         awaitEmpty(follow);
 
         tables.execute("ALTER TABLE copies ADD m INT");

@@ -4,7 +4,10 @@ import static io.ratiskv.sync.SyncFixture.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.LongSupplier;
 import org.awaitility.core.ThrowingRunnable;
 
 /** Runs a job's steps on the test's thread, so that a test waits for neither its timers nor its backoff. */
@@ -20,7 +23,15 @@ final class SteppedJob implements AutoCloseable {
     }
 
     static SteppedJob of(SyncFixture fixture, Follow follow) {
-        return fixture.closeLater(new SteppedJob(new PrefixFollower(fixture.db(), follow)));
+        return of(fixture, follow, Duration.ZERO, () -> 0);
+    }
+
+    /** The clock paces the continuous comparison, and the wait for a replaced table to stop changing. */
+    static SteppedJob of(SyncFixture fixture, Follow follow, Duration quietPeriod, LongSupplier nanoTime) {
+        return fixture.closeLater(new SteppedJob(
+                follow.settings().queue.isEmpty()
+                        ? new PrefixFollower(fixture.db(), follow, quietPeriod, nanoTime)
+                        : new QueueFollower(fixture.db(), follow, quietPeriod, nanoTime)));
     }
 
     Worker.Pause step() throws SQLException, InterruptedException {
@@ -29,6 +40,10 @@ final class SteppedJob implements AutoCloseable {
 
     Worker.Condition condition() {
         return worker.condition();
+    }
+
+    List<String> notes() {
+        return worker.notes();
     }
 
     /** Makes the next step read the table's definition, as it does every 10 seconds. */

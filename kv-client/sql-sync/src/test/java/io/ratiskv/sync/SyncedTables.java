@@ -122,6 +122,6 @@ record SyncedTables(SyncFixture fixture, TestDatabase database, TableSync sync) 
     }
 
     static void assertEqual(Differences found, long rows) {
-        assertThat(found).isEqualTo(new Differences(rows, 0, 0, List.of(), Optional.empty()));
+        assertThat(found).isEqualTo(new Differences(rows, 0, 0, List.of(), Optional.empty(), found.notes()));
     }
 }

@@ -13,6 +13,7 @@ import io.ratiskv.client.KvClient;
 import io.ratiskv.sync.Job;
 import io.ratiskv.sync.JobStatus;
 import io.ratiskv.sync.OutboxTable;
+import io.ratiskv.sync.Readiness;
 import io.ratiskv.sync.TableSync;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -75,6 +76,15 @@ public final class SyncCommand extends CommandGroup {
         return row.text(name, text, printable(text));
     }
 
+    /** Adds the notes as an array in JSON, and otherwise as one cell. */
+    static Row notes(Row row, List<String> notes) {
+        return row.json(
+                "notes",
+                new JsonValue.Array(
+                        notes.stream().<JsonValue>map(JsonValue.Text::new).toList()),
+                printable(String.join("; ", notes)));
+    }
+
     /** Returns one line that cannot control a terminal. Problems quote keys, names and values that others have written. */
     static String printable(String text) {
         return text.replaceAll("[\\p{Cc}\\p{Cf}\\p{Zl}\\p{Zp}]", "?");
@@ -84,7 +94,8 @@ public final class SyncCommand extends CommandGroup {
             name = "check",
             description =
                     "Lists each missing privilege, permission or table and each unsupported column, with its"
-                            + " remedy, or why the running job is blocked or holds rows. Changes nothing. Exits with 1 if there is a problem.",
+                            + " remedy, or why the running job is blocked or holds rows. Compares each follower with its"
+                            + " capture, and names the fields that it ignores. Changes nothing. Exits with 1 if there is a problem.",
             footerHeading = "%nExamples:%n",
             footer = {"  kvctl sync check sync.yaml", "  kvctl sync check sync.yaml customers -o json"})
     static final class Check implements Callable<Integer> {
@@ -102,29 +113,32 @@ public final class SyncCommand extends CommandGroup {
 
         @Override
         public Integer call() throws IOException, InterruptedException {
-            try (SelectedJobs jobs = new SelectedJobs(session, SelectedJobs.read(session, file, names), true);
+            List<FileJob> selected = SelectedJobs.read(session, file, names);
+            List<Job> others = selected.stream().map(FileJob::job).toList();
+            try (SelectedJobs jobs = new SelectedJobs(session, selected, true);
                     KvClient db = session.connect();
                     TableSync sync = TableSync.of(db)) {
                 List<Row> rows = new ArrayList<>();
                 int code = jobs.forEach(
                         job -> {
-                            List<String> problems = sync.check(job.job());
+                            Readiness found = sync.check(job.job(), others);
+                            List<String> problems = found.problems();
                             (problems.isEmpty() ? List.of("") : problems)
-                                    .forEach(problem -> rows.add(row(job, problem)));
+                                    .forEach(problem -> rows.add(row(job, problem, found.notes())));
                             return problems.isEmpty() ? ExitCode.OK : ExitCode.NO;
                         },
-                        (job, problem) -> rows.add(row(job, problem)));
+                        (job, problem) -> rows.add(row(job, problem, List.of())));
                 list(session, "checks", rows, "");
                 return code;
             }
         }
 
-        private static Row row(FileJob job, String problem) {
+        private static Row row(FileJob job, String problem, List<String> notes) {
             Row row = new Row()
                     .text("job", job.name())
                     .text("database", job.database().name())
                     .flag("ready", problem.isEmpty());
-            return sentence(row, "problem", problem);
+            return notes(sentence(row, "problem", problem), notes);
         }
     }
 
@@ -196,7 +210,7 @@ public final class SyncCommand extends CommandGroup {
             row.text(
                     "reported",
                     status.reported().truncatedTo(ChronoUnit.SECONDS).toString());
-            return sentence(row, "problem", status.problem());
+            return notes(sentence(row, "problem", status.problem()), status.notes());
         }
     }
 

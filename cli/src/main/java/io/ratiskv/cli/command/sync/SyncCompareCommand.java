@@ -103,7 +103,8 @@ abstract class SyncCompareCommand implements Callable<Integer> {
                     .number("equal", found.equal())
                     .number("inFlight", found.inFlight())
                     .number("different", found.different());
-            rows.add(SyncCommand.sentence(row, "incomplete", found.incomplete().orElse("")));
+            rows.add(SyncCommand.notes(
+                    SyncCommand.sentence(row, "incomplete", found.incomplete().orElse("")), found.notes()));
             found.examples()
                     .forEach(example -> examples.add(SyncCommand.sentence(
                             new Row().text("job", job).text("key", example.key()), "difference", example.reason())));
@@ -123,7 +124,8 @@ abstract class SyncCompareCommand implements Callable<Integer> {
             name = "verify",
             description = "Compares tables with the store, without locks and while writes continue. Lists up to 100"
                     + " differing keys of each job. Exits with 1 if there are differences, or if the result is"
-                    + " incomplete because a job is loading or is not moving its changes.",
+                    + " incomplete because a job is loading or is not moving its changes, or its prefix is empty and"
+                    + " has no capture.",
             footerHeading = "%nExamples:%n",
             footer = {"  kvctl sync verify sync.yaml", "  kvctl sync verify sync.yaml customers -o json"})
     static final class Verify extends SyncCompareCommand {

@@ -105,13 +105,15 @@ final class SyncCommandIT {
                 try (KvServer member = startMember()) {
                     rowsAndMessagesArrive();
                     aHeldRowIsDiscarded();
-                    aDifferenceIsFoundAndRepaired();
+                    eventually(() -> as("sync", "sync verify sync.yaml").expect(0));
                     process.destroy();
                     assertThat(process.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS))
                             .isTrue();
                     new Run(process.exitValue(), printed("run.out"), printed("run.err")).expect(0);
                     assertThat(printed("run.out")).contains("orders\trunning", "orders\tholding", "orders\tstopped");
                     assertThat(printed("run.err")).contains("warning: job orders is holding");
+                    // A running follower would correct the difference itself.
+                    aDifferenceIsFoundAndRepaired();
                     aCaptureWithoutTriggersIsIncomplete();
                     aReplacedDatabaseIsResumed();
                 }
@@ -187,6 +189,10 @@ final class SyncCommandIT {
                         .expect(0));
 
         as("sync", "sync check sync.yaml").expect(0);
+        Files.writeString(
+                directory.resolve("other.yaml"), printed("sync.yaml").replace("[id, name]", "[id, name, note]"));
+        assertThat(as("sync", "sync check other.yaml -o json").expect(0).out)
+                .contains("\"notes\":[\"ignored fields: note\"]");
         assertThat(as("sync", "sync status sync.yaml orders").expect(0).out).contains("stopped");
         assertThat(as("sync", "sync verify sync.yaml billing-customers").expect(ExitCode.NO).err)
                 .contains("job billing-customers: ");
@@ -198,7 +204,8 @@ final class SyncCommandIT {
         assertThat(as("sync", "sync repair follower.yaml").expect(ExitCode.NO).err)
                 .contains("'kvctl sync repair FILE billing-customers'");
         assertThat(column(billing, "SELECT name FROM customers")).containsExactly("precious");
-        as("sync", "sync repair follower.yaml billing-customers").expect(0);
+        assertThat(as("sync", "sync repair follower.yaml billing-customers").expect(ExitCode.NO).out)
+                .contains("incomplete", "no capture writes it");
         assertThat(column(billing, "SELECT name FROM customers")).isEmpty();
 
         as("admin", "put tables/customers/a\u009b\u202e\nb {}").expect(0);
@@ -240,7 +247,6 @@ final class SyncCommandIT {
     }
 
     private void aDifferenceIsFoundAndRepaired() throws SQLException {
-        eventually(() -> as("sync", "sync verify sync.yaml").expect(0));
         as("sync", "sync verify sync.yaml customers orders").expect(ExitCode.USAGE);
         execute(billing, "UPDATE customers SET name = 'Eve' WHERE id = 2");
 

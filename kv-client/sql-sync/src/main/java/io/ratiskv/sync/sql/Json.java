@@ -172,12 +172,7 @@ public final class Json {
                     && IntStream.range(0, left.size()).allMatch(i -> equivalent(left.get(i), right.get(i)));
         }
         if (a instanceof Numeral left && b instanceof Numeral right) {
-            BigDecimal x = new BigDecimal(left.text());
-            BigDecimal y = new BigDecimal(right.text());
-            boolean isInteger = x.scale() == 0 || y.scale() == 0;
-            // MySQL stores the fractions in a document as doubles, and its parser can be off by the last bits.
-            return x.compareTo(y) == 0
-                    || (!isInteger && Math.abs(x.doubleValue() - y.doubleValue()) <= 4 * Math.ulp(x.doubleValue()));
+            return new BigDecimal(left.text()).compareTo(new BigDecimal(right.text())) == 0;
         }
         return Objects.equals(a, b);
     }

@@ -1,7 +1,6 @@
 package io.ratiskv.sync.sql;
 
 import com.fasterxml.jackson.core.io.NumberOutput;
-import io.ratiskv.client.Bytes;
 import java.math.BigDecimal;
 import java.time.DateTimeException;
 import java.time.OffsetDateTime;
@@ -96,7 +95,7 @@ public enum Kind {
     public String fromJson(Object json) {
         String text = json instanceof String string ? string : Json.write(json).utf8();
         if (this == BINARY) {
-            return HexFormat.of().formatHex(Base64.getDecoder().decode(Json.string(json)));
+            return bytes(Json.string(json));
         }
         if (this == INTEGER && json instanceof Boolean flag) {
             return flag ? "1" : "0";
@@ -106,46 +105,37 @@ public enum Kind {
         }
         // Rounding to a float here would hide that the column cannot hold the value.
         String rounded = DOUBLE.canonical(text);
-        // Decimals and integers are exact, whereas a JSON fraction stands for the nearest double.
-        boolean isExact =
-                isFinite(text) && (json instanceof String || decimal(text).scale() == 0);
-        if (isExact
-                && decimal(text).compareTo(decimal(rounded)) != 0
-                && decimal(text).compareTo(new BigDecimal(floating(text))) != 0) {
+        if (!isFinite(text) || decimal(text).compareTo(decimal(rounded)) == 0) {
+            return rounded;
+        }
+        BigDecimal given = decimal(text);
+        BigDecimal error = given.subtract(new BigDecimal(floating(text))).abs();
+        // Decimals are exact, whereas a JSON number stands for the nearest double if that has all its digits.
+        if (json instanceof String ? error.signum() != 0 : error.compareTo(given.ulp()) >= 0) {
             throw new IllegalArgumentException("the number has more digits than a floating-point number keeps");
         }
         return rounded;
     }
 
-    /** Returns whether a column whose canonical text is {@code stored} holds the result of {@link #fromJson}. */
-    public boolean holds(String stored, String wanted) {
-        if (stored.equals(wanted)) {
-            return true;
-        }
-        return switch (this) {
-            case DECIMAL ->
-                isFinite(stored) && isFinite(wanted) && decimal(stored).compareTo(decimal(wanted)) == 0;
-            case FLOAT -> floating(stored) == floating(wanted) || (double) single(stored) == floating(wanted);
-            case DOUBLE -> floating(stored) == floating(wanted);
-            case JSON -> isSameDocument(stored, wanted);
-            case INTEGER, BOOLEAN, TEXT, UUID, BINARY, DATE, TIME, TIMESTAMP, INSTANT, OTHER, UNSUPPORTED -> false;
-        };
-    }
-
-    /** A database drops a repeated field, which the parser rejects. */
-    private static boolean isSameDocument(String stored, String wanted) {
+    /** The decoder alone also takes text whose last character has surplus bits, and drops them. */
+    private static String bytes(String base64) {
+        byte[] bytes;
         try {
-            return Json.equivalent(Json.parse(Bytes.of(stored)), Json.parse(Bytes.of(wanted)));
+            bytes = Base64.getDecoder().decode(base64);
         } catch (IllegalArgumentException e) {
-            return false;
+            throw new IllegalArgumentException("it is not Base64", e);
         }
+        if (!Base64.getEncoder().encodeToString(bytes).startsWith(base64)) {
+            throw new IllegalArgumentException("it is not Base64");
+        }
+        return HexFormat.of().formatHex(bytes);
     }
 
     static boolean isFinite(String number) {
         return !number.equals("NaN") && !number.equals("Infinity") && !number.equals("-Infinity");
     }
 
-    private static BigDecimal decimal(String text) {
+    static BigDecimal decimal(String text) {
         if (text.length() > 10 * EXPONENT_MAX) {
             throw new IllegalArgumentException("the number has too many digits");
         }

@@ -49,7 +49,7 @@ final class KindTest {
 
         assertThat(Float.valueOf(canonical)).isEqualTo(Float.valueOf(number));
         assertThat(Kind.FLOAT.canonical(Double.toString(number))).isEqualTo(canonical);
-        assertThat(Kind.FLOAT.holds(canonical, throughJson(Kind.FLOAT, canonical)))
+        assertThat(ValueComparison.holds(Kind.FLOAT, canonical, Kind.FLOAT.toJson(canonical)))
                 .isTrue();
     }
 
@@ -107,16 +107,49 @@ final class KindTest {
         }
 
         assertThat(kind.canonical(canonical)).isEqualTo(canonical);
-        assertThat(kind.holds(canonical, throughJson(kind, canonical))).isTrue();
+        assertThat(ValueComparison.holds(kind, kind.canonical(throughJson(kind, canonical)), kind.toJson(canonical)))
+                .isTrue();
+        if (kind != Kind.BINARY && kind != Kind.FLOAT && kind != Kind.DOUBLE) {
+            assertThat(ValueComparison.holds(kind, canonical, text)).isTrue();
+        }
     }
 
     @Test
     void a_column_does_not_hold_a_number_that_it_would_round() {
-        assertThat(Kind.FLOAT.holds("0.1", Kind.FLOAT.fromJson(new Json.Numeral("0.1000000001"))))
+        assertThat(ValueComparison.holds(Kind.FLOAT, "0.1", new Json.Numeral("0.1000000001")))
                 .isFalse();
         assertThatThrownBy(() -> Kind.DOUBLE.fromJson("0.12345678901234567891")).hasMessageContaining("digits");
         assertThat(Kind.DOUBLE.fromJson("12.50")).isEqualTo("12.5");
         assertThat(Kind.DOUBLE.fromJson(new Json.Numeral("0.10000000000000001")))
                 .isEqualTo("0.1");
+        for (String number : new String[] {"98765432109876543.21", "9007199254740993", "1e-400"}) {
+            assertThatThrownBy(() -> Kind.DOUBLE.fromJson(new Json.Numeral(number)))
+                    .hasMessageContaining("digits");
+            assertThat(ValueComparison.holds(Kind.DOUBLE, Kind.DOUBLE.canonical(number), new Json.Numeral(number)))
+                    .isFalse();
+        }
+    }
+
+    @Property
+    void a_double_that_java_has_printed_is_accepted_and_verified(@ForAll long bits) {
+        double number = Double.longBitsToDouble(bits);
+        Object field = Double.isFinite(number) ? new Json.Numeral(Double.toString(number)) : Double.toString(number);
+
+        assertThat(ValueComparison.holds(Kind.DOUBLE, Kind.DOUBLE.fromJson(field), field))
+                .isTrue();
+    }
+
+    @Test
+    void a_document_with_other_digits_is_different() {
+        assertThat(ValueComparison.holds(Kind.JSON, "{\"a\": 1234567890.123457}", "{\"a\":1234567890.123456789012}"))
+                .isFalse();
+        assertThat(ValueComparison.holds(Kind.JSON, "{\"a\": 1.5, \"b\": 100.0}", "{\"b\":1e2,\"a\":1.50}"))
+                .isTrue();
+    }
+
+    @Test
+    void text_whose_last_bits_would_be_dropped_is_not_base64() {
+        assertThatThrownBy(() -> Kind.BINARY.fromJson("ann")).hasMessage("it is not Base64");
+        assertThat(Kind.BINARY.fromJson("YW4")).isEqualTo("616e");
     }
 }

@@ -112,6 +112,9 @@ final class JobDefinitions {
         job = with(job, path + ".table", settings.table(), Follow::toTable);
         job = with(job, path + ".columns", array(settings.columns()), Follow::columns);
         job = with(job, path + ".key", array(settings.key()), Follow::key);
+        job = with(job, path + ".optional", array(settings.optional()), Follow::optional);
+        job = with(job, path + ".ignore", array(settings.ignore()), Follow::ignore);
+        job = with(job, path + ".base64", array(settings.base64()), Follow::base64);
         return job.createTables(settings.createTables());
     }
 

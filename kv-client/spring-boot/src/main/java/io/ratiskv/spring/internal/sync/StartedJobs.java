@@ -54,6 +54,9 @@ final class StartedJobs {
         if (!status.problem().isEmpty()) {
             details.put("problem", status.problem());
         }
+        if (!status.notes().isEmpty()) {
+            details.put("notes", status.notes());
+        }
         return details;
     }
 }

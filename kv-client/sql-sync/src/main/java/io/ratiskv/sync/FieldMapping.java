@@ -1,0 +1,212 @@
+package io.ratiskv.sync;
+
+import io.ratiskv.client.Bytes;
+import io.ratiskv.client.Compare;
+import io.ratiskv.client.KvClient;
+import io.ratiskv.client.Put;
+import io.ratiskv.client.Txn;
+import io.ratiskv.sync.sql.Column;
+import io.ratiskv.sync.sql.Json;
+import io.ratiskv.sync.sql.Kind;
+import io.ratiskv.sync.sql.TableInfo;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * Assigns the fields of a follower's values to its columns, and rejects or notes whatever would be lost or
+ * reinterpreted.
+ *
+ * @param columns the columns that the follower writes
+ * @param key those of them that come from the key; empty for a queue
+ * @param required the columns that need a field
+ * @param base64 the columns that the job declares as Base64
+ * @param sources the capture's field for each column that it is known to fill
+ */
+record FieldMapping(
+        Rules rules,
+        TableInfo table,
+        List<Column> columns,
+        List<Column> key,
+        Set<Column> required,
+        Set<Column> base64,
+        Map<Column, SourceSchema.Field> sources) {
+
+    /**
+     * @param isStrict false for a job that release 0.3 has started, which notes what a newer job rejects
+     * @param source the capture's schema, if it is known
+     */
+    record Rules(Follow.Settings settings, boolean isStrict, Optional<SourceSchema> source, FieldNotes notes) {}
+
+    /** @param anchorKey the key that the job, in every release, creates at its first start */
+    static boolean isStrict(KvClient db, String job, String anchorKey) {
+        return db.get(anchorKey).isEmpty() || db.get(Names.strictKey(job)).isPresent();
+    }
+
+    /** Creates the anchor of a new job, unless it exists. */
+    static void anchor(KvClient db, String job, String anchorKey, String value) {
+        Store.commit(
+                db,
+                Txn.when(Compare.absent(anchorKey)).then(Put.of(anchorKey, value), Put.of(Names.strictKey(job), "")));
+    }
+
+    /** @param problems receives the reasons why the table does not fit the settings or the source */
+    static FieldMapping of(Rules rules, TableInfo table, List<Column> columns, List<Column> key, List<String> problems) {
+        Follow.Settings settings = rules.settings();
+        Set<Column> required = new HashSet<>(settings.columns.isEmpty() ? List.of() : columns);
+        key.forEach(required::remove);
+        required.removeAll(named("optional", settings.optional, table, columns, problems));
+        FieldMapping mapping = new FieldMapping(
+                rules,
+                table,
+                columns,
+                key,
+                required,
+                named("base64", settings.base64, table, columns, problems),
+                rules.source().map(source -> sources(settings, source, table)).orElse(Map.of()));
+        rules.notes().concern(List.of(table.columns(), rules.source()));
+        settings.ignored.forEach(field -> rules.notes().add(FieldNotes.Topic.IGNORED, field));
+        rules.source().ifPresent(source -> {
+            try {
+                mapping.assign(namesOf(source.fields()));
+            } catch (IllegalArgumentException e) {
+                problems.add("the values of capture " + source.capture() + " do not fit table " + table.name() + ": "
+                        + e.getMessage());
+            }
+        });
+        return mapping;
+    }
+
+    private static Set<Column> named(
+            String setting, List<String> names, TableInfo table, List<Column> columns, List<String> problems) {
+        Set<Column> found = new HashSet<>();
+        for (String name : names) {
+            table.column(name)
+                    .filter(columns::contains)
+                    .ifPresentOrElse(
+                            found::add,
+                            () -> problems.add("the job's setting " + setting + " lists " + name
+                                    + ", which is not one of the columns that it writes in table " + table.name()
+                                    + "; correct the name, or remove it"));
+        }
+        return found;
+    }
+
+    private static Map<Column, SourceSchema.Field> sources(
+            Follow.Settings settings, SourceSchema source, TableInfo table) {
+        Map<String, SourceSchema.Field> byName =
+                source.fields().stream().collect(Collectors.toMap(SourceSchema.Field::name, field -> field));
+        FieldNames names = match(settings, byName.keySet(), table);
+        Map<Column, SourceSchema.Field> sources = new HashMap<>();
+        for (Column column : table.columns()) {
+            Optional.ofNullable(names.fieldOfColumn().get(column.name()))
+                    .map(byName::get)
+                    .ifPresent(field -> sources.put(column, field));
+        }
+        return sources;
+    }
+
+    static List<String> namesOf(List<SourceSchema.Field> fields) {
+        return fields.stream().map(SourceSchema.Field::name).toList();
+    }
+
+    /** All columns take part, so that the field of a column that is not written does not go to a similar one. */
+    private static FieldNames match(Follow.Settings settings, Collection<String> fields, TableInfo table) {
+        return FieldNames.match(
+                fields.stream().filter(field -> !settings.ignored.contains(field)).toList(),
+                table.columns().stream().map(Column::name).toList());
+    }
+
+    /**
+     * Returns the JSON value of each column that has a field, in the order of the columns.
+     *
+     * @throws IllegalArgumentException if the JSON is not an object, or its fields do not fit the columns
+     */
+    Map<Column, Object> read(Bytes json) {
+        Map<String, Object> fields = Json.parseObject(json);
+        Map<Column, Object> values = new LinkedHashMap<>();
+        assign(fields.keySet()).forEach((column, name) -> {
+            Object value = fields.getOrDefault(name, Json.Null.NULL);
+            if (value != Json.Null.NULL && isEncodingUnknown(column)) {
+                object(FieldNotes.Topic.DECODED, column.name(), unknownEncoding(column));
+            }
+            values.put(column, value);
+        });
+        return values;
+    }
+
+    /** A binary part of the key is hexadecimal there, and its field must agree with it. */
+    boolean isEncodingUnknown(Column column) {
+        return column.kind() == Kind.BINARY
+                && !base64.contains(column)
+                && !key.contains(column)
+                && !sources.containsKey(column);
+    }
+
+    static String unknownEncoding(Column column) {
+        return "column " + column.name() + " is binary, and no capture describes its field; if that is Base64, list the"
+                + " column in the job's setting base64, and otherwise use a text column";
+    }
+
+    private Map<Column, String> assign(Collection<String> fields) {
+        FieldNames names = match(rules.settings(), fields, table);
+        Map<Column, String> assigned = new LinkedHashMap<>();
+        List<String> unfilled = new ArrayList<>();
+        for (Column column : columns) {
+            String field = names.fieldOfColumn().get(column.name());
+            List<String> candidates = names.ambiguous().get(column.name());
+            if (field != null) {
+                assigned.put(column, field);
+            } else if (candidates != null && rules.isStrict()) {
+                throw new IllegalArgumentException("it is ambiguous whether column " + column.name() + " is meant by "
+                        + list(candidates) + "; name a column exactly like its field, or list a field in the job's"
+                        + " setting ignore");
+            } else if (required.contains(column)) {
+                unfilled.add(column.name());
+            }
+        }
+        Set<String> used = new HashSet<>(assigned.values());
+        List<String> unused = fields.stream()
+                .filter(field -> !used.contains(field) && !rules.settings().ignored.contains(field))
+                .toList();
+        boolean isQueue = !rules.settings().queue.isEmpty();
+        if (isQueue && assigned.isEmpty()) {
+            throw new IllegalArgumentException("none of its fields is named like a column");
+        }
+        if (rules.isStrict() && !unfilled.isEmpty()) {
+            throw new IllegalArgumentException("no field fills the listed " + plural("column", unfilled)
+                    + (unused.isEmpty() ? "" : ", and no column takes the " + plural("field", unused))
+                    + "; correct the names, or list the column in the job's setting optional");
+        }
+        if (rules.isStrict() && isQueue && !unused.isEmpty()) {
+            throw new IllegalArgumentException("no column takes the " + plural("field", unused)
+                    + "; add a column, or list the field in the job's setting ignore");
+        }
+        unfilled.forEach(column -> rules.notes().add(FieldNotes.Topic.UNFILLED, column));
+        unused.forEach(field -> rules.notes().add(FieldNotes.Topic.IGNORED, field));
+        return assigned;
+    }
+
+    /** @throws IllegalArgumentException with the reason, unless the job only notes such cases */
+    void object(FieldNotes.Topic topic, String name, String reason) {
+        if (rules.isStrict()) {
+            throw new IllegalArgumentException(reason);
+        }
+        rules.notes().add(topic, name);
+    }
+
+    private static String plural(String noun, List<String> names) {
+        return noun + (names.size() == 1 ? " " : "s ") + list(names);
+    }
+
+    private static String list(List<String> names) {
+        return FieldNotes.shortened(String.join(", ", names));
+    }
+}

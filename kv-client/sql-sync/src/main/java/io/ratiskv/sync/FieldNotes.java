@@ -1,0 +1,59 @@
+package io.ratiskv.sync;
+
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+
+/** Collects the fields and columns whose data a follower does not copy exactly, for its notes. Thread-safe. */
+final class FieldNotes {
+    /** Values can have any number of different fields, with names of any length. */
+    private static final int NAMES_MAX = 50;
+
+    private static final int NAME_CHARACTERS_MAX = 100;
+
+    /** All but the first are errors, except for a job that an earlier release has started. */
+    enum Topic {
+        IGNORED("ignored fields: "),
+        UNFILLED("listed columns that a value has had no field for: "),
+        DECODED("columns whose fields are decoded as Base64 although they are not listed in base64: "),
+        ROUNDED("columns that have rounded a number: ");
+
+        private final String introduction;
+
+        Topic(String introduction) {
+            this.introduction = introduction;
+        }
+    }
+
+    private final Map<Topic, Set<String>> names = new EnumMap<>(Topic.class);
+    private List<?> subject = List.of();
+
+    /** Forgets the notes if they were made for another table or source. */
+    synchronized void concern(List<?> newSubject) {
+        if (!subject.equals(newSubject)) {
+            subject = newSubject;
+            names.clear();
+        }
+    }
+
+    synchronized void add(Topic topic, String name) {
+        Set<String> known = names.computeIfAbsent(topic, key -> new TreeSet<>());
+        if (known.size() < NAMES_MAX) {
+            known.add(shortened(name));
+        }
+    }
+
+    static String shortened(String name) {
+        return name.length() > NAME_CHARACTERS_MAX ? name.substring(0, NAME_CHARACTERS_MAX) + "..." : name;
+    }
+
+    synchronized List<String> sentences() {
+        return names.entrySet().stream()
+                .map(topic -> topic.getKey().introduction
+                        + String.join(", ", topic.getValue())
+                        + (topic.getValue().size() == NAMES_MAX ? " and possibly more" : ""))
+                .toList();
+    }
+}

@@ -1,0 +1,81 @@
+package io.ratiskv.sync;
+
+import io.ratiskv.client.Bytes;
+import io.ratiskv.sync.sql.Column;
+import io.ratiskv.sync.sql.Kind;
+import io.ratiskv.sync.sql.Session;
+import io.ratiskv.sync.sql.TableInfo;
+import io.ratiskv.sync.sql.TableName;
+import io.ratiskv.sync.sql.ValueComparison;
+import java.math.BigDecimal;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Writes messages to the table of a queue's follower. A row cannot be read back, because the table needs no key and the
+ * user no privilege to read it, so the numbers that the database would round are found in advance.
+ */
+record MessageTable(TableName name, RowValues values, FieldMapping mapping) {
+    /** A double keeps any number of up to 15 digits. */
+    private static final Pattern LONG_NUMBER = Pattern.compile("[\\d.]{16}|\\d[eE][+-]?\\d");
+
+    private static final Pattern FIXED_POINT = Pattern.compile("(?:float|double)\\(\\d+,(\\d+)\\).*");
+
+    /** @throws SyncException with all reasons why the table cannot follow a queue */
+    static MessageTable read(Session session, FieldMapping.Rules rules) throws SQLException {
+        TableInfo info = rules.settings().table.describe(session);
+        List<String> problems = new ArrayList<>(info.defects());
+        RowValues values = RowValues.select(session.dialect(), info, rules.settings().columns, true, problems);
+        SyncException.throwIfAny(problems);
+        FieldMapping mapping = FieldMapping.of(rules, info, values.columns(), List.of(), problems);
+        SyncException.throwIfAny(problems);
+        return new MessageTable(info.name(), values, mapping);
+    }
+
+    /** @throws IllegalArgumentException if the body does not fit the table */
+    Map<Column, Session.Value> decode(Bytes body) {
+        return values.decode(mapping.read(body));
+    }
+
+    /** @throws IllegalArgumentException if the database would round a number */
+    void insert(Session session, Map<Column, Session.Value> row) throws SQLException {
+        for (Session.Value value : row.values()) {
+            Column column = value.column();
+            String text = value.canonical();
+            if (text != null && isRounded(session, column, text)) {
+                mapping.object(
+                        FieldNotes.Topic.ROUNDED,
+                        column.name(),
+                        String.valueOf(RowValues.misfit(column, "the database would round a number")
+                                .getMessage()));
+            }
+        }
+        session.update(
+                session.dialect().insert(name, List.copyOf(row.keySet())),
+                row.values().toArray());
+    }
+
+    private static boolean isRounded(Session session, Column column, String text) throws SQLException {
+        Kind kind = column.kind();
+        if (kind == Kind.JSON && LONG_NUMBER.matcher(text).find()) {
+            // The type comes from the catalog, which quotes it.
+            String stored = session.strings(
+                            "SELECT " + session.dialect().text("t", column) + " FROM (SELECT CAST(? AS " + column.type()
+                                    + ") AS " + session.dialect().quote(column.name()) + ") t",
+                            new Session.Value(column, text))
+                    .get(0);
+            return !ValueComparison.holds(kind, stored, text);
+        }
+        if (kind != Kind.FLOAT && kind != Kind.DOUBLE) {
+            return false;
+        }
+        Matcher fixed = FIXED_POINT.matcher(column.type());
+        return !ValueComparison.holds(kind, kind.canonical(text), text)
+                || (fixed.matches()
+                        && new BigDecimal(text).stripTrailingZeros().scale() > Integer.parseInt(fixed.group(1)));
+    }
+}

@@ -1,0 +1,104 @@
+package io.ratiskv.sync;
+
+import io.ratiskv.client.KeyValue;
+import io.ratiskv.client.KvClient;
+import io.ratiskv.client.PermissionDeniedException;
+import io.ratiskv.sync.sql.Json;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Finds the capture that writes a follower's prefix. Not thread-safe. */
+final class SourceLookup {
+    private static final Pattern DEFAULT_PREFIX = Pattern.compile("tables/([^/]+)/.*");
+
+    /** The store logs and counts each denied request. */
+    private static final Duration DENIED_INTERVAL = Duration.ofMinutes(10);
+
+    enum Writer {
+        CAPTURE,
+        NO_CAPTURE,
+        /** The store's user may not read the keys of other jobs. */
+        UNKNOWN
+    }
+
+    /** @param schema empty unless the writer is a capture; one of release 0.3 does not publish it */
+    record Source(Writer writer, Optional<SourceSchema> schema) {
+        static Source of(SourceSchema schema) {
+            return new Source(Writer.CAPTURE, Optional.of(schema));
+        }
+    }
+
+    private final KvClient db;
+    private final String prefix;
+    private final Ticker retry = new Ticker(DENIED_INTERVAL);
+    private boolean isDenied;
+
+    /** The capture that is tried first, which saves a search; or empty. */
+    private String likely;
+
+    SourceLookup(KvClient db, String prefix) {
+        this.db = db;
+        this.prefix = prefix;
+        Matcher name = DEFAULT_PREFIX.matcher(prefix);
+        this.likely = name.matches() ? name.group(1) : "";
+    }
+
+    Source find() {
+        if (!isDenied || retry.isDue()) {
+            try {
+                isDenied = false;
+                return search();
+            } catch (PermissionDeniedException e) {
+                isDenied = true;
+                retry.restart();
+            }
+        }
+        return new Source(Writer.UNKNOWN, Optional.empty());
+    }
+
+    private Source search() {
+        Optional<SourceSchema> expected = likely.isEmpty() ? Optional.empty() : schemaOf(likely);
+        if (expected.isPresent()) {
+            return Source.of(expected.get());
+        }
+        Writer writer = Writer.NO_CAPTURE;
+        for (String job : PublishedStatus.jobsWith(db, Names::receiptKey)) {
+            if (db.get(Names.receiptKey(job)).filter(this::coversPrefix).isPresent()) {
+                Optional<SourceSchema> schema = schemaOf(job);
+                if (schema.isPresent()) {
+                    likely = job;
+                    return Source.of(schema.get());
+                }
+                writer = Writer.CAPTURE;
+            }
+        }
+        return new Source(writer, Optional.empty());
+    }
+
+    private Optional<SourceSchema> schemaOf(String capture) {
+        return db.get(Names.schemaKey(capture)).filter(this::coversPrefix).map(entry -> {
+            try {
+                return SourceSchema.decode(capture, entry.value());
+            } catch (IllegalArgumentException e) {
+                throw new SyncException(
+                        "the key " + entry.keyText() + " is not the schema of a capture: " + e.getMessage()
+                                + "; delete it, and the capture writes it again",
+                        e);
+            }
+        });
+    }
+
+    /** The receipt of an outbox has an empty prefix. */
+    private boolean coversPrefix(KeyValue entry) {
+        try {
+            return Json.parseObject(entry.value()).get("prefix") instanceof String written
+                    && !written.isEmpty()
+                    && prefix.startsWith(written);
+        } catch (IllegalArgumentException e) {
+            // Applications of earlier releases may have their own keys under the root.
+            return false;
+        }
+    }
+}

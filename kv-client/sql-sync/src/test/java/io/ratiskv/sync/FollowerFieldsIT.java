@@ -1,0 +1,284 @@
+package io.ratiskv.sync;
+
+import static io.ratiskv.sync.SyncFixture.eventually;
+import static io.ratiskv.sync.SyncedTables.assertEqual;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.ratiskv.client.Message;
+import io.ratiskv.client.QueueSpec;
+import io.ratiskv.client.QueuedMessage;
+import java.sql.SQLException;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** No follower drops or reinterprets a field silently, and a check finds the schemas that would block it. */
+final class FollowerFieldsIT {
+    private static final String ORDERS = "CREATE TABLE copies (id INT PRIMARY KEY, customer_id TEXT, total INT)";
+
+    @RegisterExtension
+    final SyncFixture fixture = new SyncFixture();
+
+    private SyncedTables tables;
+
+    private void create(Engine engine, String... statements) throws Exception {
+        tables = SyncedTables.on(fixture, engine, statements);
+    }
+
+    private Follow ledger() {
+        String queue = tables.database().name();
+        fixture.db().queues().declare(QueueSpec.of(queue));
+        return Follow.of(queue + "-ledger", tables.database().pool()).queue(queue).toTable("copies");
+    }
+
+    private void send(String... bodies) {
+        for (String body : bodies) {
+            fixture.db().queues().send(Message.to(tables.database().name()).body(body.replace('\'', '"')));
+        }
+    }
+
+    /** Returns the reasons of the dead letters. */
+    private List<String> consume(SteppedJob follower) {
+        String queue = tables.database().name();
+        follower.until(() -> assertThat(
+                        fixture.db().queues().find(queue).orElseThrow().messages())
+                .isZero());
+        return fixture.db().queues().find(queue + ".dead").isEmpty()
+                ? List.of()
+                : fixture.db().queues().peek(queue + ".dead", 0, 100).stream()
+                        .map(QueuedMessage::reason)
+                        .toList();
+    }
+
+    /** Checks the follower together with a capture that need not have run. */
+    private List<String> problems(Follow follow) throws SQLException {
+        return tables.sync().check(follow, List.of(tables.capture())).problems();
+    }
+
+    @Test
+    void a_field_in_camel_case_reaches_its_column_and_the_ignored_ones_are_named() throws Exception {
+        create(Engine.POSTGRESQL, ORDERS);
+        tables.put("1", "{'customerId':'ann','note':'x'}");
+        List<String> notes = List.of("ignored fields: note");
+        assertThat(tables.sync().check(tables.follow(), List.of())).isEqualTo(new Readiness(List.of(), notes));
+
+        tables.sync().run(tables.follow());
+
+        eventually(() -> assertThat(tables.copies()).containsExactly("1|ann|null"));
+        eventually(() -> assertThat(tables.sync().status(tables.follow()).notes()).isEqualTo(notes));
+        assertThat(tables.verify(tables.follow()).notes()).isEqualTo(notes);
+    }
+
+    @Test
+    void a_listed_column_without_a_field_blocks_unless_it_is_optional() throws Exception {
+        create(Engine.POSTGRESQL, ORDERS);
+        tables.put("1", "{'customerId':'ann','sum':3}");
+        Follow follow = tables.follow().columns("id", "customer_id", "total");
+
+        assertThat(tables.sync().check(follow)).singleElement().asString().contains("column total", "field sum");
+        assertThat(tables.stepped(follow).blocked()).contains("column total", "field sum", "optional");
+        assertThat(tables.stepped(follow.optional("totl")).blocked()).contains("optional lists totl");
+
+        tables.stepped(follow.optional("total")).load();
+        assertThat(tables.copies()).containsExactly("1|ann|null");
+    }
+
+    @Test
+    void two_fields_for_one_column_block_until_one_is_ignored() throws Exception {
+        create(Engine.POSTGRESQL, ORDERS);
+        tables.put("1", "{'customerId':'ann','CustomerID':'bob'}");
+
+        assertThat(tables.stepped(tables.follow()).blocked()).contains("ambiguous", "customer_id");
+
+        tables.stepped(tables.follow().ignore("CustomerID")).load();
+        assertThat(tables.copies()).containsExactly("1|ann|null");
+    }
+
+    @Test
+    void a_message_that_would_lose_a_field_becomes_a_dead_letter() throws Exception {
+        create(Engine.POSTGRESQL, ORDERS);
+        Follow follow =
+                ledger().columns("id", "customer_id", "total").optional("total").ignore("trace");
+        send("{'id':2,'customerId':'bob','sum':3}", "{'id':3}");
+        assertThat(tables.sync().check(follow)).hasSize(2);
+        send("{'id':1,'customerId':'ann','trace':7}");
+        assertThat(tables.sync().check(follow)).isEmpty();
+        SteppedJob follower = tables.stepped(follow);
+
+        assertThat(consume(follower))
+                .satisfiesExactlyInAnyOrder(
+                        reason -> assertThat(reason).contains("field sum", "ignore"),
+                        reason -> assertThat(reason).contains("column customer_id", "optional"));
+        assertThat(tables.copies()).containsExactly("1|ann|null");
+        assertThat(follower.notes()).containsExactly("ignored fields: trace");
+    }
+
+    @Test
+    void jobs_of_an_earlier_release_report_such_fields_and_continue() throws Exception {
+        create(Engine.POSTGRESQL, "CREATE TABLE copies (id INT PRIMARY KEY, total INT, photo BYTEA, ratio REAL)");
+        Follow follow = tables.follow().columns("total", "photo");
+        tables.repair(follow);
+        Follow ledger = ledger().columns("id", "total", "ratio");
+        tables.stepped(ledger).load().close();
+        fixture.db().delete(Names.strictKey(follow.name()));
+        fixture.db().delete(Names.strictKey(ledger.name()));
+        tables.put("1", "{'sum':3,'photo':'AQ=='}");
+        send("{'id':2,'sum':3,'ratio':0.123456789012}");
+
+        Differences found = tables.repair(follow);
+        SteppedJob follower = tables.stepped(ledger);
+
+        assertEqual(found, 1);
+        assertThat(String.join("; ", found.notes())).contains("fields: sum", "for: total", "base64: photo");
+        assertThat(consume(follower)).isEmpty();
+        assertThat(String.join("; ", follower.notes())).contains("fields: sum", "for: total", "number: ratio");
+    }
+
+    @OnEachServer
+    void text_and_bytes_are_converted_into_each_other_only_if_the_job_says_so(Engine engine) throws Exception {
+        String binary = engine.isPostgres() ? "BYTEA" : "VARBINARY(9)";
+        create(
+                engine,
+                "CREATE TABLE items (id INT PRIMARY KEY, a VARCHAR(9), b " + binary + ", c " + binary + ")",
+                "CREATE TABLE copies (id INT PRIMARY KEY, a " + binary + ", b VARCHAR(9), c " + binary + ")");
+        // The follower starts first, and so does not know the capture's schema yet.
+        SteppedJob follower = tables.stepped(tables.follow().base64("a")).load();
+        tables.execute("INSERT INTO items VALUES (1, 'YW5u', 'john', 'x')");
+        assertThat(problems(tables.follow()))
+                .satisfiesExactly(
+                        problem -> assertThat(problem).contains("column a", "not binary", "base64"),
+                        problem -> assertThat(problem).contains("column b", "is binary", "base64"));
+
+        tables.stepped(tables.capture()).drain();
+
+        assertThat(follower.blocked()).contains("column b", "is binary");
+        assertThat(tables.copies()).isEmpty();
+        assertThatThrownBy(() -> tables.verify(tables.follow())).hasMessageContaining("column a");
+        assertEqual(tables.repair(tables.follow().base64("a", "b")), 1);
+        assertThat(tables.database().rows("SELECT b FROM copies WHERE a = 'ann' AND c = 'x'"))
+                .containsExactly("am9obg==");
+    }
+
+    @Test
+    void a_binary_column_without_a_capture_needs_a_declaration() throws Exception {
+        create(Engine.POSTGRESQL, "CREATE TABLE copies (id INT PRIMARY KEY, name BYTEA)");
+        assertThat(tables.sync().check(ledger())).singleElement().asString().contains("column name", "base64");
+        tables.put("1", "{'name':'john'}");
+        send("{'id':1,'name':'john'}");
+
+        assertThat(tables.stepped(tables.follow()).blocked()).contains("column name", "base64");
+        assertThat(consume(tables.stepped(ledger()))).singleElement().asString().contains("column name", "base64");
+        assertThat(tables.copies()).isEmpty();
+    }
+
+    @OnEachServer
+    void a_number_keeps_its_digits_or_is_rejected(Engine engine) throws Exception {
+        create(
+                engine,
+                "CREATE TABLE copies (id INT PRIMARY KEY, "
+                        + (engine.isPostgres() ? "doc JSONB, ratio REAL)" : "doc JSON, ratio FLOAT)"));
+        String value = "{'id':1,'doc':{'wei':1234567890.123456789012}}";
+        tables.put("1", value);
+        Follow ledger = ledger();
+        send(value.replace(":1,", ":2,"), "{'id':3,'ratio':0.123456789012}", "{'id':4,'ratio':0.1,'doc':[1e2]}");
+
+        if (engine == Engine.MYSQL) {
+            assertThat(tables.sync().check(tables.follow())).singleElement().asString().contains("column doc");
+            assertThat(tables.stepped(tables.follow()).blocked()).contains("column doc", "a text column");
+        } else {
+            assertEqual(tables.repair(tables.follow()), 1);
+        }
+
+        assertThat(consume(tables.stepped(ledger)))
+                .hasSize(engine == Engine.MYSQL ? 2 : 1)
+                .allMatch(reason -> reason.contains("would round"));
+        assertThat(tables.database().rows("SELECT doc FROM copies WHERE id < 3"))
+                .hasSize(engine == Engine.MYSQL ? 0 : 2)
+                .allMatch(doc -> doc.contains("1234567890.123456789012"));
+    }
+
+    @Test
+    void swapped_key_columns_are_refused_although_the_values_do_not_contain_them() throws Exception {
+        create(
+                Engine.POSTGRESQL,
+                "CREATE TABLE items (user_id INT, group_id INT, role TEXT, PRIMARY KEY (user_id, group_id))",
+                "CREATE TABLE copies (user_id INT, group_id INT, role TEXT, PRIMARY KEY (group_id, user_id))",
+                "CREATE TABLE renamed (u INT, g INT, role TEXT, PRIMARY KEY (g, u))",
+                "INSERT INTO items VALUES (1, 2, 'owner')");
+        String prefix = "elsewhere/" + tables.prefix();
+        tables.stepped(tables.capture().columns("role").toPrefix(prefix)).drain();
+        Follow follow = tables.follow().prefix(prefix);
+
+        assertThat(tables.stepped(follow).blocked()).contains("[user_id, group_id]", "set the job's key");
+        assertThat(tables.stepped(follow.toTable("renamed")).blocked()).contains("set the job's key");
+        // A capture of release 0.3 does not publish its schema.
+        fixture.db().delete(Names.schemaKey(tables.capture().name()));
+        assertThat(tables.stepped(follow).blocked()).contains("set the job's key");
+
+        assertEqual(tables.repair(follow.key("user_id", "group_id")), 1);
+        assertThat(tables.copies()).containsExactly("1|2|owner");
+    }
+
+    @Test
+    void an_empty_prefix_is_equal_only_if_a_capture_writes_it() throws Exception {
+        create(Engine.POSTGRESQL, ORDERS, ORDERS.replace("copies", "items"));
+        SteppedJob follower = tables.stepped(tables.follow()).load();
+
+        assertThat(tables.verify(tables.follow()).incomplete().orElse("")).contains("no capture writes it");
+        assertThat(follower.notes()).singleElement().asString().contains("no capture writes it");
+        assertThat(tables.sync().check(tables.follow(), List.of()).notes()).isEqualTo(follower.notes());
+
+        tables.stepped(tables.capture()).drain();
+        assertEqual(tables.verify(tables.follow()), 0);
+    }
+
+    @Test
+    void an_identity_column_outside_the_key_is_refused_with_a_remedy_that_works() throws Exception {
+        create(Engine.POSTGRESQL, "CREATE TABLE copies (id INT PRIMARY KEY, seq INT GENERATED ALWAYS AS IDENTITY)");
+
+        String problem = String.join("", tables.sync().check(tables.follow()));
+        assertThat(tables.stepped(tables.follow()).blocked()).isEqualTo(problem);
+        assertThat(tables.sync().check(tables.follow().columns("id"))).isEmpty();
+        tables.execute(problem.substring(problem.indexOf("ALTER TABLE")));
+
+        tables.put("1", "{'seq':5}");
+        assertEqual(tables.repair(tables.follow()), 1);
+    }
+
+    @Test
+    void a_uuid_is_refused_for_a_binary_column_before_anything_runs() throws Exception {
+        create(Engine.POSTGRESQL, "CREATE TABLE items (id UUID PRIMARY KEY, other UUID)");
+        SyncedTables target =
+                SyncedTables.on(fixture, Engine.MYSQL, "CREATE TABLE copies (id BINARY(16) PRIMARY KEY, other BINARY(16))");
+
+        assertThat(problems(target.follow().prefix(tables.prefix())))
+                .hasSize(2)
+                .allMatch(problem -> problem.contains("CHAR(36)"));
+    }
+
+    @OnEachServer
+    void a_check_finds_the_columns_that_would_reject_the_first_row(Engine engine) throws Exception {
+        create(
+                engine,
+                "CREATE TABLE items (id INT PRIMARY KEY, due DATE, n INT)",
+                "CREATE TABLE typed (id INT PRIMARY KEY, due INT)",
+                "CREATE TABLE demanding (id INT PRIMARY KEY, extra INT NOT NULL)",
+                "CREATE TABLE copies (id INT PRIMARY KEY, n INT, CONSTRAINT positive CHECK (n > 0))");
+
+        assertThat(problems(tables.follow().toTable("typed"))).singleElement().asString().contains("column due");
+        assertThat(problems(tables.follow().toTable("demanding")))
+                .singleElement()
+                .asString()
+                .contains("column extra", "NOT NULL");
+        assertThat(tables.sync().check(ledger().toTable("demanding").columns("id")))
+                .singleElement()
+                .asString()
+                .contains("column extra", "NOT NULL");
+        assertThat(problems(tables.follow())).isEmpty();
+
+        tables.execute("INSERT INTO items VALUES (1, NULL, 1), (2, NULL, 0)");
+        assertThat(problems(tables.follow())).singleElement().asString().contains("positive");
+        assertThat(tables.copies()).isEmpty();
+    }
+}
