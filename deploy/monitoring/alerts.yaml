@@ -313,7 +313,7 @@ spec:
           labels:
             severity: warning
           annotations:
-            summary: "Sync job {{ $labels.name }} of {{ $labels.job }} had {{ $value }} differences at its latest verification."
+            summary: "Sync job {{ $labels.name }} of {{ $labels.job }} had {{ $value }} differences at its latest comparison."
             runbook_url: docs/alerts.md#ratiskvsyncdifferences
         # The count is kept in the database, and a process reports 0 until it has read it. increase() would therefore
         # fire after every restart.

@@ -103,7 +103,7 @@ public final class SyncFindings {
         String advice;
         if (job.problem().contains("'kvctl sync resume")) {
             advice = "if the change is intended, run " + command("resume") + " with --send"
-                    + (job.type() == Job.Type.OUTBOX ? " or --discard" : "") + "; otherwise undo it";
+                    + (job.type() == Job.Type.OUTBOX ? " or --discard, which can duplicate or lose messages" : "") + "; otherwise undo it";
         } else if (job.problem().contains("'kvctl sync repair")) {
             advice = "if the table's rows may be replaced, run " + command("repair") + "; otherwise correct the job";
         } else {
@@ -158,7 +158,7 @@ public final class SyncFindings {
                 ? Optional.empty()
                 : Optional.of(finding(
                         Severity.WARNING,
-                        "had " + count(different, "difference") + " from the store at its latest verification",
+                        "had " + count(different, "difference") + " from the store at its latest comparison",
                         command("verify") + " lists the keys, and " + command("repair")
                                 + (job.type() == Job.Type.FOLLOW
                                         ? " corrects the table from the store"

@@ -136,7 +136,7 @@ final class SyncFindingsTest {
     void differences_are_reported_with_the_direction_of_their_repair() {
         verified(db, "job", 1);
         report(db, "job", CAPTURE, State.RUNNING, "", ZERO);
-        assertThat(only(Severity.WARNING, "capture job had 1 difference from the store at its latest verification")
+        assertThat(only(Severity.WARNING, "capture job had 1 difference from the store at its latest comparison")
                         .advice())
                 .contains("'kvctl sync verify FILE job'", "corrects the store from the table");
 

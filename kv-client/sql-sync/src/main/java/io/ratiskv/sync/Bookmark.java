@@ -141,14 +141,9 @@ final class Bookmark {
         return identity;
     }
 
-    /** Returns a scalar subquery for a column, which is NULL if the session is connected to another database. */
-    String subquery(Session session, String column) {
-        return "(SELECT b." + column + " FROM " + session.name(table) + " b WHERE b.name = ? AND b.identity = ?)";
-    }
-
-    /** Returns the parameters of {@link #subquery}. */
-    List<Object> parameters() {
-        return List.of(job, identity);
+    /** Returns false if the session is connected to another database. */
+    boolean isIn(Session session) throws SQLException {
+        return session.any("SELECT 1 FROM " + session.name(table) + " WHERE name = ? AND identity = ?", job, identity);
     }
 
     State read(Session session) throws SQLException {
@@ -177,7 +172,7 @@ final class Bookmark {
                 .orElseThrow(this::replaced);
     }
 
-    SQLException replaced() {
+    private SQLException replaced() {
         return new SQLTransientConnectionException(
                 "the bookmark of job " + job + " in " + table + " has been deleted or replaced");
     }
@@ -235,7 +230,7 @@ final class Bookmark {
 
     private boolean set(Session session, String assignments, String condition, Object... values) throws SQLException {
         List<Object> parameters = new ArrayList<>(List.of(values));
-        parameters.addAll(parameters());
+        parameters.addAll(List.of(job, identity));
         return session.update(
                         "UPDATE " + session.name(table) + " SET " + assignments + " WHERE name = ? AND identity = ?"
                                 + condition,

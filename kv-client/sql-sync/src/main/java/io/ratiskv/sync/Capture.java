@@ -33,6 +33,7 @@ public final class Capture implements Job {
         String topic = "";
         boolean usesTriggers = true;
         Duration repairInterval = Duration.ZERO;
+        boolean comparesContinuously = true;
         boolean createsTables = true;
 
         private Settings(TableRef table, String prefix) {
@@ -107,6 +108,14 @@ public final class Capture implements Job {
     }
 
     /**
+     * Sets whether the running job slowly compares the table with the store, and corrects and reports the differences.
+     * This is the default.
+     */
+    public Capture continuousComparison(boolean compare) {
+        return with(copy -> copy.comparesContinuously = compare);
+    }
+
+    /**
      * Sets whether missing tables and triggers are created, which is the default. Otherwise, run {@link TableSync#ddl}
      * first.
      */
@@ -139,6 +148,7 @@ public final class Capture implements Job {
         copy.topic = settings.topic;
         copy.usesTriggers = settings.usesTriggers;
         copy.repairInterval = settings.repairInterval;
+        copy.comparesContinuously = settings.comparesContinuously;
         copy.createsTables = settings.createsTables;
         change.accept(copy);
         return new Capture(name, pool, copy);

@@ -1,7 +1,9 @@
 package io.ratiskv.sync;
 
+import io.ratiskv.sync.sql.Database;
 import io.ratiskv.sync.sql.Dialect;
 import io.ratiskv.sync.sql.Digests;
+import io.ratiskv.sync.sql.Incarnation;
 import io.ratiskv.sync.sql.Session;
 import io.ratiskv.sync.sql.TableInfo;
 import io.ratiskv.sync.sql.Triggers;
@@ -14,14 +16,28 @@ import java.util.Optional;
  * What a capture needs to know of its table, as read from the catalog at one time.
  *
  * @param triggers empty for a capture without triggers
+ * @param layout like {@link #definition}, for what names and types do not show: a column that has replaced another, the
+ *     values of an enum, and a table or change table that has been rebuilt
  */
-record CapturePlan(TableInfo info, KeyedTable source, ChangeTable changes, Optional<Triggers> triggers) {
+record CapturePlan(
+        TableInfo info,
+        KeyedTable source,
+        ChangeTable changes,
+        Optional<Triggers> triggers,
+        Incarnation incarnation,
+        String layout) {
     private static final int DEFINITION_DIGITS = 32;
+
+    static CapturePlan read(Database database, Capture capture) throws SQLException {
+        return database.transaction(session -> read(session, capture));
+    }
 
     /** @throws SyncException with all reasons why the table cannot be captured */
     static CapturePlan read(Session session, Capture capture) throws SQLException {
         Capture.Settings settings = capture.settings();
         Dialect dialect = session.dialect();
+        // In this order, a table that is replaced meanwhile counts as replaced later, and is not mistaken for this one.
+        Incarnation incarnation = dialect.incarnation(session, settings.table.resolve(session));
         TableInfo info = settings.table.describe(session);
         List<String> problems = new ArrayList<>(info.defects());
         problems.addAll(RowKeys.defects(dialect, info));
@@ -42,7 +58,17 @@ record CapturePlan(TableInfo info, KeyedTable source, ChangeTable changes, Optio
                 settings.usesTriggers
                         ? Optional.of(dialect.triggers(
                                 session, capture.name(), info, changes.table().name()))
-                        : Optional.empty());
+                        : Optional.empty(),
+                incarnation,
+                Digests.of(
+                        dialect.layout(session, info.name())
+                                + incarnation
+                                + dialect.incarnation(session, changes.table().name()),
+                        DEFINITION_DIGITS));
+    }
+
+    boolean isOfCurrentTable(Session session) throws SQLException {
+        return session.dialect().incarnation(session, info.name()).equals(incarnation);
     }
 
     boolean lacksTriggers() {
@@ -62,7 +88,8 @@ record CapturePlan(TableInfo info, KeyedTable source, ChangeTable changes, Optio
 
     String missingTriggers(String obstacle) {
         return "the triggers of table " + info.name()
-                + " are missing or disabled, so its changes are not recorded, and " + obstacle + "; "
+                + " are missing or disabled, or were made for another key or database, so its changes are not"
+                + " recorded, and " + obstacle + "; "
                 + OwnTables.RUN_DDL + ". The capture then repairs its keys";
     }
 }

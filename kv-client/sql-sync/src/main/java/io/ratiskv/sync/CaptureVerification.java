@@ -7,6 +7,8 @@ import io.ratiskv.sync.sql.Json;
 import io.ratiskv.sync.sql.Session;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -55,6 +57,39 @@ final class CaptureVerification {
                         bookmark,
                         (session, state) -> backlog(session, state, plan))
                 .run(plan.lacksTriggers() ? plan.missingTriggers("the keys will fall behind") : "", progress);
+    }
+
+    /** Inserts a mark for each suspect that differs although it has none, and returns their number. */
+    static int correct(Comparison comparison, CapturePlan plan, Bookmark bookmark, List<Bytes> suspects)
+            throws SQLException {
+        record Snapshot(KeyedTable.Rows rows, Bookmark.State state, Optional<Set<Bytes>> marked) {}
+        KeyedTable source = plan.source();
+        List<Bytes> keys = suspects.stream()
+                .filter(key -> source.keys().isValid(source.dialect(), key))
+                .toList();
+        long revision = Store.revision(comparison.db(), source.keys().prefix());
+        Snapshot snapshot = comparison
+                .database()
+                .snapshot(
+                        source.name(),
+                        session -> new Snapshot(
+                                source.read(session, keys),
+                                bookmark.read(session),
+                                plan.isOfCurrentTable(session)
+                                        ? plan.changes().markedKeys(session, MARKS_MAX)
+                                        : Optional.empty()));
+        Bookmark.State state = snapshot.state();
+        if (snapshot.marked().isEmpty()
+                || state.repairsDue() > 0
+                || !state.definition().equals(plan.definition())) {
+            return 0;
+        }
+        List<Bytes> different = new ArrayList<>(comparison
+                .mismatches(snapshot.rows().keys(), snapshot.rows().rows(), Math.max(revision, state.revision()))
+                .keySet());
+        different.removeAll(snapshot.marked().get());
+        comparison.database().update(session -> plan.changes().mark(session, different));
+        return different.size();
     }
 
     private static Verification.Backlog backlog(Session snapshot, Bookmark.State state, CapturePlan plan)

@@ -7,9 +7,8 @@ import io.ratiskv.client.Message;
 import io.ratiskv.client.Range;
 import io.ratiskv.sync.sql.Column;
 import io.ratiskv.sync.sql.Database;
-import io.ratiskv.sync.sql.Dialect;
 import io.ratiskv.sync.sql.TableName;
-import java.lang.System.Logger.Level;
+import io.ratiskv.sync.sql.Triggers;
 import java.sql.SQLException;
 import java.sql.SQLTransientException;
 import java.time.Duration;
@@ -34,14 +33,19 @@ final class CaptureWorker implements TableCopy {
     /** The SQL state of a conflict that a retry resolves. */
     private static final String SERIALIZATION_FAILURE = "40001";
 
-    private static final System.Logger LOG = System.getLogger("io.ratiskv.sync");
-
-    private record Open(CapturePlan plan, Bookmark bookmark, Relay<ChangeTable.Mark> relay, String triggerProblem) {}
+    private record Open(
+            CapturePlan plan,
+            Bookmark bookmark,
+            Relay<ChangeTable.Mark> relay,
+            String triggerProblem,
+            List<String> notes) {}
 
     private final KvClient db;
     private final Capture capture;
     private final Capture.Settings settings;
     private final Database database;
+    private final CaptureTriggers triggers;
+    private final ContinuousComparison continuous;
     private final Relay.Memory memory = new Relay.Memory();
     private final Ticker inspection = new Ticker(INSPECTION_INTERVAL);
     private final Ticker repairPoll = new Ticker(REPAIR_POLL_INTERVAL);
@@ -52,10 +56,16 @@ final class CaptureWorker implements TableCopy {
     private @Nullable CaptureRepair repair;
 
     CaptureWorker(KvClient db, Capture capture) {
+        this(db, capture, new ContinuousComparison(db, capture.name()));
+    }
+
+    CaptureWorker(KvClient db, Capture capture, ContinuousComparison continuous) {
         this.db = db;
         this.capture = capture;
         this.settings = capture.settings();
         this.database = new Database(capture.pool());
+        this.triggers = new CaptureTriggers(db, database, capture);
+        this.continuous = continuous;
     }
 
     @Override
@@ -63,6 +73,7 @@ final class CaptureWorker implements TableCopy {
         Open current = open;
         if (inspection.isDue() || current == null) {
             current = inspect();
+            repairPoll.expire();
         }
         if (repair == null && current.triggerProblem().isEmpty() && repairPoll.isDue()) {
             claimRepair(current);
@@ -75,7 +86,32 @@ final class CaptureWorker implements TableCopy {
             return Pause.of(REPAIR_POLL_INTERVAL.toMillis());
         }
         Pause pause = current.relay().pauseAfter(outcome, System.nanoTime() - start);
-        return repair != null && continueRepair(current, repair) ? Pause.NONE : pause;
+        if (repair != null) {
+            return continueRepair(current, repair) ? Pause.NONE : pause;
+        }
+        if (settings.comparesContinuously
+                && !isRepairDue
+                && outcome != Relay.Outcome.MORE
+                && current.triggerProblem().isEmpty()) {
+            compare(current);
+        }
+        return pause;
+    }
+
+    private void compare(Open current) throws SQLException {
+        Comparison comparison = CaptureVerification.comparison(db, database, current.plan());
+        continuous.step(
+                comparison,
+                suspects -> CaptureVerification.correct(comparison, current.plan(), current.bookmark(), suspects));
+    }
+
+    private void requestRepair(Bookmark bookmark) throws SQLException {
+        database.update(session -> {
+            bookmark.requestRepair(session);
+            bookmark.releaseRepair(session);
+        });
+        isRepairDue = true;
+        repairPoll.expire();
     }
 
     /** Reads the table's definition, creates what is missing, and requests a repair if anything has changed. */
@@ -84,7 +120,8 @@ final class CaptureWorker implements TableCopy {
         requireEmptyPrefixIfNew();
         CapturedColumns columns = CapturedColumns.read(db, capture);
         // After a key column was renamed, the application's writes need new triggers even if the capture is blocked.
-        Installed installed = install();
+        Optional<SeenTable> seen = SeenTable.read(db, capture.name());
+        Installed installed = install(creation(), seen, columns);
         CapturePlan plan = installed.plan();
         Bookmark bookmark = installed.bookmark();
         ReceiptChain chain = chain(installed);
@@ -92,7 +129,10 @@ final class CaptureWorker implements TableCopy {
         String definition = plan.definition();
         Relay<ChangeTable.Mark> relay = new Relay<>(
                 new Relay.Parts(database, bookmark, plan.changes().table(), chain, definition),
-                new CapturedRows(database, plan.source(), plan.changes(), settings.topic),
+                new CapturedRows(database, plan, settings.topic, () -> {
+                    requestRepair(bookmark);
+                    inspection.expire();
+                }),
                 memory);
         relay.reconcile();
         columns.requireKept(plan);
@@ -106,12 +146,17 @@ final class CaptureWorker implements TableCopy {
                     bookmark.releaseRepair(session);
                 }
             });
-            repairPoll.expire();
+        } else if (seen.isPresent() && !seen.get().layout().equals(plan.layout()) && !plan.lacksTriggers()) {
+            requestRepair(bookmark);
+        }
+        // Without its triggers, the table may be one that a restore has just begun to load.
+        if (seen.isEmpty() || (!plan.lacksTriggers() && !seen.get().equals(SeenTable.of(plan)))) {
+            SeenTable.of(plan).write(db, capture.name());
         }
         if (repair != null && !repair.definition().equals(definition)) {
             repair = null;
         }
-        Open opened = new Open(plan, bookmark, relay, installed.triggerProblem());
+        Open opened = new Open(plan, bookmark, relay, installed.triggerProblem(), installed.notes());
         open = opened;
         return opened;
     }
@@ -123,60 +168,43 @@ final class CaptureWorker implements TableCopy {
         }
     }
 
-    private record Installed(CapturePlan plan, Bookmark bookmark, String triggerProblem) {}
+    private record Installed(CapturePlan plan, Bookmark bookmark, String triggerProblem, List<String> notes) {}
 
-    private Installed install() throws SQLException {
+    /** @param seen empty to accept a table that has been replaced */
+    private Installed install(Creation creation, Optional<SeenTable> seen, CapturedColumns columns)
+            throws SQLException {
         CapturePlan plan = plan();
         TableName changes = plan.changes().table().name();
         OwnTables.ensure(
                 database,
                 changes,
-                settings.createsTables,
+                creation,
                 plan.changes().createTable(plan.source().dialect()));
-        Bookmark bookmark = Bookmark.open(database, capture.name(), changes, settings.createsTables);
-        if (!plan.lacksTriggers()) {
-            return new Installed(plan, bookmark, "");
+        Bookmark bookmark = Bookmark.open(database, capture.name(), changes, creation);
+        // A dump of PostgreSQL adds the key after the rows, and new marks could take the ids of those.
+        if (database.transaction(new TableRef(changes.schema(), changes.name())::describe)
+                .key()
+                .isEmpty()) {
+            throw new SyncException("table " + changes + " has no primary key. If a restore is in progress, the"
+                    + " capture continues after it; otherwise add the primary key (id)");
         }
-        Optional<String> obstacle = triggerObstacle(plan);
-        if (obstacle.isEmpty()) {
-            requireTriggerPrivileges(plan);
-            try {
-                database.define(plan.triggers().orElseThrow().statements());
-                LOG.log(
-                        Level.INFO,
-                        "job {0} has created its triggers on table {1}",
-                        capture.name(),
-                        plan.info().name());
-            } catch (SQLException e) {
-                obstacle = Optional.of("creating them failed: " + Dialect.message(e));
-            }
-            // Another process may have created them meanwhile.
-            plan = plan();
-        }
-        return new Installed(
-                plan,
-                bookmark,
-                plan.lacksTriggers() ? plan.missingTriggers(obstacle.orElse("creating them had no effect")) : "");
+        triggers.requireNoRestore(plan, seen, columns);
+        // The layout includes the change table, which may be new.
+        CaptureTriggers.Outcome outcome = triggers.ensure(creation.isKnown() ? plan : plan());
+        return new Installed(outcome.plan(), bookmark, outcome.problem(), outcome.notes());
     }
 
-    private Optional<String> triggerObstacle(CapturePlan plan) throws SQLException {
-        return settings.createsTables
-                ? database.autoCommit(session -> session.dialect()
-                        .cannotCreateTriggers(session, plan.info().name()))
-                : Optional.of(OwnTables.CREATION_OFF);
-    }
-
-    /** Triggers run with their creator's privileges. Without these, they would fail the application's writes. */
-    private void requireTriggerPrivileges(CapturePlan plan) throws SQLException {
-        Checks checks = new Checks(db, database);
-        checks.privileges(plan.changes().table().name(), List.of("old_key", "new_key"), "INSERT");
-        checks.privileges(
-                plan.info().name(), plan.info().key().stream().map(Column::name).toList(), "SELECT");
-        SyncException.throwIfAny(checks.problems());
+    private Creation creation() {
+        return Creation.unlessKnown(
+                db,
+                settings.createsTables,
+                "run 'kvctl sync resume FILE " + capture.name() + " --send', but not during a restore; the capture"
+                        + " then replaces the keys under its prefix",
+                Names.receiptKey(capture.name()));
     }
 
     private CapturePlan plan() throws SQLException {
-        return database.transaction(session -> CapturePlan.read(session, capture));
+        return CapturePlan.read(database, capture);
     }
 
     private ReceiptChain chain(Installed installed) {
@@ -271,7 +299,7 @@ final class CaptureWorker implements TableCopy {
 
     void resume() throws SQLException {
         CapturedColumns columns = CapturedColumns.read(db, capture);
-        Installed installed = install();
+        Installed installed = install(Creation.of(settings.createsTables), Optional.empty(), columns);
         // An operator who decides on another database or prefix has not been told of a lost column yet.
         if (db.get(Names.receiptKey(capture.name()))
                 .map(Receipt::decode)
@@ -296,6 +324,12 @@ final class CaptureWorker implements TableCopy {
         }
         Condition relaying = Condition.of(memory.holds());
         return isRepairDue && relaying.problem().isEmpty() ? Condition.LOADING : relaying;
+    }
+
+    @Override
+    public List<String> notes() {
+        Open current = open;
+        return current == null ? List.of() : current.notes();
     }
 
     @Override
@@ -326,6 +360,13 @@ final class CaptureWorker implements TableCopy {
         });
     }
 
+    static List<String> ddlBeforeMigration(Capture capture) throws SQLException {
+        return CapturePlan.read(new Database(capture.pool()), capture)
+                .triggers()
+                .map(Triggers::beforeMigration)
+                .orElse(List.of());
+    }
+
     @Override
     public void check(Checks checks) throws SQLException {
         String job = capture.name();
@@ -347,9 +388,7 @@ final class CaptureWorker implements TableCopy {
                         .map(Column::name)
                         .toList(),
                 "SELECT");
-        if (plan.lacksTriggers()) {
-            triggerObstacle(plan).ifPresent(obstacle -> checks.add(plan.missingTriggers(obstacle)));
-        }
+        triggers.check(plan, checks);
         if (isPermitted) {
             requireEmptyPrefixIfNew();
             db.get(Names.receiptKey(job))
@@ -358,7 +397,11 @@ final class CaptureWorker implements TableCopy {
                     .ifPresent(previous -> checks.add("job " + job + " has so far written to the prefix " + previous
                             + "; to let it replace the keys under " + settings.prefix
                             + " instead, run 'kvctl sync resume' with --send"));
-            CapturedColumns.read(db, capture).requireKept(plan());
+            CapturedColumns columns = CapturedColumns.read(db, capture);
+            columns.requireKept(plan());
+            if (checks.problems().isEmpty()) {
+                triggers.requireNoRestore(plan, SeenTable.read(db, job), columns);
+            }
         }
     }
 

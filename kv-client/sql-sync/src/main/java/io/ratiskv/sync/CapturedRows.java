@@ -33,17 +33,27 @@ final class CapturedRows implements RelaySource<ChangeTable.Mark> {
     private static final int GROUP_BYTES_MAX = 255;
     private static final int GROUP_DIGEST_DIGITS = 64;
 
+    /** Has the capture compare all keys. */
+    @FunctionalInterface
+    interface RepairRequest {
+        void make() throws SQLException;
+    }
+
     private final Database database;
+    private final CapturePlan plan;
     private final KeyedTable source;
     private final ChangeTable changes;
     private final String topic;
+    private final RepairRequest repair;
 
     /** @param topic empty if changes are not announced */
-    CapturedRows(Database database, KeyedTable source, ChangeTable changes, String topic) {
+    CapturedRows(Database database, CapturePlan plan, String topic, RepairRequest repair) {
         this.database = database;
-        this.source = source;
-        this.changes = changes;
+        this.plan = plan;
+        this.source = plan.source();
+        this.changes = plan.changes();
         this.topic = topic;
+        this.repair = repair;
     }
 
     @Override
@@ -58,7 +68,7 @@ final class CapturedRows implements RelaySource<ChangeTable.Mark> {
 
     @Override
     public Batch load(List<Queued<ChangeTable.Mark>> marks, long nowMicros) throws SQLException {
-        record Snapshot(List<Bytes> covered, Map<Bytes, KeyedTable.Row> rows, List<RowId> latest) {}
+        record Snapshot(List<Bytes> covered, Map<Bytes, KeyedTable.Row> rows, List<RowId> latest, boolean isReplaced) {}
         List<Set<Bytes>> keysOfMarks =
                 marks.stream().map(mark -> changes.keysOf(mark.content())).toList();
         List<Bytes> keys = keysOfMarks.stream().flatMap(Set::stream).distinct().toList();
@@ -71,8 +81,16 @@ final class CapturedRows implements RelaySource<ChangeTable.Mark> {
                 covered.addAll(part.keys());
                 rows.putAll(part.rows());
             }
-            return new Snapshot(covered, rows, changes.table().ids(session, "ORDER BY id DESC LIMIT 1"));
+            // A row that is missing from another table, such as one that a restore is loading, has not been deleted.
+            boolean isReplaced = rows.size() < covered.size() && !plan.isOfCurrentTable(session);
+            return new Snapshot(covered, rows, changes.table().ids(session, "ORDER BY id DESC LIMIT 1"), isReplaced);
         });
+        if (snapshot.isReplaced()) {
+            return Batch.REDEFINED;
+        }
+        if (marks.stream().anyMatch(mark -> mark.content().requestsRepair())) {
+            repair.make();
+        }
         Set<Bytes> covered = new HashSet<>(snapshot.covered());
         Set<Bytes> written = new HashSet<>();
         List<Item> items = new ArrayList<>();

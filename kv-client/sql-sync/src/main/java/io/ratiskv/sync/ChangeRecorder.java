@@ -47,7 +47,7 @@ final class ChangeRecorder {
                     requireUnrounded(columns.get(i), texts.get(i));
                 }
             }
-            table.mark(session, List.of(table.keys().encode(texts)));
+            table.markUnnoticed(session, table.keys().encode(texts));
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException(
                     "the key is not valid for capture " + capture.name() + ": " + e.getMessage(), e);

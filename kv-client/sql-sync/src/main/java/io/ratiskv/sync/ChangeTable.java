@@ -25,7 +25,12 @@ import org.jspecify.annotations.Nullable;
  */
 record ChangeTable(RelayTable table, RowKeys keys) {
     /** A key is null if the row did not exist before or after the change. */
-    record Mark(@Nullable String oldKey, @Nullable String newKey) {}
+    record Mark(@Nullable String oldKey, @Nullable String newKey) {
+        /** A trigger that cannot name the keys, as for a TRUNCATE, leaves out both. */
+        boolean requestsRepair() {
+            return oldKey == null && newKey == null;
+        }
+    }
 
     static final String COLUMNS = "old_key, new_key";
 
@@ -70,12 +75,19 @@ record ChangeTable(RelayTable table, RowKeys keys) {
         session.update(
                 "INSERT INTO " + session.name(table.name()) + " (new_key) VALUES (?)"
                         + ", (?)".repeat(changed.size() - 1),
-                changed.stream()
-                        .map(key -> keys.decode(session.dialect(), key).stream()
-                                .map(value -> requireNonNull(value.canonical()))
-                                .toList())
-                        .map(texts -> Json.write(texts).utf8())
-                        .toArray());
+                changed.stream().map(key -> text(session, key)).toArray());
+    }
+
+    /** Inserts a mark in a transaction of the application. */
+    void markUnnoticed(Session session, Bytes key) throws SQLException {
+        session.dialect().markUnnoticed(session, table.name(), text(session, key));
+    }
+
+    private String text(Session session, Bytes key) {
+        return Json.write(keys.decode(session.dialect(), key).stream()
+                        .map(value -> requireNonNull(value.canonical()))
+                        .toList())
+                .utf8();
     }
 
     /** Returns the keys of all marks; empty if there are more marks than the limit. */

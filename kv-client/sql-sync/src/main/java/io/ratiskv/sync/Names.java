@@ -62,6 +62,10 @@ final class Names {
         return ROOT + job + "/receipt";
     }
 
+    static String tablesKey(String job) {
+        return ROOT + job + "/tables";
+    }
+
     static String columnsKey(String job) {
         return ROOT + job + "/columns";
     }

@@ -2,10 +2,12 @@ package io.ratiskv.sync;
 
 import io.ratiskv.client.InvalidRequestException;
 import io.ratiskv.client.KvClient;
+import io.ratiskv.client.KvException;
 import io.ratiskv.client.Message;
 import io.ratiskv.sync.sql.Database;
 import io.ratiskv.sync.sql.Dialect;
 import io.ratiskv.sync.sql.Session;
+import io.ratiskv.sync.sql.TableName;
 import java.lang.System.Logger.Level;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -41,13 +43,16 @@ import org.jspecify.annotations.Nullable;
  * committed before the second was sent. So change the row that the message is about first: its lock orders the senders.
  * The messages of one transaction can arrive in several commits of the store.
  *
- * <p>Neither creating an outbox nor sending calls the store. While the store is unavailable, rows collect in the table.
+ * <p>Neither creating an outbox nor sending needs the store. While the store is unavailable, rows collect in the table.
  *
  * <p>Thread-safe.
  */
 public final class Outbox implements AutoCloseable {
     /** How long a send waits for tables that could not be found at the start. It holds a connection meanwhile. */
     private static final Duration OPEN_WAIT = Duration.ofSeconds(5);
+
+    /** How long the creation of missing tables waits for the store to tell whether the outbox has had them. */
+    private static final Duration STORE_WAIT = Duration.ofSeconds(10);
 
     private static final long OPEN_RETRY_MILLIS = 500;
 
@@ -56,6 +61,7 @@ public final class Outbox implements AutoCloseable {
 
     private static final System.Logger LOG = System.getLogger("io.ratiskv.sync");
 
+    private final @Nullable KvClient db;
     private final OutboxTable table;
     private final Database database;
     private final Set<String> verifiedUrls = ConcurrentHashMap.newKeySet();
@@ -64,7 +70,8 @@ public final class Outbox implements AutoCloseable {
     private volatile @Nullable Exception openFailure;
     private volatile @Nullable RunningJob relay;
 
-    private Outbox(OutboxTable table) {
+    private Outbox(@Nullable KvClient db, OutboxTable table) {
+        this.db = db;
         this.table = table;
         this.database = new Database(table.pool());
     }
@@ -78,20 +85,28 @@ public final class Outbox implements AutoCloseable {
      * Creates the tables if necessary, and starts a relay. Call this in every instance of the service. If the database
      * is unavailable, this method logs a warning, and the tables are created once it is available.
      *
+     * <p>If the tables are missing although the store knows the outbox, a restore may be in progress. They are then not
+     * created, and sending fails until they are back or an operator {@linkplain TableSync#resume decides}.
+     *
      * @throws SyncException if the tables are missing and cannot be created, or belong to another job
      */
     public static Outbox of(KvClient db, OutboxTable table) {
-        Outbox outbox = withoutRelay(table);
+        Outbox outbox = start(db, table);
         outbox.relay = RunningJob.start(db, table, new OutboxWorker(db, table));
         return outbox;
     }
 
     /**
      * Like {@link #of(KvClient, OutboxTable)}, but only sends. Another process, such as {@code kvctl sync run}, must run
-     * the relay, or the messages stay in the table.
+     * the relay, or the messages stay in the table. Without a store to ask, this creates missing tables even during a
+     * restore, unless {@link OutboxTable#createTables} is off.
      */
     public static Outbox withoutRelay(OutboxTable table) {
-        Outbox outbox = new Outbox(table);
+        return start(null, table);
+    }
+
+    private static Outbox start(@Nullable KvClient db, OutboxTable table) {
+        Outbox outbox = new Outbox(db, table);
         try {
             outbox.opened.complete(OwnThread.call(table, outbox::open));
         } catch (SQLException e) {
@@ -101,12 +116,20 @@ public final class Outbox implements AutoCloseable {
                                 + OwnTables.RUN_DDL,
                         e);
             }
-            LOG.log(Level.WARNING, "outbox {0} starts without its database: {1}", table.name(), Dialect.message(e));
-            outbox.openFailure = e;
-            OwnThread.create("sync-" + table.name() + "-open", outbox::retryOpen)
-                    .start();
+            outbox.openLater(e, Dialect.message(e));
+        } catch (SyncException e) {
+            if (!e.isNameTaken()) {
+                throw e;
+            }
+            outbox.openLater(e, String.valueOf(e.getMessage()));
         }
         return outbox;
+    }
+
+    private void openLater(Exception failure, String reason) {
+        LOG.log(Level.WARNING, "outbox {0} starts without its database: {1}", table.name(), reason);
+        openFailure = failure;
+        OwnThread.create("sync-" + table.name() + "-open", this::retryOpen).start();
     }
 
     /**
@@ -193,10 +216,34 @@ public final class Outbox implements AutoCloseable {
     }
 
     private OutboxRows open() throws SQLException {
-        OutboxRows rows = OutboxRows.open(database, table);
+        OutboxRows rows = OutboxRows.open(database, table, creation());
         verifiedUrls.add(database.autoCommit(
                 session -> String.valueOf(session.connection().getMetaData().getURL())));
         return rows;
+    }
+
+    /** Asks the store only if something is missing. The first start of a service must not depend on the store. */
+    private Creation creation() throws SQLException {
+        boolean isComplete = database.transaction(session -> {
+            TableName name = table.tableRef().resolve(session);
+            return OwnTables.exists(session, name)
+                    && Bookmark.findIfCreated(session, table.name(), name).isPresent();
+        });
+        if (db != null && !isComplete) {
+            try {
+                return OutboxWorker.creation(db.withDeadline(STORE_WAIT), table);
+            } catch (KvException e) {
+                if (openFailure instanceof SyncException known && known.isNameTaken()) {
+                    throw known;
+                }
+                LOG.log(
+                        Level.WARNING,
+                        "outbox {0} creates its tables without knowing whether it has had them: {1}",
+                        table.name(),
+                        e.getMessage());
+            }
+        }
+        return Creation.of(table.createsTables());
     }
 
     /**

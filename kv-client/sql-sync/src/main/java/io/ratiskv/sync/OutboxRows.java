@@ -58,11 +58,11 @@ final class OutboxRows implements RelaySource<OutboxRows.Row> {
         this.bookmark = bookmark;
     }
 
-    /** Finds the table, and creates it and the bookmark if necessary. Does not call the store. */
-    static OutboxRows open(Database database, OutboxTable outbox) throws SQLException {
+    /** Finds the table, and creates it and the bookmark if necessary and allowed. Does not call the store. */
+    static OutboxRows open(Database database, OutboxTable outbox, Creation creation) throws SQLException {
         Dialect dialect = database.autoCommit(Session::dialect);
         RelayTable table = new RelayTable(database.autoCommit(outbox.tableRef()::resolve));
-        OwnTables.ensure(database, table.name(), outbox.createsTables(), createTable(dialect, table));
+        OwnTables.ensure(database, table.name(), creation, createTable(dialect, table));
         TableInfo found = database.transaction(
                 new TableRef(table.name().schema(), table.name().name())::describe);
         for (String column :
@@ -76,7 +76,7 @@ final class OutboxRows implements RelaySource<OutboxRows.Row> {
                 database,
                 dialect,
                 table,
-                Bookmark.open(database, outbox.name(), table.name(), outbox.createsTables()),
+                Bookmark.open(database, outbox.name(), table.name(), creation),
                 database.autoCommit(dialect::databaseName));
     }
 
@@ -107,10 +107,7 @@ final class OutboxRows implements RelaySource<OutboxRows.Row> {
                 || !OwnTables.exists(session, table.name().sibling(Bookmark.TABLE))) {
             return false;
         }
-        return session.number(
-                        "SELECT COUNT(" + bookmark.subquery(session, "revision") + ")",
-                        bookmark.parameters().toArray())
-                > 0;
+        return bookmark.isIn(session);
     }
 
     void insert(Connection connection, Message message, int timeoutSeconds) throws SQLException {

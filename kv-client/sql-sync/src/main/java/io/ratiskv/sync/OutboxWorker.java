@@ -1,6 +1,9 @@
 package io.ratiskv.sync;
 
+import io.ratiskv.client.Kv;
 import io.ratiskv.client.KvClient;
+import io.ratiskv.client.Put;
+import io.ratiskv.client.Txn;
 import io.ratiskv.sync.sql.Database;
 import io.ratiskv.sync.sql.TableName;
 import java.sql.SQLException;
@@ -26,7 +29,12 @@ final class OutboxWorker implements Worker {
     @Override
     public Pause step() throws SQLException {
         if (relay == null) {
-            OutboxRows rows = OutboxRows.open(database, outbox);
+            Creation creation = creation(db, outbox);
+            OutboxRows rows = OutboxRows.open(database, outbox, creation);
+            if (!creation.isKnown()) {
+                // There is no receipt until the first message.
+                Store.commit(db, Txn.of(Put.of(Names.tablesKey(outbox.name()), "")));
+            }
             relay = new Relay<>(
                     new Relay.Parts(database, rows.bookmark(), rows.table(), chain(rows), ""), rows, memory);
             reconciliation.expire();
@@ -41,6 +49,15 @@ final class OutboxWorker implements Worker {
                     + " name and table");
         }
         return relay.pauseAfter(outcome, System.nanoTime() - start);
+    }
+
+    static Creation creation(Kv db, OutboxTable outbox) {
+        return Creation.unlessKnown(
+                db,
+                outbox.createsTables(),
+                Remedies.TAKE_OVER,
+                Names.receiptKey(outbox.name()),
+                Names.tablesKey(outbox.name()));
     }
 
     private ReceiptChain chain(OutboxRows rows) {
@@ -79,15 +96,19 @@ final class OutboxWorker implements Worker {
         TableName table = database.autoCommit(outbox.tableRef()::resolve);
         checks.ownTable(table, outbox.createsTables(), "created_us", RelayTable.PRIVILEGES);
         checks.bookmark(outbox.name(), table, outbox.createsTables());
+        if (checks.problems().isEmpty()) {
+            Bookmark.requireIfKnown(database, outbox.name(), table, creation(db, outbox));
+        }
     }
 
     long resume(boolean discards) throws SQLException {
-        return chain(OutboxRows.open(database, outbox)).resume(false, discards);
+        Creation creation = discards ? creation(db, outbox) : Creation.of(outbox.createsTables());
+        return chain(OutboxRows.open(database, outbox, creation)).resume(false, discards);
     }
 
     /** Returns whether the row existed. */
     boolean discard(long id) throws SQLException {
-        RelayTable table = OutboxRows.open(database, outbox).table();
+        RelayTable table = OutboxRows.open(database, outbox, creation(db, outbox)).table();
         return database.transaction(session -> table.delete(session, table.ids(session, "WHERE id = ?", id))) > 0;
     }
 

@@ -29,6 +29,9 @@ final class PublishedStatus {
 
     private static final int PAGE_KEYS_MAX = 500;
 
+    /** Each of this many processes has a report among as many of the latest. */
+    private static final int REPORTS_MAX = 200;
+
     private static final System.Logger LOG = System.getLogger("io.ratiskv.sync");
 
     private PublishedStatus() {}
@@ -61,6 +64,24 @@ final class PublishedStatus {
 
     static Optional<JobStatus> read(Kv db, String job) {
         return db.get(Names.statusKey(job)).flatMap(entry -> parse(job, entry.value(), readDifferences(db, job)));
+    }
+
+    /** Returns whether one of the recent reports lacks the field that release 0.4 has added. */
+    static boolean isRunByRelease03(Kv db, String job) {
+        Optional<KeyValue> entry = db.get(Names.statusKey(job));
+        for (int i = 0; i < REPORTS_MAX && entry.isPresent(); i++) {
+            Bytes report = entry.get().value();
+            if (parse(job, report, OptionalLong.empty())
+                    .filter(status -> status.state() != JobStatus.State.STOPPED)
+                    .isEmpty()) {
+                return false;
+            }
+            if (!Json.parseObject(report).containsKey("notes")) {
+                return true;
+            }
+            entry = Store.previous(db, entry.get());
+        }
+        return false;
     }
 
     static List<JobStatus> readAll(Kv db) {

@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param isRestart whether the chain was broken, and starts again with this receipt
  * @param discardedMicros the time up to which an operator has discarded the rows, which a second restore would bring
  *     back; 0 for none
+ * @param watch {@link RestoreWatch#NONE} for a capture
  */
 record Receipt(
         String identity,
@@ -30,7 +31,8 @@ record Receipt(
         List<RowId> rows,
         List<RowId> witness,
         boolean isRestart,
-        long discardedMicros) {
+        long discardedMicros,
+        RestoreWatch watch) {
 
     Bytes encode() {
         Map<String, Object> fields = new LinkedHashMap<>();
@@ -42,6 +44,9 @@ record Receipt(
         fields.put("witness", encode(witness));
         fields.put("restart", isRestart);
         fields.put("discarded_us", discardedMicros);
+        if (!watch.equals(RestoreWatch.NONE)) {
+            fields.put("watch", watch.encode());
+        }
         return Json.write(fields);
     }
 
@@ -60,7 +65,10 @@ record Receipt(
                     decodeIds(fields.get("rows")),
                     decodeIds(fields.get("witness")),
                     Boolean.TRUE.equals(fields.get("restart")),
-                    Json.integer(fields.get("discarded_us")));
+                    Json.integer(fields.get("discarded_us")),
+                    fields.containsKey("watch")
+                            ? RestoreWatch.decode(Json.object(fields.get("watch")))
+                            : RestoreWatch.NONE);
         } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
             throw new SyncException(
                     "key " + entry.keyText() + " is not a receipt (" + e.getMessage()

@@ -1,13 +1,11 @@
 package io.ratiskv.sync;
 
 import io.ratiskv.client.Bytes;
-import io.ratiskv.client.CompactedException;
 import io.ratiskv.client.Compare;
 import io.ratiskv.client.KeyValue;
 import io.ratiskv.client.KvClient;
 import io.ratiskv.client.Op;
 import io.ratiskv.client.Put;
-import io.ratiskv.client.Range;
 import io.ratiskv.client.Txn;
 import io.ratiskv.client.TxnResult;
 import io.ratiskv.sync.sql.Database;
@@ -17,11 +15,12 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps a job's bookmark in the database in step with its receipts in the store. After a crash, the bookmark is one
  * receipt behind. After a failover or restore of the database it can be several behind, and after a restore of the store
- * it is ahead. Every method is safe to call from any number of processes at once.
+ * it is ahead. Every method is safe to call from any number of processes at once; one thread uses an instance.
  */
 final class ReceiptChain {
     /** After a rewind, each database transaction but the last deletes at least this many rows. */
@@ -42,6 +41,12 @@ final class ReceiptChain {
     private final Bookmark bookmark;
     private final RelayTable table;
     private final String key;
+    private final RestoredRows restored;
+
+    /** Saves reading the latest receipt in each round, while no other process relays. */
+    private @Nullable Receipt appended;
+
+    private long appendedRevision;
 
     /** @param prefix see {@link Receipt#prefix} */
     ReceiptChain(KvClient db, Database database, String job, String prefix, Bookmark bookmark, RelayTable table) {
@@ -52,10 +57,41 @@ final class ReceiptChain {
         this.bookmark = bookmark;
         this.table = table;
         this.key = Names.receiptKey(job);
+        this.restored = new RestoredRows(db, database, table);
     }
 
-    Receipt receipt(long previous, long timeMicros, List<RowId> rows, List<RowId> witness) {
-        return new Receipt(bookmark.identity(), prefix, previous, timeMicros, rows, witness, false, 0);
+    Receipt receipt(long previous, long timeMicros, List<RowId> rows, List<RowId> witness, RestoreWatch watch) {
+        return new Receipt(bookmark.identity(), prefix, previous, timeMicros, rows, witness, false, 0, watch);
+    }
+
+    /**
+     * Makes sure that a restore has not brought back these rows of an outbox after they were sent.
+     *
+     * @param state the bookmark, read before the rows
+     * @return the watch for their receipt; empty if they must be read again
+     * @throws SyncException if an operator must decide
+     */
+    Optional<RestoreWatch> admit(Bookmark.State state, List<RowId> rows) throws SQLException {
+        Receipt known = appended;
+        if (known != null && appendedRevision == state.revision()) {
+            Optional<RestoreWatch> admitted = restored.admit(restored.after(known, state.rewinds()), rows);
+            if (admitted.isPresent()) {
+                return admitted;
+            }
+        }
+        Optional<KeyValue> latest = db.get(key);
+        if (latest.map(KeyValue::modRevision).orElse(0L) != state.revision()) {
+            reconcile(false);
+            return Optional.empty();
+        }
+        if (latest.isEmpty()) {
+            return Optional.of(restored.observe(state.rewinds()));
+        }
+        RestoreWatch watch = restored.after(Receipt.decode(latest.get()), state.rewinds());
+        if (restored.admit(watch, rows).isEmpty()) {
+            restored.clear(latest.get(), watch, rows);
+        }
+        return restored.admit(watch, rows);
     }
 
     /** Commits the operations with the receipt, if the latest receipt has the given revision, and completes it. */
@@ -69,6 +105,8 @@ final class ReceiptChain {
         TxnResult result =
                 Store.commit(db, new Txn(List.of(Compare.modRevision(key).equalTo(latestRevision)), all, List.of()));
         if (result.succeeded()) {
+            appended = receipt;
+            appendedRevision = result.revision();
             complete(receipt, result.revision());
         }
         return result.succeeded();
@@ -116,26 +154,23 @@ final class ReceiptChain {
             complete(receipt, latestRevision);
         } else if (receipt == null || state.revision() > latestRevision) {
             // If other processes have merely continued in the meantime, the comparison fails.
-            if (restart(latestRevision, state, 0)) {
+            if (restart(latestRevision, state, 0, 0)) {
                 LOG.log(
                         Level.WARNING,
                         "job {0}: the store is older than the database, as after a restore of the store. What was"
                                 + " relayed after its backup is lost there; a capture repairs its keys",
                         job);
             }
-        } else if (deleteRelayedRows(state.revision(), receipt, latestRevision)) {
+        } else if (deleteRelayedRows(state.revision(), latest.orElseThrow())) {
             if (database.transaction(session -> skipTo(session, state.revision(), latestRevision))) {
                 warnOfLostCommits();
             }
         } else if (mayRepeat || rowsUpTo(receipt.timeMicros(), 1).isEmpty()) {
-            if (restart(latestRevision, state, 0)) {
+            if (restart(latestRevision, state, 0, receipt.timeMicros())) {
                 warnOfLostCommits();
             }
         } else {
-            throw new SyncException("the database has returned to an earlier state, and the store no longer has the"
-                    + " receipts since then, so rows of " + table.name() + " may already have been sent; run"
-                    + " 'kvctl sync resume' with --send or --discard. If a copy of the database has used this cluster"
-                    + " instead, stop its relay and use --send");
+            throw RestoredRows.inDoubt("the database has returned to an earlier state", table);
         }
     }
 
@@ -148,8 +183,8 @@ final class ReceiptChain {
     }
 
     static String otherDatabase(String job) {
-        return "the name " + job + " belongs to a job of another database; choose another name, or run"
-                + " 'kvctl sync resume' with --send if this database replaces that one";
+        return "the name " + job + " belongs to a job of another database; choose another name. If this database"
+                + " replaces that one, " + Remedies.TAKE_OVER;
     }
 
     private void requireOwn(Receipt receipt) {
@@ -169,15 +204,17 @@ final class ReceiptChain {
      *
      * @return false if the chain ends before it reaches the bookmark
      */
-    private boolean deleteRelayedRows(long bookmarkRevision, Receipt latest, long latestRevision) throws SQLException {
+    private boolean deleteRelayedRows(long bookmarkRevision, KeyValue latest) throws SQLException {
         List<RowId> rows = new ArrayList<>();
-        Receipt receipt = latest;
-        long revision = latestRevision;
+        KeyValue entry = latest;
         while (true) {
+            Receipt receipt = Receipt.decode(entry);
             rows.addAll(receipt.rows());
             discardUpTo(receipt.discardedMicros());
             boolean isComplete = receipt.previous() == bookmarkRevision;
-            Optional<KeyValue> earlier = isComplete ? Optional.empty() : before(revision, receipt.previous());
+            Optional<KeyValue> earlier = isComplete
+                    ? Optional.empty()
+                    : Store.previous(db, entry).filter(previous -> previous.modRevision() == receipt.previous());
             if (earlier.isEmpty() || rows.size() >= DELETE_ROWS_MIN) {
                 database.update(session -> table.delete(session, rows));
                 rows.clear();
@@ -185,21 +222,7 @@ final class ReceiptChain {
             if (earlier.isEmpty()) {
                 return isComplete;
             }
-            receipt = Receipt.decode(earlier.get());
-            revision = earlier.get().modRevision();
-        }
-    }
-
-    private Optional<KeyValue> before(long revision, long expectedRevision) {
-        if (expectedRevision <= 0) {
-            return Optional.empty();
-        }
-        try {
-            return db.range(Range.key(key).atRevision(revision - 1)).entries().stream()
-                    .filter(entry -> entry.modRevision() == expectedRevision)
-                    .findFirst();
-        } catch (CompactedException e) {
-            return Optional.empty();
+            entry = earlier.get();
         }
     }
 
@@ -221,7 +244,13 @@ final class ReceiptChain {
         return discarded;
     }
 
-    private boolean restart(long latestRevision, Bookmark.State state, long discardedMicros) throws SQLException {
+    /** @param doubtMicros rows of an outbox up to this time are in doubt if a restore has yet to load them */
+    private boolean restart(long latestRevision, Bookmark.State state, long discardedMicros, long doubtMicros)
+            throws SQLException {
+        // Completing the receipt counts a rewind.
+        RestoreWatch watch = prefix.isEmpty()
+                ? restored.observe(state.rewinds() + 1).until(doubtMicros, 0)
+                : RestoreWatch.NONE;
         return append(
                 latestRevision,
                 new Receipt(
@@ -232,7 +261,8 @@ final class ReceiptChain {
                         List.of(),
                         List.of(),
                         true,
-                        discardedMicros),
+                        discardedMicros,
+                        watch),
                 List.of());
     }
 
@@ -243,7 +273,7 @@ final class ReceiptChain {
      */
     long resume(boolean mayRepeat, boolean discardsRowsInDoubt) throws SQLException {
         try {
-            reconcile(mayRepeat);
+            requireNoDecision(mayRepeat);
             return 0;
         } catch (SyncException undecided) {
             KeyValue latest = db.get(key).orElseThrow(() -> undecided);
@@ -252,13 +282,28 @@ final class ReceiptChain {
                 // The receipt says nothing about the rows of this database.
                 throw undecided;
             }
-            long discardedMicros = discardsRowsInDoubt ? receipt.timeMicros() : 0;
+            Bookmark.State state = database.autoCommit(bookmark::read);
+            long discardedMicros = 0;
+            if (discardsRowsInDoubt) {
+                discardedMicros = state.revision() == latest.modRevision()
+                        ? restored.after(receipt, state.rewinds()).untilMicros()
+                        : receipt.timeMicros();
+            }
             long discarded = discardUpTo(discardedMicros);
-            if (!restart(latest.modRevision(), database.autoCommit(bookmark::read), discardedMicros)) {
+            if (!restart(latest.modRevision(), state, discardedMicros, discardedMicros)) {
                 // A running relay has found no rows in doubt any more, or the other database's relay still runs.
-                reconcile(mayRepeat);
+                requireNoDecision(mayRepeat);
             }
             return discarded;
+        }
+    }
+
+    private void requireNoDecision(boolean mayRepeat) throws SQLException {
+        reconcile(mayRepeat);
+        Bookmark.State state = database.autoCommit(bookmark::read);
+        Optional<KeyValue> latest = db.get(key).filter(entry -> entry.modRevision() == state.revision());
+        if (!mayRepeat && latest.isPresent()) {
+            restored.clear(latest.get(), restored.after(Receipt.decode(latest.get()), state.rewinds()), List.of());
         }
     }
 
@@ -267,7 +312,7 @@ final class ReceiptChain {
         if (db.get(key).isEmpty()) {
             Bookmark.State state = database.autoCommit(bookmark::read);
             if (state.revision() == 0) {
-                append(0, receipt(0, state.nowMicros(), List.of(), List.of()), List.of());
+                append(0, receipt(0, state.nowMicros(), List.of(), List.of(), RestoreWatch.NONE), List.of());
             }
         }
     }

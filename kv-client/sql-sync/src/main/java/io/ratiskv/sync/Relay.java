@@ -11,7 +11,6 @@ import io.ratiskv.sync.sql.Database;
 import io.ratiskv.sync.sql.Session;
 import java.lang.System.Logger.Level;
 import java.sql.SQLException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
@@ -24,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * steps:
  *
  * <ol>
- *   <li>One SELECT, without locks, reads the bookmark and the rows with the lowest ids.
+ *   <li>The relay reads the bookmark, and then, without locks, the rows with the lowest ids.
  *   <li>One commit of the store applies their operations and writes a {@link Receipt}, if the latest receipt still has
  *       the revision in the bookmark.
  *   <li>One database transaction moves the bookmark to the new receipt and deletes exactly its rows.
@@ -72,7 +71,7 @@ final class Relay<R> {
         MORE,
         /** Another process was faster. */
         CONTENDED,
-        /** The bookmark has another definition than this relay. */
+        /** The bookmark has another definition than this relay, or the captured table has been replaced. */
         REDEFINED
     }
 
@@ -90,14 +89,17 @@ final class Relay<R> {
         }
     }
 
-    private record Read<R>(
-            long revision, @Nullable String definition, long nowMicros, boolean isDirty, RelaySource.Queued<R> row) {}
+    private record Row<R>(long nowMicros, boolean isDirty, RelaySource.Queued<R> queued) {}
+
+    /** @param rows at least one */
+    private record Read<R>(Bookmark.State bookmark, List<Row<R>> rows) {}
 
     private final Parts parts;
     private final RelaySource<R> source;
     private final Memory memory;
     private final Holds holds;
     private int lastRows;
+    private boolean isIdle;
 
     /** Lower while the rows are large, because InnoDB reads a whole body to determine its length. */
     private int rowsMax = FIRST_ROWS_MAX;
@@ -187,24 +189,33 @@ final class Relay<R> {
     }
 
     private Outcome round(Holds.@Nullable Lane lane) throws SQLException {
-        List<Read<R>> read = read(lane);
-        if (read.isEmpty()) {
+        Read<R> read = read(lane).orElse(null);
+        if (lane == null) {
+            isIdle = read == null;
+        }
+        if (read == null) {
             if (lane != null) {
                 holds.release(lane);
             }
             return Outcome.IDLE;
         }
-        Read<R> first = read.get(0);
-        if (first.definition() == null) {
-            throw parts.bookmark().replaced();
-        }
-        if (!first.definition().equals(parts.definition())) {
+        if (!read.bookmark().definition().equals(parts.definition())) {
             return Outcome.REDEFINED;
         }
-        List<RelaySource.Queued<R>> rows = read.stream().map(Read::row).toList();
-        RelaySource.Batch batch = source.load(rows, first.nowMicros());
-        if (batch.items().isEmpty()) {
+        List<RelaySource.Queued<R>> rows = read.rows().stream().map(Row::queued).toList();
+        Optional<RestoreWatch> admitted = source.isIdempotent()
+                ? Optional.of(RestoreWatch.NONE)
+                : parts.chain()
+                        .admit(
+                                read.bookmark(),
+                                rows.stream().map(RelaySource.Queued::id).toList());
+        if (admitted.isEmpty()) {
             return Outcome.CONTENDED;
+        }
+        RestoreWatch watch = admitted.get();
+        RelaySource.Batch batch = source.load(rows, read.rows().get(0).nowMicros());
+        if (batch.items().isEmpty()) {
+            return batch.isRedefined() ? Outcome.REDEFINED : Outcome.CONTENDED;
         }
         if (!batch.items().get(0).defect().isEmpty()) {
             return hold(lane, rows.get(0), null, batch.items().get(0).defect());
@@ -220,7 +231,7 @@ final class Relay<R> {
                 List<Op> operations = batch.items().subList(0, size).stream()
                         .flatMap(item -> item.operations().stream())
                         .toList();
-                if (!commit(first, rows.subList(0, size), batch, operations)) {
+                if (!commit(read, watch, rows.subList(0, size), batch, operations)) {
                     return Outcome.CONTENDED;
                 }
                 break;
@@ -233,7 +244,7 @@ final class Relay<R> {
                     size /= 2;
                 } else if (!(e instanceof DuplicateMessageException)) {
                     return hold(lane, rows.get(0), e, Remedies.explain(e));
-                } else if (commit(first, rows.subList(0, 1), batch, List.of())) {
+                } else if (commit(read, watch, rows.subList(0, 1), batch, List.of())) {
                     memory.duplicates().incrementAndGet();
                     LOG.log(
                             Level.INFO,
@@ -253,32 +264,36 @@ final class Relay<R> {
         return lane != null || size < rows.size() || isFull ? Outcome.MORE : Outcome.DRAINED;
     }
 
-    private List<Read<R>> read(Holds.@Nullable Lane lane) throws SQLException {
+    /**
+     * Each statement reads one table. Otherwise it could hold the lock on one while it waits for the other, and deadlock
+     * with a restore. Without a transaction, an idle relay costs the database one statement for each step.
+     */
+    private Optional<Read<R>> read(Holds.@Nullable Lane lane) throws SQLException {
         Holds.Filter filter = holds.filter(lane);
+        Object[] parameters = filter.parameters().toArray();
         int limit = lane != null && holds.isRejected(lane) ? 1 : rowsMax;
-        Database.Work<List<Read<R>>> query = session -> {
-            Bookmark bookmark = parts.bookmark();
-            List<Object> parameters = new ArrayList<>(bookmark.parameters());
-            parameters.addAll(bookmark.parameters());
-            parameters.addAll(filter.parameters());
-            return session.list(
-                    "SELECT " + bookmark.subquery(session, "revision") + ", " + bookmark.subquery(session, "definition")
-                            + ", " + session.dialect().nowMicros() + ", "
-                            + session.dialect().readsUncommitted()
-                            + ", id, created_us, " + source.columns() + " FROM "
-                            + session.name(parts.table().name())
-                            + " WHERE " + filter.condition() + " ORDER BY id LIMIT " + limit,
-                    row -> new Read<>(
+        Database.Work<Optional<Read<R>>> query = session -> {
+            String from =
+                    " FROM " + session.name(parts.table().name()) + " WHERE " + filter.condition() + " ORDER BY id";
+            if (lane == null && isIdle && !session.any("SELECT 1" + from + " LIMIT 1", parameters)) {
+                return Optional.empty();
+            }
+            Bookmark.State state = parts.bookmark().read(session);
+            List<Row<R>> rows = session.list(
+                    "SELECT " + session.dialect().nowMicros() + ", "
+                            + session.dialect().readsUncommitted() + ", id, created_us, " + source.columns() + from
+                            + " LIMIT " + limit,
+                    row -> new Row<>(
                             row.getLong(1),
-                            row.getString(2),
-                            row.getLong(3),
-                            row.getBoolean(4),
-                            new RelaySource.Queued<>(new RowId(row.getLong(5), row.getLong(6)), source.read(row, 7))),
-                    parameters.toArray());
+                            row.getBoolean(2),
+                            new RelaySource.Queued<>(new RowId(row.getLong(3), row.getLong(4)), source.read(row, 5))),
+                    parameters);
+            return rows.isEmpty() ? Optional.empty() : Optional.of(new Read<>(state, rows));
         };
-        // Without a transaction, an idle relay costs the database one statement for each step.
-        List<Read<R>> rows = parts.database().autoCommit(query);
-        return !rows.isEmpty() && rows.get(0).isDirty() ? parts.database().transaction(query) : rows;
+        Optional<Read<R>> read = parts.database().autoCommit(query);
+        return read.isPresent() && read.get().rows().get(0).isDirty()
+                ? parts.database().transaction(query)
+                : read;
     }
 
     /** Returns the number of leading items that fit into one commit, at least 1. */
@@ -299,13 +314,23 @@ final class Relay<R> {
         return items.size();
     }
 
-    private boolean commit(Read<R> read, List<RelaySource.Queued<R>> rows, RelaySource.Batch batch, List<Op> operations)
+    private boolean commit(
+            Read<R> read,
+            RestoreWatch watch,
+            List<RelaySource.Queued<R>> rows,
+            RelaySource.Batch batch,
+            List<Op> operations)
             throws SQLException {
         List<RowId> ids = rows.stream().map(RelaySource.Queued::id).toList();
         List<RowId> witness =
                 batch.latest().stream().filter(id -> !ids.contains(id)).toList();
         ReceiptChain chain = parts.chain();
-        if (chain.append(read.revision(), chain.receipt(read.revision(), read.nowMicros(), ids, witness), operations)) {
+        long revision = read.bookmark().revision();
+        // MySQL's time is that of the statement's start, which can precede a row that the statement sees.
+        long micros = ids.stream()
+                .mapToLong(RowId::createdMicros)
+                .reduce(read.rows().get(0).nowMicros(), Math::max);
+        if (chain.append(revision, chain.receipt(revision, micros, ids, witness, watch), operations)) {
             return true;
         }
         reconcile();

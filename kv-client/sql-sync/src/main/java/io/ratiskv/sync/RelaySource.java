@@ -34,8 +34,15 @@ interface RelaySource<R> {
     /**
      * @param items one for each of the first rows; none if the rows have changed since they were read
      * @param latest see {@link Receipt#witness}
+     * @param isRedefined whether there are no items because the job must read its table's definition again
      */
-    record Batch(List<Item> items, List<RowId> latest) {}
+    record Batch(List<Item> items, List<RowId> latest, boolean isRedefined) {
+        static final Batch REDEFINED = new Batch(List.of(), List.of(), true);
+
+        Batch(List<Item> items, List<RowId> latest) {
+            this(items, latest, false);
+        }
+    }
 
     /** Returns the select list that {@link #read} expects. */
     String columns();

@@ -5,8 +5,12 @@ import io.ratiskv.client.PermissionDeniedException;
 import io.ratiskv.client.QueueFullException;
 import io.ratiskv.client.QueueNotFoundException;
 
-/** Adds the operator's remedy to the store's reason for rejecting a row. */
+/** The operator's remedies for a relay that cannot continue. */
 final class Remedies {
+    /** How an outbox or capture continues in a database that the store does not know. */
+    static final String TAKE_OVER = "run 'kvctl sync resume' with --send, but not during a restore: an outbox then sends"
+            + " every row of its table, which duplicates the messages that were sent before";
+
     private Remedies() {}
 
     static String explain(KvException rejection) {

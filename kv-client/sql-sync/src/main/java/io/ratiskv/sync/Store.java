@@ -1,6 +1,7 @@
 package io.ratiskv.sync;
 
 import io.ratiskv.client.Bytes;
+import io.ratiskv.client.CompactedException;
 import io.ratiskv.client.KeyValue;
 import io.ratiskv.client.Kv;
 import io.ratiskv.client.KvClient;
@@ -13,6 +14,7 @@ import io.ratiskv.client.TxnResult;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** The calls to the store that several kinds of jobs make. */
@@ -44,6 +46,19 @@ final class Store {
     /** Returns the current revision, with a read that a user who is limited to the prefix may make. */
     static long revision(Kv db, String prefix) {
         return db.range(Range.key(prefix).withKeysOnly()).revision();
+    }
+
+    /** Returns the version of a key before this one; empty if there is none, or it has been compacted. */
+    static Optional<KeyValue> previous(Kv db, KeyValue entry) {
+        if (entry.version() == 1) {
+            return Optional.empty();
+        }
+        try {
+            return db.range(Range.key(entry.key()).atRevision(entry.modRevision() - 1)).entries().stream()
+                    .findFirst();
+        } catch (CompactedException e) {
+            return Optional.empty();
+        }
     }
 
     /** Reads the keys at a revision, or at the latest if it is 0. At most one response is in memory at a time. */

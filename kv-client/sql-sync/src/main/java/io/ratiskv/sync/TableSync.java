@@ -121,6 +121,18 @@ public final class TableSync implements AutoCloseable {
     }
 
     /**
+     * Returns the statements to run before a migration that renames, drops or retypes a column of a captured table's
+     * primary key, so that the application's writes keep working. They are needed on MySQL and MariaDB, and for the
+     * triggers of release 0.3; otherwise the list is empty. After the migration, the capture replaces its triggers if it
+     * may, or an administrator runs {@link #ddl}. Does not call the store.
+     */
+    public static List<String> ddlBeforeMigration(Job job) throws SQLException {
+        return job instanceof Capture capture
+                ? List.copyOf(OwnThread.call(job, () -> CaptureWorker.ddlBeforeMigration(capture)))
+                : List.of();
+    }
+
+    /**
      * Returns what keeps the job from running, each problem with its remedy. If the setup has none, returns why a
      * running process has last reported the job as blocked or holding rows. Changes nothing.
      */
@@ -251,8 +263,9 @@ public final class TableSync implements AutoCloseable {
 
     /**
      * Lets an outbox or capture continue that has stopped for an operator's decision: its database was restored beyond
-     * the store's history or replaces another one, its prefix has changed or was not empty, or a captured column is
-     * gone. Otherwise this does nothing. A capture has no rows in doubt; it replaces the keys under its prefix. If a
+     * the store's history or replaces another one, its prefix has changed or was not empty, or its tables, triggers or
+     * a captured column are gone. Otherwise this does nothing. <b>Do not call this during a restore.</b>
+     * A capture has no rows in doubt; it replaces the keys under its prefix. If a
      * column is gone and another decision is due as well, the first call throws {@link SyncException} with its name.
      *
      * @return the number of discarded rows
@@ -278,8 +291,8 @@ public final class TableSync implements AutoCloseable {
 
     /**
      * Records that a row has been inserted, updated or deleted, for a capture {@linkplain Capture#triggers without
-     * triggers}. Call this in the transaction that changes the row, with both keys if the primary key changes. It is one
-     * INSERT, and does not call the store. The capture's tables must exist.
+     * triggers}. Call this in the transaction that changes the row, with both keys if the primary key changes. It inserts
+     * one row, keeps the session's last generated id, and does not call the store. The capture's tables must exist.
      *
      * @param key the values of the primary key's columns, in order and exactly as the row has them: numbers, strings,
      *     UUIDs, byte arrays or {@code java.time} values

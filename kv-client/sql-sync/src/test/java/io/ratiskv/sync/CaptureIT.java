@@ -86,8 +86,9 @@ final class CaptureIT {
         assertThat(tables.stored()).containsEntry("3", "{'n':null}");
     }
 
-    @OnEachServer
-    void a_renamed_key_column_fails_writes_until_the_triggers_are_created_again(Engine engine) throws Exception {
+    @ParameterizedTest
+    @EnumSource(names = {"MARIADB", "MYSQL"})
+    void on_mysql_a_renamed_key_column_fails_writes_until_the_triggers_are_created_again(Engine engine) throws Exception {
         SyncedTables tables = SyncedTables.on(fixture, engine, ITEMS);
         SteppedJob capture = tables.stepped(tables.capture()).drain();
 

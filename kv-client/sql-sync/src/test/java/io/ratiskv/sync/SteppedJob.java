@@ -19,7 +19,8 @@ final class SteppedJob implements AutoCloseable {
     }
 
     static SteppedJob of(SyncFixture fixture, Capture capture) {
-        return fixture.closeLater(new SteppedJob(new CaptureWorker(fixture.db(), capture)));
+        ContinuousComparison never = new ContinuousComparison(fixture.db(), capture.name(), () -> 0);
+        return of(fixture, new CaptureWorker(fixture.db(), capture, never));
     }
 
     static SteppedJob of(SyncFixture fixture, Follow follow) {
@@ -32,6 +33,10 @@ final class SteppedJob implements AutoCloseable {
                 follow.settings().queue.isEmpty()
                         ? new PrefixFollower(fixture.db(), follow, quietPeriod, nanoTime)
                         : new QueueFollower(fixture.db(), follow, quietPeriod, nanoTime)));
+    }
+
+    static SteppedJob of(SyncFixture fixture, Worker worker) {
+        return fixture.closeLater(new SteppedJob(worker));
     }
 
     Worker.Pause step() throws SQLException, InterruptedException {

@@ -66,7 +66,7 @@ public final class SyncMeters {
         gauge("rewinds", "How often the database or the store has lost commits", JobStatus::rewinds);
         gauge(
                 "differences",
-                "Differences that the latest verification found; NaN if none has run",
+                "Differences that a verification found or the continuous comparison corrected; NaN at first",
                 now -> now.differences().isPresent()
                         ? (double) now.differences().getAsLong()
                         : Double.NaN);

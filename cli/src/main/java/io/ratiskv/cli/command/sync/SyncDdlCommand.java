@@ -34,7 +34,8 @@ import picocli.CommandLine.Parameters;
         footerHeading = "%nExamples:%n",
         footer = {
             "  kvctl sync ddl sync.yaml --database billing | psql -v ON_ERROR_STOP=1 billing",
-            "  kvctl sync ddl sync.yaml customers > V7__capture_customers.sql"
+            "  kvctl sync ddl sync.yaml customers > V7__capture_customers.sql",
+            "  kvctl sync ddl sync.yaml customers --before-migration > V8__rename_customer_id.sql"
         })
 final class SyncDdlCommand implements Callable<Integer> {
     private final Session session;
@@ -47,6 +48,12 @@ final class SyncDdlCommand implements Callable<Integer> {
 
     @Option(names = "--database", paramLabel = "NAME", description = "Only the jobs of this database of the file.")
     private @Nullable String database;
+
+    @Option(
+            names = "--before-migration",
+            description = "Prints instead what must precede a migration that renames, drops or retypes a column of a"
+                    + " captured table's primary key, so that writes keep working.")
+    private boolean beforeMigration;
 
     /** The statements of one database. Its jobs share some, which appear once. */
     private record Script(DatabasePool database, List<String> jobs, List<String> failedJobs, Set<String> statements) {
@@ -70,7 +77,8 @@ final class SyncDdlCommand implements Callable<Integer> {
         try (SelectedJobs jobs = new SelectedJobs(session, selected, true)) {
             code = jobs.forEach(job -> {
                 Script script = scripts.computeIfAbsent(job.database(), Script::new);
-                script.statements.addAll(TableSync.ddl(job.job()));
+                script.statements.addAll(
+                        beforeMigration ? TableSync.ddlBeforeMigration(job.job()) : TableSync.ddl(job.job()));
                 script.failedJobs.remove(job.name());
                 script.jobs.add(job.name());
                 return ExitCode.OK;

@@ -5,6 +5,7 @@ import java.sql.SQLException;
 import java.sql.SQLTransientException;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import javax.sql.DataSource;
 
 /**
@@ -20,6 +21,9 @@ public final class Database {
 
     /** The application's statements queue behind a DDL statement that waits for a lock. */
     private static final int DDL_LOCK_TIMEOUT_SECONDS = 1;
+
+    /** PostgreSQL waits for a lock in several short attempts, each of which ends with this state. */
+    private static final String LOCK_NOT_AVAILABLE = "55P03";
 
     private static final int SNAPSHOT_ATTEMPTS_MAX = 3;
 
@@ -56,7 +60,10 @@ public final class Database {
         }
     }
 
-    /** Runs the work in one READ COMMITTED transaction, in UTC and strict mode. */
+    /**
+     * Runs the work in one READ COMMITTED transaction, in UTC and strict mode. The work can be rolled back and run again
+     * while it waits for a lock.
+     */
     public <T> T transaction(Work<T> work) throws SQLException {
         return transaction("READ COMMITTED", LOCK_TIMEOUT_SECONDS, work);
     }
@@ -114,6 +121,21 @@ public final class Database {
     }
 
     private <T> T transaction(String isolation, int lockTimeoutSeconds, Work<T> work) throws SQLException {
+        long start = System.nanoTime();
+        while (true) {
+            try {
+                return attempt(isolation, lockTimeoutSeconds, work);
+            } catch (SQLException e) {
+                if (!LOCK_NOT_AVAILABLE.equals(e.getSQLState())
+                        || System.nanoTime() - start > TimeUnit.SECONDS.toNanos(lockTimeoutSeconds)
+                        || Thread.currentThread().isInterrupted()) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    private <T> T attempt(String isolation, int lockTimeoutSeconds, Work<T> work) throws SQLException {
         return autoCommit(session -> {
             Connection connection = session.connection();
             connection.setAutoCommit(false);

@@ -143,6 +143,15 @@ public sealed interface Dialect permits PostgresDialect, MysqlDialect {
     /** Reads the state of the triggers that record the changed keys of {@code source} in {@code changes}. */
     Triggers triggers(Session session, String job, TableInfo source, TableName changes) throws SQLException;
 
+    /** Inserts a mark in the application's session, without changing the id that this has last generated. */
+    void markUnnoticed(Session session, TableName changes, String key) throws SQLException;
+
+    /** Returns a text that changes when a column takes the place of another, or a value of an enum is renamed. */
+    String layout(Session session, TableName table) throws SQLException;
+
+    /** Returns what tells apart the servers of a database whose tables have different {@link #incarnation}s. */
+    long serverId(Session session) throws SQLException;
+
     /** Returns the session's user as a GRANT statement names it. */
     String grantee(Session session) throws SQLException;
 

@@ -11,7 +11,6 @@ import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -35,7 +34,6 @@ final class MysqlDialect implements Dialect {
     private static final Pattern LIKE_ELEMENT = Pattern.compile("\\\\?.");
     private static final String OF_TABLE = " WHERE table_schema = ? AND table_name = ?";
     private static final String ALL = "*";
-    private static final int SIGNATURE_DIGITS = 8;
 
     private final String isolationVariable;
 
@@ -287,8 +285,8 @@ final class MysqlDialect implements Dialect {
     @Override
     public Incarnation incarnation(Session session, TableName table) throws SQLException {
         return session.first(
-                        "SELECT COALESCE(CAST(create_time AS CHAR), 'unknown') FROM information_schema.tables"
-                                + OF_TABLE,
+                        "SELECT COALESCE(CAST(FLOOR(UNIX_TIMESTAMP(create_time)) AS CHAR), 'unknown')"
+                                + " FROM information_schema.tables" + OF_TABLE,
                         row -> new Incarnation(row.getString(1), ""),
                         table.schema(),
                         table.name())
@@ -408,59 +406,33 @@ final class MysqlDialect implements Dialect {
                                 .collect(Collectors.joining(", ")));
     }
 
-    /**
-     * The name of a trigger contains a digest of its statement, because the server rewrites the statement that it
-     * stores. New triggers can therefore be created before the old ones are dropped.
-     */
     @Override
     public Triggers triggers(Session session, String job, TableInfo source, TableName changes) throws SQLException {
-        TableName table = source.name();
-        String oldKey = keyArray("OLD", source);
-        String newKey = keyArray("NEW", source);
-        String start = "kv_" + job + "_" + Digests.of(newKey.toLowerCase(Locale.ROOT), SIGNATURE_DIGITS) + "_";
-        Map<String, String> wanted = new LinkedHashMap<>();
-        String insert = " ON " + quote(table) + " FOR EACH ROW\n    INSERT INTO " + quote(changes);
-        wanted.put(start + "i", "INSERT" + insert + " (new_key) VALUES (" + newKey + ")");
-        wanted.put(start + "u", "UPDATE" + insert + " (old_key, new_key) VALUES (" + oldKey + ", " + newKey + ")");
-        wanted.put(start + "d", "DELETE" + insert + " (old_key) VALUES (" + oldKey + ")");
-
-        record Found(String name, boolean isOnTable, String created) {}
-        Pattern own = Pattern.compile(Pattern.quote("kv_" + job + "_") + "\\p{XDigit}{" + SIGNATURE_DIGITS + "}_[iud]");
-        List<Found> found = session
-                .list(
-                        "SELECT trigger_name, event_object_table = ?, CAST(created AS CHAR)"
-                                + " FROM information_schema.triggers WHERE event_object_schema = ? ORDER BY trigger_name",
-                        row -> new Found(row.getString(1), row.getBoolean(2), row.getString(3)),
-                        table.name(),
-                        table.schema())
-                .stream()
-                .filter(trigger -> own.matcher(trigger.name()).matches())
-                .toList();
-        List<String> statements = new ArrayList<>();
-        List<String> obsolete = new ArrayList<>();
-        List<Found> current = new ArrayList<>();
-        for (Found trigger : found) {
-            String drop = "DROP TRIGGER IF EXISTS " + quote(table.sibling(trigger.name()));
-            if (!wanted.containsKey(trigger.name())) {
-                obsolete.add(drop);
-            } else if (trigger.isOnTable()) {
-                current.add(trigger);
-            } else {
-                // An online schema change has renamed the old table, which keeps its triggers and their names.
-                statements.add(drop);
-            }
-        }
-        wanted.forEach((name, definition) ->
-                statements.add("CREATE TRIGGER IF NOT EXISTS " + quote(table.sibling(name)) + " AFTER " + definition));
-        statements.addAll(obsolete);
-        // An obsolete trigger can name a column that is gone, which fails every write.
-        return new Triggers(current.size() == wanted.size() && obsolete.isEmpty(), current.toString(), statements);
+        return new MysqlTriggers(this, job, source, changes).read(session);
     }
 
-    private String keyArray(String row, TableInfo source) {
-        return source.key().stream()
-                .map(column -> text(row, column))
-                .collect(Collectors.joining(", ", "JSON_ARRAY(", ")"));
+    @Override
+    public void markUnnoticed(Session session, TableName changes, String key) throws SQLException {
+        BigDecimal lastId =
+                new BigDecimal(session.strings("SELECT LAST_INSERT_ID()").get(0));
+        session.update("INSERT INTO " + quote(changes) + " (new_key) VALUES (?)", key);
+        session.execute("DO LAST_INSERT_ID(" + lastId.toPlainString() + ")");
+    }
+
+    /** A column has no id here, and its type includes the labels of an enum. */
+    @Override
+    public String layout(Session session, TableName table) throws SQLException {
+        return session.strings(
+                        "SELECT CONCAT_WS(' ', ordinal_position, column_name, column_type) FROM"
+                                + " information_schema.columns" + OF_TABLE + " ORDER BY ordinal_position",
+                        table.schema(),
+                        table.name())
+                .toString();
+    }
+
+    @Override
+    public long serverId(Session session) throws SQLException {
+        return session.number("SELECT @@server_id");
     }
 
     @Override

@@ -24,6 +24,12 @@ final class PostgresDialect implements Dialect {
     /** The size of the header that {@code atttypmod} includes. */
     private static final int TYPMOD_HEADER = 4;
 
+    /**
+     * Below the default {@code deadlock_timeout}, so that a job gives way to a migration or restore before the server
+     * ends that one. {@link Database} repeats the transaction.
+     */
+    private static final int LOCK_ATTEMPT_MILLIS = 800;
+
     private static final int BC_YEAR_MAX = 4_713;
     private static final int DATE_YEAR_MAX = 5_874_897;
     private static final int TIMESTAMP_YEAR_MAX = 294_276;
@@ -59,7 +65,7 @@ final class PostgresDialect implements Dialect {
     public Database.Cleanup begin(Session session, String isolation, int lockTimeoutSeconds) throws SQLException {
         session.execute("SET TRANSACTION ISOLATION LEVEL " + isolation
                 + "; SET LOCAL idle_in_transaction_session_timeout = '" + IDLE_TIMEOUT_SECONDS + "s'"
-                + "; SET LOCAL lock_timeout = '" + lockTimeoutSeconds + "s'; SET LOCAL statement_timeout = '"
+                + "; SET LOCAL lock_timeout = '" + LOCK_ATTEMPT_MILLIS + "ms'; SET LOCAL statement_timeout = '"
                 + STATEMENT_TIMEOUT_SECONDS + "s'"
                 + "; SET LOCAL TimeZone = 'UTC'; SET LOCAL IntervalStyle = 'iso_8601'; SET LOCAL bytea_output = 'hex'"
                 + "; SET LOCAL extra_float_digits = 3"
@@ -402,72 +408,40 @@ final class PostgresDialect implements Dialect {
 
     @Override
     public Triggers triggers(Session session, String job, TableInfo source, TableName changes) throws SQLException {
-        String table = quote(source.name());
-        String function = quote(changes);
-        String body = triggerBody(source, changes);
-        // The version of a catalog row (xmin) changes when the trigger is disabled or enabled. The triggers of
-        // partitions have the same name and function, and can be disabled separately. That of the table
-        // changes when it is renamed, rewritten or truncated, all of which can change rows without leaving marks.
-        record Found(boolean isOwn, boolean isEnabled, String version) {}
-        List<Found> found = session.list(
-                "SELECT t.tgrelid = to_regclass(?), t.tgenabled = 'A', t.oid || '.' || t.xmin || '.' || c.xmin"
-                        + " FROM pg_trigger t JOIN pg_class c ON c.oid = t.tgrelid"
-                        + " JOIN pg_proc p ON p.oid = t.tgfoid WHERE p.oid = to_regprocedure(?) AND p.prosrc = ?"
-                        + " AND (t.tgrelid = to_regclass(?) OR t.tgrelid IN (SELECT relid FROM"
-                        + " pg_partition_tree(to_regclass(?)))) ORDER BY t.oid",
-                row -> new Found(row.getBoolean(1), row.getBoolean(2), row.getString(3)),
-                table,
-                function + "()",
-                body,
-                table,
-                table);
-        String tag = "$kv$";
-        while (body.contains(tag)) {
-            tag = "$k" + tag.substring(1);
+        return new PostgresTriggers(job, source, changes).read(session);
+    }
+
+    @Override
+    public void markUnnoticed(Session session, TableName changes, String key) throws SQLException {
+        String insert = "INSERT INTO " + quote(changes) + " (id, new_key) OVERRIDING SYSTEM VALUE VALUES ("
+                + PostgresTriggers.MARK_ID + ", ?) ON CONFLICT DO NOTHING";
+        int inserted = 0;
+        while (inserted == 0) {
+            inserted = session.update(insert, key);
         }
-        String rows = quote("kv_" + job + "_rows");
-        String truncate = quote("kv_" + job + "_truncate");
-        List<String> statements = List.of(
-                // With the definer's privileges, the application's users need none on the change table.
-                "CREATE OR REPLACE FUNCTION " + function + "() RETURNS trigger LANGUAGE plpgsql SECURITY DEFINER"
-                        + " SET search_path = pg_catalog, pg_temp AS " + tag + body + tag,
-                "REVOKE ALL ON FUNCTION " + function + "() FROM PUBLIC",
-                "CREATE OR REPLACE TRIGGER " + rows + " AFTER INSERT OR UPDATE OR DELETE ON " + table
-                        + " FOR EACH ROW EXECUTE FUNCTION " + function + "()",
-                "CREATE OR REPLACE TRIGGER " + truncate + " BEFORE TRUNCATE ON " + table + " EXECUTE FUNCTION "
-                        + function + "()",
-                // ALWAYS includes the changes of logical replication and of tools that set session_replication_role.
-                "ALTER TABLE " + table + " ENABLE ALWAYS TRIGGER " + rows + ", ENABLE ALWAYS TRIGGER " + truncate);
-        return new Triggers(
-                found.stream().filter(Found::isOwn).count() == 2
-                        && found.stream().allMatch(Found::isEnabled),
-                found.stream().map(Found::version).toList().toString(),
-                statements);
     }
 
-    private String triggerBody(TableInfo source, TableName changes) {
-        String insert = "INSERT INTO " + quote(changes);
-        String captured = "to_regclass(" + literal(quote(source.name())) + ")";
-        // On a table of their own, other users could make the function run their casts with the definer's privileges.
-        return "\nBEGIN\n    IF COALESCE(pg_partition_root(TG_RELID), TG_RELID) IS DISTINCT FROM"
-                + " COALESCE(pg_partition_root(" + captured + "), " + captured + ") THEN\n        RETURN NULL;\n"
-                + "    ELSIF TG_OP = 'TRUNCATE' THEN\n        EXECUTE "
-                + literal(insert + " (old_key) SELECT " + keyArray("t", source) + " FROM ")
-                + " || CAST(CAST(TG_RELID AS regclass) AS text) || ' t';\n    ELSE\n        " + insert
-                + " (old_key, new_key) VALUES (\n            CASE WHEN TG_OP <> 'INSERT' THEN "
-                + keyArray("OLD", source)
-                + " END,\n            CASE WHEN TG_OP <> 'DELETE' THEN " + keyArray("NEW", source)
-                + " END);\n    END IF;\n    RETURN NULL;\nEND\n";
+    /** Enums can be nested in domains, arrays and ranges. */
+    @Override
+    public String layout(Session session, TableName table) throws SQLException {
+        return session.strings("""
+                        WITH RECURSIVE used (attnum, type) AS (
+                            SELECT attnum, atttypid FROM pg_attribute
+                            WHERE attrelid = to_regclass(?) AND attnum > 0 AND NOT attisdropped
+                            UNION
+                            SELECT u.attnum, part FROM used u
+                            JOIN pg_type t ON t.oid = u.type
+                            LEFT JOIN pg_range r ON t.oid IN (r.rngtypid, r.rngmultitypid),
+                            unnest(ARRAY[t.typbasetype, t.typelem, r.rngsubtype]) part WHERE part <> 0)
+                        SELECT concat_ws(' ', u.attnum, u.type, e.oid, quote_literal(e.enumlabel))
+                        FROM used u LEFT JOIN pg_enum e ON e.enumtypid = u.type ORDER BY u.attnum, u.type, e.oid\
+                        """, quote(table)).toString();
     }
 
-    private static String literal(String text) {
-        return "E'" + text.replace("\\", "\\\\").replace("'", "''") + "'";
-    }
-
-    private String keyArray(String row, TableInfo source) {
-        return source.key().stream()
-                .map(column -> text(row, column))
-                .collect(Collectors.joining(", ", "CAST(json_build_array(", ") AS text)"));
+    /** A physical replica has the same object ids, so it need not be told apart. */
+    @Override
+    public long serverId(Session session) {
+        return 0;
     }
 
     @Override

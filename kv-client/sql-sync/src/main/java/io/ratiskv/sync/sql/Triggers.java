@@ -1,13 +1,30 @@
 package io.ratiskv.sync.sql;
 
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The state of the triggers of one capture.
  *
- * @param installed whether all of them exist and are enabled, and no obsolete one is left
+ * @param installed whether they record every change in the capture's own change table, and no obsolete one is left
+ * @param isAbsent whether the table lacks one of them altogether and no other table has any, as while a dump is loading
  * @param stamp changes whenever one of them is created again or is disabled and enabled, because changes may have been
  *     missed in between
- * @param statements install the triggers, in an order that leaves no change unrecorded, and drop obsolete ones
+ * @param statements install the triggers and drop obsolete ones
+ * @param drawback what is wrong with triggers that do record every change
+ * @param beforeMigration keep the application's writes working while a migration changes the primary key's columns
  */
-public record Triggers(boolean installed, String stamp, List<String> statements) {}
+public record Triggers(
+        boolean installed,
+        boolean isAbsent,
+        String stamp,
+        List<String> statements,
+        Optional<Drawback> drawback,
+        List<String> beforeMigration) {
+
+    /**
+     * @param description completes the sentence "The triggers ..."
+     * @param remedy the statements that replace the triggers; empty while they must stay
+     */
+    public record Drawback(String description, List<String> remedy) {}
+}

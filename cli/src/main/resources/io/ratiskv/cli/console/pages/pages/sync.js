@@ -43,7 +43,7 @@ export function Sync() {
                 <${Section} title="Jobs">
                     <${Table} caption="Outboxes, captures and followers" columns=${COLUMNS} rows=${jobs} keyOf=${({name}) => name}
                         look=${({severity}) => LOOKS[severity] ?? ''} />
-                    <p class="hint">Running jobs report every 10 seconds. Differences are those of the latest verification. In
+                    <p class="hint">Running jobs report every 10 seconds. Differences are those of the latest comparison. In
                         commands, <code>FILE</code> is the file that defines the job.</p>
                 <//>`}
     <//><//>`;

@@ -1,0 +1,250 @@
+package io.ratiskv.sync;
+
+import static io.ratiskv.sync.SyncedTables.assertEqual;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.entry;
+
+import io.ratiskv.client.Bytes;
+import io.ratiskv.sync.sql.Database;
+import io.ratiskv.sync.sql.Dialect;
+import io.ratiskv.sync.sql.Session;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** The application does not notice a capture, and the capture notices the application's migrations. */
+final class CaptureMigrationsIT {
+    private static final String[] ITEMS = {
+        "CREATE TABLE items (id INT PRIMARY KEY, n INT)", "INSERT INTO items VALUES (1, 0), (2, 0)"
+    };
+
+    @RegisterExtension
+    final SyncFixture fixture = new SyncFixture();
+
+    private final AtomicLong nanos = new AtomicLong();
+
+    @OnEachServer
+    void generated_ids_and_update_counts_are_those_of_the_applications_table(Engine engine) throws Exception {
+        SyncedTables tables = SyncedTables.on(
+                fixture,
+                engine,
+                "CREATE TABLE items (id SERIAL PRIMARY KEY, n INT)",
+                "INSERT INTO items (n) VALUES (0), (0)");
+        SteppedJob capture = tables.stepped(tables.capture()).drain();
+        tables.execute("UPDATE items SET n = 1");
+        String lastId = engine.isPostgres() ? "SELECT lastval()" : "SELECT LAST_INSERT_ID()";
+
+        try (Connection sql = tables.database().begin();
+                Statement statement = sql.createStatement()) {
+            Session session = new Session(sql, Dialect.of(sql));
+            assertThat(statement.executeUpdate("INSERT INTO items (n) VALUES (0)", Statement.RETURN_GENERATED_KEYS))
+                    .isOne();
+            try (ResultSet keys = statement.getGeneratedKeys()) {
+                assertThat(keys.next()).isTrue();
+                assertThat(keys.getLong(1)).isEqualTo(3);
+            }
+            assertThat(session.update("UPDATE items SET n = 2")).isEqualTo(3);
+            assertThat(session.number(lastId)).isEqualTo(3);
+            tables.sync().changed(sql, tables.capture(), 3);
+            assertThat(session.number(lastId)).isEqualTo(3);
+            sql.commit();
+        }
+
+        capture.drain();
+        assertEqual(tables.verify(tables.capture()), 3);
+    }
+
+    @OnEachServer
+    void an_open_connection_keeps_writing_after_the_type_of_the_key_has_changed(Engine engine) throws Exception {
+        SyncedTables tables = SyncedTables.on(fixture, engine, ITEMS);
+        SteppedJob capture = tables.stepped(tables.capture()).drain();
+        String retype = "ALTER TABLE items " + (engine.isPostgres() ? "ALTER id TYPE " : "MODIFY id ");
+
+        try (Connection open = tables.database().pool().getConnection()) {
+            TestDatabase.execute(open, "UPDATE items SET n = 1");
+            tables.execute(retype + "BIGINT");
+            capture.inspect().drain();
+            TestDatabase.execute(open, "UPDATE items SET id = 5000000000 WHERE id = 2");
+            assertThat(marks(tables)).containsExactly("[\"2\"]|[\"5000000000\"]");
+            capture.drain();
+
+            tables.execute(retype + "VARCHAR(20)");
+            TestDatabase.execute(open, "INSERT INTO items VALUES ('a-1', 0)");
+            assertThat(marks(tables)).containsExactly("null|[\"a-1\"]");
+        }
+
+        capture.inspect().drain();
+        assertThat(tables.stored()).containsOnlyKeys("1", "5000000000", "a-1");
+    }
+
+    @Test
+    void postgresql_records_the_same_keys_after_their_columns_were_renamed() throws Exception {
+        SyncedTables tables = SyncedTables.on(
+                fixture,
+                Engine.POSTGRESQL,
+                "CREATE TABLE items (n INT, b BYTEA, t TIMESTAMPTZ, d DATE, id INT, PRIMARY KEY (id, d, t, b))");
+        tables.stepped(tables.capture()).drain();
+
+        try (Connection sql = tables.database().begin()) {
+            TestDatabase.execute(
+                    sql,
+                    "SET LOCAL TimeZone = 'Asia/Tokyo'",
+                    "INSERT INTO items VALUES (0, 'john', '2026-01-02 03:04:05.5', '2026-01-02', 7)",
+                    "ALTER TABLE items RENAME id TO \"100% code\"",
+                    "UPDATE items SET n = 1",
+                    "ALTER TABLE items DROP \"100% code\"",
+                    "DELETE FROM items");
+            sql.commit();
+        }
+
+        String key = "[\"7\", \"2026-01-02\", \"2026-01-01T18:04:05.5\", \"6a6f686e\"]";
+        assertThat(marks(tables)).containsExactlyInAnyOrder("null|" + key, key + "|" + key, "null|null");
+    }
+
+    private static List<String> marks(SyncedTables tables) throws SQLException {
+        return tables.database()
+                .rows("SELECT old_key, new_key FROM kv_changes_"
+                        + tables.capture().name());
+    }
+
+    @OnEachServer
+    void after_the_statements_for_a_migration_a_key_column_can_be_renamed_under_writes(Engine engine) throws Exception {
+        SyncedTables tables = SyncedTables.on(fixture, engine, ITEMS);
+        Capture job = tables.capture().columns("n");
+        SteppedJob capture = tables.stepped(job).drain();
+        List<String> statements = TableSync.ddlBeforeMigration(job);
+        assertThat(statements.isEmpty()).isEqualTo(engine.isPostgres());
+
+        tables.execute(statements.toArray(String[]::new));
+        capture.inspect().drain();
+        tables.execute("UPDATE items SET n = 1");
+        capture.drain();
+        assertThat(tables.stored()).containsEntry("1", "{'n':1}");
+        tables.execute("ALTER TABLE items RENAME COLUMN id TO code", "DELETE FROM items WHERE code = 2");
+
+        capture.inspect().drain();
+        assertThat(tables.stored()).containsOnlyKeys("1");
+        tables.execute("INSERT INTO items VALUES (3, 0)");
+        assertThat(marks(tables)).containsExactly("null|[\"3\"]");
+    }
+
+    @Test
+    void rows_that_row_level_security_hides_are_not_deleted() throws Exception {
+        SyncedTables tables = SyncedTables.on(fixture, Engine.POSTGRESQL, ITEMS);
+        SteppedJob capture = tables.stepped(tables.capture()).drain();
+
+        tables.execute(
+                "UPDATE items SET n = 1", "ALTER TABLE items ENABLE ROW LEVEL SECURITY, FORCE ROW LEVEL SECURITY");
+
+        assertThatThrownBy(capture::step).hasMessageContaining("row-level security");
+        assertThat(tables.stored()).containsOnlyKeys("1", "2");
+    }
+
+    @OnEachServer
+    void a_column_that_replaces_another_reaches_the_store(Engine engine) throws Exception {
+        SyncedTables tables = SyncedTables.on(
+                fixture,
+                engine,
+                "CREATE TABLE items (id INT PRIMARY KEY, n INT, n_new INT)",
+                "INSERT INTO items VALUES (1, 10, 1000)");
+        SteppedJob capture = tables.stepped(tables.capture().columns("n")).drain();
+
+        tables.execute("ALTER TABLE items DROP n", "ALTER TABLE items RENAME COLUMN n_new TO n");
+
+        capture.inspect().drain();
+        assertThat(tables.stored()).containsOnly(entry("1", "{'n':1000}"));
+    }
+
+    @Test
+    void a_renamed_value_of_an_enum_in_an_array_reaches_the_store() throws Exception {
+        SyncedTables tables = SyncedTables.on(
+                fixture,
+                Engine.POSTGRESQL,
+                "CREATE TYPE stage AS ENUM ('new')",
+                "CREATE TABLE items (id INT PRIMARY KEY, stages stage[])",
+                "INSERT INTO items VALUES (1, '{new}')");
+        SteppedJob capture = tables.stepped(tables.capture()).drain();
+
+        tables.execute("ALTER TYPE stage RENAME VALUE 'new' TO 'open'");
+
+        capture.inspect().drain();
+        assertThat(tables.stored()).containsOnly(entry("1", "{'id':1,'stages':'{open}'}"));
+    }
+
+    private SteppedJob compared(Capture capture) {
+        ContinuousComparison continuous = new ContinuousComparison(fixture.db(), capture.name(), nanos::get);
+        return SteppedJob.of(fixture, new CaptureWorker(fixture.db(), capture, continuous));
+    }
+
+    /** Takes enough steps for a pass over a small table, each after this time. */
+    private void stepEvery(Duration time, SteppedJob capture) {
+        for (int i = 0; i < 4; i++) {
+            nanos.addAndGet(time.toNanos());
+            capture.drain();
+        }
+        capture.drain();
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"MARIADB", "MYSQL"})
+    void the_continuous_comparison_removes_truncated_rows(Engine engine) throws Exception {
+        SyncedTables tables = SyncedTables.on(fixture, engine, ITEMS);
+        SteppedJob capture = compared(tables.capture()).drain();
+
+        tables.execute("TRUNCATE items", "INSERT INTO items VALUES (1, 1)");
+
+        stepEvery(ContinuousComparison.PASS_PAUSE, capture);
+        assertThat(tables.stored()).containsOnly(entry("1", "{'id':1,'n':1}"));
+    }
+
+    @Test
+    void the_continuous_comparison_keeps_its_pace_and_reports_only_real_differences_for_a_while() throws Exception {
+        SyncedTables tables = SyncedTables.on(fixture, Engine.POSTGRESQL, ITEMS);
+        Capture job = tables.capture();
+        SteppedJob capture = compared(job).drain();
+        tables.put("1", "wrong");
+        tables.put("9", "extra");
+        tables.put("no row can have this key", "");
+
+        stepEvery(Duration.ofSeconds(1), capture);
+        stepEvery(ContinuousComparison.PASS_PAUSE, compared(job.continuousComparison(false)));
+        assertThat(tables.stored()).containsEntry("1", "wrong");
+
+        stepEvery(Duration.ZERO, capture);
+        assertThat(tables.stored()).containsEntry("1", "{'id':1,'n':0}").containsKey("9");
+
+        stepEvery(ContinuousComparison.PASS_PAUSE, capture);
+        stepEvery(ContinuousComparison.PASS_PAUSE, capture);
+        assertThat(tables.stored()).doesNotContainKey("9");
+        assertThat(tables.sync().status(job).differences()).hasValue(2);
+
+        stepEvery(ContinuousComparison.RETENTION, capture);
+        assertThat(tables.sync().status(job).differences()).hasValue(0);
+    }
+
+    @Test
+    void a_change_in_flight_is_not_corrected() throws Exception {
+        SyncedTables tables = SyncedTables.on(fixture, Engine.POSTGRESQL, ITEMS);
+        tables.stepped(tables.capture()).drain();
+        tables.execute("UPDATE items SET n = 1");
+        Database database = new Database(tables.database().pool());
+        CapturePlan plan = CapturePlan.read(database, tables.capture());
+        Comparison comparison = CaptureVerification.comparison(fixture.db(), database, plan);
+        Bookmark bookmark = Bookmark.open(
+                database, tables.capture().name(), plan.changes().table().name(), Creation.of(false));
+        List<Bytes> suspects = comparison.scan(0).next();
+
+        assertThat(suspects).hasSize(2);
+        assertThat(CaptureVerification.correct(comparison, plan, bookmark, suspects))
+                .isZero();
+    }
+}

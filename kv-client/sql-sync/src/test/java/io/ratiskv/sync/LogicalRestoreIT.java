@@ -1,0 +1,273 @@
+package io.ratiskv.sync;
+
+import static io.ratiskv.sync.SyncFixture.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.ratiskv.client.Message;
+import io.ratiskv.client.QueueSpec;
+import io.ratiskv.sync.sql.Database;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Restores that replace and load one table after the other, while an outbox or a capture runs between their steps. */
+final class LogicalRestoreIT {
+    @RegisterExtension
+    final SyncFixture fixture = new SyncFixture();
+
+    private TestDatabase shop;
+    private OutboxTable outbox;
+    private SteppedJob relay;
+
+    /** Dumps an outbox with two rows, and relays them and a later one. */
+    private void dumpAndRelay(Engine engine) throws Exception {
+        shop = fixture.database(engine);
+        outbox = OutboxTable.of(shop.name(), shop.pool());
+        fixture.db().queues().declare(QueueSpec.of(shop.name()));
+        relay = SteppedJob.of(fixture, new OutboxWorker(fixture.db(), outbox)).drain();
+        send("a");
+        send("b");
+        shop.execute(
+                "CREATE TABLE dump_kv_outbox AS SELECT * FROM kv_outbox",
+                "CREATE TABLE dump_kv_bookmarks AS SELECT * FROM kv_bookmarks");
+        relay.drain();
+        send("later");
+        relay.drain();
+    }
+
+    private void send(String body) throws SQLException {
+        shop.execute("INSERT INTO kv_outbox (destination, body) VALUES ('" + shop.name() + "', '" + body + "')");
+    }
+
+    private List<String> sent() {
+        return fixture.db().queues().peek(shop.name(), 0, 100).stream()
+                .map(message -> message.sent().bodyText())
+                .toList();
+    }
+
+    /** MySQL and MariaDB keep the creation time of a table in seconds. */
+    private void awaitNextSecond() {
+        if (!shop.engine().isPostgres()) {
+            eventually(() -> assertThat(shop.count("information_schema.tables WHERE table_schema = DATABASE()"
+                            + " AND create_time >= NOW() - INTERVAL 1 SECOND"))
+                    .isZero());
+        }
+    }
+
+    private void create(String table) throws SQLException {
+        shop.execute(TableSync.ddl(outbox).stream()
+                .filter(statement -> statement.startsWith("CREATE TABLE") && statement.contains(table))
+                .toArray(String[]::new));
+    }
+
+    private void load(String table, String condition) throws SQLException {
+        shop.execute("INSERT INTO " + table + (shop.engine().isPostgres() ? " OVERRIDING SYSTEM VALUE" : "")
+                + " SELECT * FROM dump_" + table + " WHERE " + condition);
+    }
+
+    private void restoreBookmarks() throws SQLException {
+        shop.execute("DROP TABLE kv_bookmarks");
+        assertThat(relay.inspect().blocked()).contains("kv_bookmarks is missing", "restore", "duplicates");
+        create("kv_bookmarks");
+        assertThat(relay.blocked()).contains("the row of job");
+        load("kv_bookmarks", "TRUE");
+    }
+
+    private void replaceOutbox() throws SQLException {
+        shop.execute("DROP TABLE kv_outbox");
+        assertThat(relay.inspect().blocked()).contains("kv_outbox is missing");
+        create("kv_outbox");
+    }
+
+    private void restoreOutbox() throws SQLException {
+        replaceOutbox();
+        relay.drain();
+        for (String condition : List.of("id = 2", "id = 1")) {
+            load("kv_outbox", condition);
+            relay.drain();
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"POSTGRESQL, true", "POSTGRESQL, false", "MARIADB, true", "MARIADB, false", "MYSQL, true", "MYSQL, false"
+    })
+    void nothing_is_sent_twice_whichever_table_is_loaded_first(Engine engine, boolean isBookmarkFirst)
+            throws Exception {
+        dumpAndRelay(engine);
+        shop.execute("INSERT INTO dump_kv_outbox SELECT 9, created_us, destination, is_topic, message_group,"
+                + " 'unsent', options FROM dump_kv_outbox WHERE id = 1");
+        awaitNextSecond();
+
+        if (isBookmarkFirst) {
+            restoreBookmarks();
+            relay.drain();
+        }
+        restoreOutbox();
+        load("kv_outbox", "id = 9");
+        relay.drain();
+        if (!isBookmarkFirst) {
+            restoreBookmarks();
+        }
+        send("new");
+        relay.drain();
+
+        assertThat(sent()).containsExactly("a", "b", "later", "unsent", "new");
+        assertThat(shop.count("kv_outbox")).isZero();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, SEND", "true, DISCARD", "false, SEND", "false, DISCARD"})
+    void rows_that_are_older_than_the_history_wait_for_a_decision(
+            boolean isBookmarkFirst, TableSync.RowsInDoubt decision) throws Exception {
+        dumpAndRelay(Engine.POSTGRESQL);
+        fixture.db().admin().compact(fixture.db().put(shop.name(), "").revision());
+        if (isBookmarkFirst) {
+            restoreBookmarks();
+            relay.drain();
+            send("between");
+            relay.drain();
+        } else {
+            send("between");
+            relay.drain();
+            replaceOutbox();
+        }
+
+        load("kv_outbox", "TRUE");
+
+        assertThat(relay.blocked()).contains("may already have been sent", "can duplicate");
+        boolean sends = decision == TableSync.RowsInDoubt.SEND;
+        assertThat(fixture.newSync().resume(outbox, decision)).isEqualTo(sends ? 0 : 2);
+        relay.drain();
+        assertThat(sent())
+                .isEqualTo(
+                        sends
+                                ? List.of("a", "b", "later", "between", "a", "b")
+                                : List.of("a", "b", "later", "between"));
+    }
+
+    @Test
+    void a_service_that_starts_during_a_restore_creates_nothing_and_sends_after_it() throws Exception {
+        dumpAndRelay(Engine.POSTGRESQL);
+        shop.execute("DROP TABLE kv_outbox, kv_bookmarks");
+
+        Outbox service = fixture.closeLater(Outbox.of(fixture.db(), outbox));
+
+        assertThat(shop.count("pg_tables WHERE schemaname = current_schema() AND tablename LIKE 'kv%'"))
+                .isZero();
+        create("kv_");
+        load("kv_bookmarks", "TRUE");
+        Awaitility.await().atMost(Duration.ofMinutes(1)).ignoreExceptions().untilAsserted(() -> {
+            try (Connection sql = shop.begin()) {
+                service.send(sql, Message.to(shop.name()).body("new"));
+                sql.commit();
+            }
+        });
+        eventually(() -> assertThat(sent()).containsExactly("a", "b", "later", "new"));
+    }
+
+    @Test
+    void an_outbox_that_has_sent_nothing_gets_its_tables_again_only_from_resume() throws Exception {
+        shop = fixture.database(Engine.POSTGRESQL);
+        outbox = OutboxTable.of(shop.name(), shop.pool());
+        relay = SteppedJob.of(fixture, new OutboxWorker(fixture.db(), outbox)).drain();
+        TableSync sync = fixture.newSync();
+
+        shop.execute("DROP TABLE kv_outbox, kv_bookmarks");
+
+        assertThat(relay.inspect().blocked()).contains("is missing", "--send");
+        assertThat(sync.check(outbox)).singleElement().asString().contains("is missing");
+        assertThatThrownBy(() -> sync.resume(outbox, TableSync.RowsInDoubt.DISCARD))
+                .hasMessageContaining("is missing");
+        sync.resume(outbox, TableSync.RowsInDoubt.SEND);
+        relay.drain();
+    }
+
+    private SyncedTables replaceCapturedTable(Engine engine) throws Exception {
+        String items = "CREATE TABLE items (id INT PRIMARY KEY, n INT)";
+        SyncedTables tables = SyncedTables.on(fixture, engine, items, "INSERT INTO items VALUES (1, 0), (2, 0)");
+        shop = tables.database();
+        relay = tables.stepped(tables.capture()).drain();
+        awaitNextSecond();
+        tables.execute("UPDATE items SET n = 1", "DROP TABLE items", items);
+        return tables;
+    }
+
+    @OnEachServer
+    void a_capture_neither_deletes_keys_nor_creates_triggers_while_its_table_is_loading(Engine engine)
+            throws Exception {
+        SyncedTables tables = replaceCapturedTable(engine);
+
+        assertThat(relay.blocked()).contains("has been replaced");
+        assertThat(tables.sync().check(tables.capture()))
+                .singleElement()
+                .asString()
+                .contains("has been replaced");
+        assertThat(tables.stored()).containsOnlyKeys("1", "2");
+
+        tables.execute("INSERT INTO items VALUES (2, 5), (3, 5)");
+        tables.execute(TableSync.ddl(tables.capture()).stream()
+                .filter(statement -> statement.matches("(?s)(CREATE|ALTER).* TRIGGER .*"))
+                .map(statement -> statement.replace(" IF NOT EXISTS", "").replace(" OR REPLACE", ""))
+                .toArray(String[]::new));
+        relay.drain();
+        assertThat(tables.stored()).containsOnlyKeys("2", "3");
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"POSTGRESQL", "MARIADB"})
+    void resume_accepts_a_table_that_was_replaced_without_a_restore(Engine engine) throws Exception {
+        SyncedTables tables = replaceCapturedTable(engine);
+        tables.execute("INSERT INTO items VALUES (3, 5)");
+
+        tables.sync().resume(tables.capture(), TableSync.RowsInDoubt.SEND);
+
+        relay.inspect().drain();
+        assertThat(tables.stored()).containsOnlyKeys("3");
+    }
+
+    @Test
+    void a_capture_waits_for_its_change_table_and_for_the_primary_key_of_that() throws Exception {
+        SyncedTables tables = SyncedTables.on(fixture, Engine.POSTGRESQL, "CREATE TABLE items (id INT PRIMARY KEY)");
+        SteppedJob capture = tables.stepped(tables.capture()).drain();
+        String changes = "kv_changes_" + tables.capture().name();
+
+        tables.execute("ALTER TABLE " + changes + " RENAME TO aside", "INSERT INTO items VALUES (1)");
+        assertThat(capture.inspect().blocked()).contains(changes + " is missing");
+        tables.execute("CREATE TABLE " + changes + " (LIKE aside INCLUDING DEFAULTS INCLUDING IDENTITY)");
+        assertThat(capture.blocked()).contains("has no primary key");
+        tables.execute("ALTER TABLE " + changes + " ADD PRIMARY KEY (id)");
+
+        capture.drain();
+        assertThat(tables.stored()).containsOnlyKeys("1");
+    }
+
+    @Test
+    void a_transaction_of_a_job_gives_up_its_locks_while_it_waits_for_a_restore() throws Exception {
+        shop = fixture.database(Engine.POSTGRESQL);
+        shop.execute("CREATE TABLE one (n INT)", "CREATE TABLE two (n INT)");
+        AtomicInteger attempts = new AtomicInteger();
+        FutureTask<Long> job = new FutureTask<>(() -> new Database(shop.pool()).transaction(session -> {
+            attempts.incrementAndGet();
+            return session.number("SELECT COUNT(*) FROM one") + session.number("SELECT COUNT(*) FROM two");
+        }));
+
+        try (Connection restore = shop.begin()) {
+            TestDatabase.execute(restore, "LOCK TABLE two", "INSERT INTO two VALUES (1)");
+            new Thread(job).start();
+            eventually(() -> assertThat(attempts.get()).isGreaterThan(1));
+            restore.commit();
+        }
+
+        assertThat(job.get()).isOne();
+    }
+}
