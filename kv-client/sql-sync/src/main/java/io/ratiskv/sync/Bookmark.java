@@ -63,10 +63,6 @@ final class Bookmark {
                 OwnTables.grant(session, String.join(", ", PRIVILEGES), subject.sibling(TABLE)));
     }
 
-    static Bookmark open(Database database, String job, TableName subject, boolean createsTable) throws SQLException {
-        return open(database, job, subject, Creation.of(createsTable));
-    }
-
     /**
      * Returns the job's bookmark, and creates it if the job is new.
      *

@@ -91,7 +91,7 @@ public final class Outbox implements AutoCloseable {
      * @throws SyncException if the tables are missing and cannot be created, or belong to another job
      */
     public static Outbox of(KvClient db, OutboxTable table) {
-        Outbox outbox = start(db, table);
+        Outbox outbox = withoutRelay(db, table);
         outbox.relay = RunningJob.start(db, table, new OutboxWorker(db, table));
         return outbox;
     }
@@ -103,6 +103,11 @@ public final class Outbox implements AutoCloseable {
      */
     public static Outbox withoutRelay(OutboxTable table) {
         return start(null, table);
+    }
+
+    /** Like {@link #withoutRelay(OutboxTable)}, but does not create tables that the store knows the outbox has had. */
+    public static Outbox withoutRelay(KvClient db, OutboxTable table) {
+        return start(db, table);
     }
 
     private static Outbox start(@Nullable KvClient db, OutboxTable table) {

@@ -20,10 +20,6 @@ final class OwnTables {
         return session.dialect().describe(session, table).isPresent();
     }
 
-    static void ensure(Database database, TableName table, boolean creates, String statement) throws SQLException {
-        ensure(database, table, Creation.of(creates), statement);
-    }
-
     /** @throws SyncException if the table is missing and cannot be created, or would not be transactional */
     static void ensure(Database database, TableName table, Creation creation, String statement) throws SQLException {
         Optional<TableInfo> found =

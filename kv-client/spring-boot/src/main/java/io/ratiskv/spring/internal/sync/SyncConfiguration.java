@@ -147,7 +147,7 @@ public class SyncConfiguration {
                 KvProperties properties, ListableBeanFactory beans, LocalTransactions transactions, StartedJobs jobs) {
             OutboxTable table = new JobDefinitions(properties, beans).outbox();
             return new TransactionalOutbox(
-                    open(table),
+                    open(table, beans),
                     () -> transactions.requireWritable(table.pool()),
                     () -> jobs.wake(table.name()),
                     SingletonSupplier.of(() -> beans.getBean(KvJson.class)),
@@ -158,9 +158,10 @@ public class SyncConfiguration {
             return beans.getBeanProvider(ObservationRegistry.class).getIfUnique(() -> ObservationRegistry.NOOP);
         }
 
-        private static Outbox open(OutboxTable table) {
+        private static Outbox open(OutboxTable table, BeanFactory beans) {
+            KvClient client = beans.getBeanProvider(KvClient.class).getIfUnique();
             try {
-                return Outbox.withoutRelay(table);
+                return client == null ? Outbox.withoutRelay(table) : Outbox.withoutRelay(client, table);
             } catch (SyncException unusable) {
                 throw new KvSetupException(
                         "ratis-kv.outbox.name=" + table.name() + " cannot be used: " + unusable.getMessage(),
