@@ -34,6 +34,7 @@ public final class SyncFile {
     private static final String TABLE = "table";
     private static final String COLUMNS = "columns";
     private static final String PREFIX = "prefix";
+    private static final String COMPARISON = "continuous-comparison";
     private static final String CREATE_TABLES = "create-tables";
     private static final String PASSWORD_FILE = "password-file";
 
@@ -144,7 +145,7 @@ public final class SyncFile {
     }
 
     private FileJob capture(String name, YamlMapping entry) {
-        entry.allow(DATABASE, TABLE, COLUMNS, PREFIX, "announce", "triggers", "repair-every", CREATE_TABLES);
+        entry.allow(DATABASE, TABLE, COLUMNS, PREFIX, "announce", "triggers", "repair-every", COMPARISON, CREATE_TABLES);
         DatabasePool database = database(entry);
         Capture named = YamlMapping.checked(entry.place(), "capture", () -> Capture.of(name, database));
         Capture capture =
@@ -154,6 +155,7 @@ public final class SyncFile {
         capture = entry.apply(capture, PREFIX, entry::text, capture::toPrefix);
         capture = entry.apply(capture, "announce", entry::text, capture::announce);
         capture = entry.apply(capture, "triggers", entry::flag, capture::triggers);
+        capture = entry.apply(capture, COMPARISON, entry::flag, capture::continuousComparison);
         capture = entry.apply(capture, CREATE_TABLES, entry::flag, capture::createTables);
         if (entry.text("announce")
                 .filter(topic -> topic.matches("(?i)true|false"))
@@ -169,7 +171,7 @@ public final class SyncFile {
     }
 
     private FileJob follow(String name, YamlMapping entry) {
-        entry.allow(DATABASE, PREFIX, "queue", TABLE, COLUMNS, "key", "optional", "ignore", "base64", CREATE_TABLES);
+        entry.allow(DATABASE, PREFIX, "queue", TABLE, COLUMNS, "key", "optional", "ignore", "base64", COMPARISON, CREATE_TABLES);
         DatabasePool database = database(entry);
         Follow follow = YamlMapping.checked(entry.place(), "follower", () -> Follow.of(name, database));
         if (entry.has(PREFIX) == entry.has("queue")) {
@@ -183,6 +185,7 @@ public final class SyncFile {
         follow = entry.apply(follow, "optional", entry::names, follow::optional);
         follow = entry.apply(follow, "ignore", entry::names, follow::ignore);
         follow = entry.apply(follow, "base64", entry::names, follow::base64);
+        follow = entry.apply(follow, COMPARISON, entry::flag, follow::continuousComparison);
         follow = entry.apply(follow, CREATE_TABLES, entry::flag, follow::createTables);
         return new FileJob(follow, database, entry.place(), entry.text(TABLE).orElse(name), entry.text(PREFIX));
     }

@@ -121,6 +121,7 @@ final class SyncFileTest {
                 arguments("table: customers}", "optional: [a, a]}", 13, "optional: column a is listed twice"),
                 arguments("table: customers}", "base64: []}", 13, "base64: the list of columns is empty"),
                 arguments("table: customers}", "ignore: trace}", 13, "ignore must be a list"),
+                arguments("table: customers}", "continuous-comparison: 1h}", 13, "must be true or false"),
                 arguments("follows:", "  all: {database: shop, prefix: tables/}\nfollows:", 12, "overlaps"),
                 arguments("captures:", "  more: {database: shop}\ncaptures:", 7, "same table as orders"),
                 arguments(copy, copy + "\n  " + copy.replace("copy", "again"), 14, "same table as copy"),

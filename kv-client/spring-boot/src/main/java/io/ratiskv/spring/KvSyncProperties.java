@@ -36,7 +36,25 @@ public record KvSyncProperties(
             @Nullable String announce,
             @DefaultValue("true") boolean triggers,
             @Nullable Duration repairEvery,
-            @DefaultValue("true") boolean createTables) {}
+            @DefaultValue("true") boolean createTables,
+            @DefaultValue("true") boolean continuousComparison) {
+        /** The constructor that Spring uses to bind the properties. */
+        @ConstructorBinding
+        public Capture {}
+
+        /** Uses the defaults for all other properties. */
+        public Capture(
+                @Nullable String dataSource,
+                @Nullable String table,
+                @Nullable List<String> columns,
+                @Nullable String prefix,
+                @Nullable String announce,
+                boolean triggers,
+                @Nullable Duration repairEvery,
+                boolean createTables) {
+            this(dataSource, table, columns, prefix, announce, triggers, repairEvery, createTables, true);
+        }
+    }
 
     /** The properties {@code ratis-kv.sync.follows.NAME.*}; {@code io.ratiskv.sync.Follow} describes them. */
     public record Follow(
@@ -49,7 +67,8 @@ public record KvSyncProperties(
             @DefaultValue("true") boolean createTables,
             @Nullable List<String> optional,
             @Nullable List<String> ignore,
-            @Nullable List<String> base64) {
+            @Nullable List<String> base64,
+            @DefaultValue("true") boolean continuousComparison) {
         /** The constructor that Spring uses to bind the properties. */
         @ConstructorBinding
         public Follow {}
@@ -63,7 +82,7 @@ public record KvSyncProperties(
                 @Nullable List<String> columns,
                 @Nullable List<String> key,
                 boolean createTables) {
-            this(dataSource, prefix, queue, table, columns, key, createTables, null, null, null);
+            this(dataSource, prefix, queue, table, columns, key, createTables, null, null, null, true);
         }
     }
 

@@ -109,6 +109,7 @@ class KvSyncAutoConfigurationTest {
             outbox.name=a required=true                                    | a       | true
             sync.outboxes.b.table=b sync.enabled=false                     | ''      | true
             sync.follows.c.queue=c sync.follows.c.ignore=trace,span        | c       | false
+            sync.captures.b.continuous-comparison=false                    | b       | false
             """)
     void the_properties_select_the_jobs_and_whether_the_cluster_is_required(
             String properties, String jobs, boolean isRequired) {

@@ -36,6 +36,7 @@ public final class Follow implements Job {
         List<String> optional = List.of();
         List<String> ignored = List.of();
         List<String> base64 = List.of();
+        boolean comparesContinuously = true;
         boolean createsTables = true;
 
         private Settings(TableRef table) {
@@ -109,6 +110,14 @@ public final class Follow implements Job {
     }
 
     /**
+     * Sets whether the running follower of a prefix slowly compares its table with the store, and corrects and reports
+     * the differences. This is the default.
+     */
+    public Follow continuousComparison(boolean compare) {
+        return with(copy -> copy.comparesContinuously = compare);
+    }
+
+    /**
      * Sets whether the follower creates the table for its own state, which is the default. Otherwise, run
      * {@link TableSync#ddl} first.
      */
@@ -144,6 +153,7 @@ public final class Follow implements Job {
         copy.optional = settings.optional;
         copy.ignored = settings.ignored;
         copy.base64 = settings.base64;
+        copy.comparesContinuously = settings.comparesContinuously;
         copy.createsTables = settings.createsTables;
         change.accept(copy);
         if (!copy.queue.isEmpty() && !(copy.prefix.isEmpty() && copy.key.isEmpty())) {

@@ -8,6 +8,7 @@ import io.ratiskv.sync.sql.Session;
 import io.ratiskv.sync.sql.TableName;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.sql.SQLTransientException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -61,10 +62,23 @@ record KeyedTable(TableName name, RowKeys keys, RowValues values) {
         String order = primaryKey.stream()
                 .map(column -> "t." + dialect().quote(column.name()))
                 .collect(Collectors.joining(", "));
-        return session.list(
-                select(List.of()) + " WHERE " + condition + " ORDER BY " + order + " LIMIT " + KEYS_MAX,
-                this::key,
-                parameters.toArray());
+        try {
+            return session.list(
+                    select(List.of()) + " WHERE " + condition + " ORDER BY " + order + " LIMIT " + KEYS_MAX,
+                    this::key,
+                    parameters.toArray());
+        } catch (IllegalArgumentException e) {
+            throw retyped(e);
+        }
+    }
+
+    /** After any failure, a job reads the table's definition again. */
+    private SQLException retyped(IllegalArgumentException cause) {
+        return new SQLTransientException(
+                "a value in table " + name + " is not of its column's type (" + cause.getMessage()
+                        + "), so that type has just changed",
+                "40001",
+                cause);
     }
 
     /** Returns those of the keys that have a row. */
@@ -149,6 +163,8 @@ record KeyedTable(TableName name, RowKeys keys, RowValues values) {
         try {
             session.list(sql, row -> Map.entry(key(row), reader.read(row)), parameters.toArray())
                     .forEach(row -> found.put(row.getKey(), row.getValue()));
+        } catch (IllegalArgumentException e) {
+            throw retyped(e);
         } catch (SQLException e) {
             if (!dialect().isIncomparable(e)) {
                 throw e;

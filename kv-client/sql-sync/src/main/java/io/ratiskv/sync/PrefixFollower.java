@@ -280,6 +280,8 @@ final class PrefixFollower implements TableCopy {
         misfit = "";
         if (isDrained) {
             upToDateNanos = System.nanoTime();
+        }
+        if (isDrained && settings.comparesContinuously) {
             comparison.step(
                     FollowerVerification.comparison(db, database, current.target()),
                     new FollowerCorrection(db, database, current.target(), current.bookmark(), continuity));

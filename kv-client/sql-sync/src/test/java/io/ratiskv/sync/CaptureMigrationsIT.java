@@ -87,6 +87,21 @@ final class CaptureMigrationsIT {
     }
 
     @Test
+    void a_value_of_a_columns_new_type_makes_the_capture_retry_instead_of_blocking_it() throws Exception {
+        SyncedTables tables = SyncedTables.on(fixture, Engine.MARIADB, ITEMS);
+        tables.stepped(tables.capture()).drain();
+        Database database = new Database(tables.database().pool());
+        KeyedTable before = CapturePlan.read(database, tables.capture()).source();
+
+        tables.execute("ALTER TABLE items MODIFY n DECIMAL(3, 1)", "UPDATE items SET n = 0.5");
+
+        assertThatThrownBy(() ->
+                        database.transaction(session -> before.read(session, List.of(Bytes.of(tables.prefix() + 1)))))
+                .extracting(failure -> JobMonitor.conditionOf(failure).state())
+                .isEqualTo(JobStatus.State.RETRYING);
+    }
+
+    @Test
     void postgresql_records_the_same_keys_after_their_columns_were_renamed() throws Exception {
         SyncedTables tables = SyncedTables.on(
                 fixture,

@@ -199,6 +199,22 @@ final class FollowerRestoreIT {
         assertThat(tables.sync().status(tables.follow()).differences()).hasValue(3);
     }
 
+    @Test
+    void the_continuous_comparison_can_be_turned_off() throws Exception {
+        load(Engine.POSTGRESQL);
+        start(tables.follow().continuousComparison(false)).load();
+        tables.execute("UPDATE copies SET n = 0 WHERE id = 1");
+
+        for (int n = 3; n < 8; n++) {
+            pass(Duration.ofMinutes(1));
+            tables.put("2", "{'n':" + n + "}");
+            String changed = "2|" + n;
+            follower.until(() -> assertThat(tables.copies()).contains(changed));
+        }
+
+        assertThat(tables.copies()).contains("1|0");
+    }
+
     private Follow ledger(Engine engine) throws Exception {
         tables = SyncedTables.on(fixture, engine, COPIES);
         String queue = tables.database().name();

@@ -34,6 +34,11 @@ final class Guides {
 
         Differences found = sync.verify("billing");
         sync.run(Follow.of("ledger", billing).queue("payments").toTable("payments"));
+        sync.run(Follow.of("invoices", billing)
+                .queue("orders")
+                .columns("id", "customer_id", "coupon")
+                .optional("coupon")
+                .ignore("traceId"));
         return found;
     }
 

@@ -102,6 +102,11 @@ final class SyncFixture implements BeforeEachCallback, AfterEachCallback {
 
     @Override
     public void afterEach(ExtensionContext context) throws Exception {
+        closeOpened();
+    }
+
+    /** Closes what the test has opened so far. */
+    void closeOpened() throws Exception {
         while (!opened.isEmpty()) {
             opened.pop().close();
         }

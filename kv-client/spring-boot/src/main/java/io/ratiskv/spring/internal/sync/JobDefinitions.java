@@ -95,7 +95,9 @@ final class JobDefinitions {
         job = with(job, path + ".prefix", settings.prefix(), Capture::toPrefix);
         job = with(job, path + ".announce", settings.announce(), Capture::announce);
         job = with(job, path + ".repair-every", settings.repairEvery(), Capture::repairEvery);
-        return job.triggers(settings.triggers()).createTables(settings.createTables());
+        return job.triggers(settings.triggers())
+                .continuousComparison(settings.continuousComparison())
+                .createTables(settings.createTables());
     }
 
     private Follow follow(String path, String name, KvSyncProperties.Follow settings) {
@@ -115,7 +117,7 @@ final class JobDefinitions {
         job = with(job, path + ".optional", array(settings.optional()), Follow::optional);
         job = with(job, path + ".ignore", array(settings.ignore()), Follow::ignore);
         job = with(job, path + ".base64", array(settings.base64()), Follow::base64);
-        return job.createTables(settings.createTables());
+        return job.continuousComparison(settings.continuousComparison()).createTables(settings.createTables());
     }
 
     private <J> J named(String path, @Nullable String dataSource, Function<DataSource, J> create) {
