@@ -113,7 +113,9 @@ class ArchiveIT {
             Map<Member, ServerCommand> upgraded = new HashMap<>();
             for (Member member : cluster.members()) {
                 upgraded.put(member, member.command());
-                Scenario.oldBuild().ifPresent(old -> member.startNextAs(old.command(member.command())));
+                member.startNextAs(Scenario.oldBuild()
+                        .map(old -> old.command(member.command()))
+                        .orElseGet(() -> limitedToFormat4(member.command())));
             }
             ClusterArchive.start(cluster);
             // Release 0.2 does not serve its log, so the archive needs one new member. The leader remains an old one.
@@ -166,6 +168,13 @@ class ArchiveIT {
                     .isOne();
             revisions.forEach(revision -> archive.assertRestores(revision, original));
         }
+    }
+
+    /** The setting is only a minimum: a new cluster uses the newest format that all its members read. */
+    private static ServerCommand limitedToFormat4(ServerCommand command) {
+        List<String> flags = new ArrayList<>(command.jvmFlags());
+        flags.add("-Dlog-format.newest=4");
+        return new ServerCommand(ServerCommand.PREVIOUS_MAIN, flags, command.arguments(), command.classPath());
     }
 
     /** Kills the archiver, and starts it again as a service manager would. It must not exit for any other reason. */

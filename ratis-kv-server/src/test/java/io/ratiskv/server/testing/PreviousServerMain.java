@@ -6,11 +6,12 @@ import io.ratiskv.server.command.LogFormat;
 import io.ratiskv.server.command.LogFormats;
 
 /**
- * A member of the version before: it does not read the newest log format. Is in the test jar alone.
+ * A member of an earlier version: it does not read the newest log format, or none after {@code -Dlog-format.newest}. Is
+ * in the test jar alone.
  */
 public final class PreviousServerMain {
     private static final LogFormats PREVIOUS =
-            new LogFormats(LogFormat.OLDEST, LogFormat.VERSION - 1, LogFormat::neededBy);
+            new LogFormats(LogFormat.OLDEST, Integer.getInteger("log-format.newest", LogFormat.VERSION - 1), LogFormat::neededBy);
 
     private PreviousServerMain() {}
 
