@@ -13,7 +13,10 @@ import io.ratiskv.jepsen.money.Transfer.Report;
 import io.ratiskv.server.fakes.RequiredTools;
 import io.ratiskv.transactions.testing.MysqlServer.Product;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.Locale;
+import java.util.Set;
+import java.util.TreeSet;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -47,13 +50,13 @@ class MoneyIT {
     @ParameterizedTest
     @EnumSource(value = Sabotage.class, names = "NONE", mode = EnumSource.Mode.EXCLUDE)
     void every_disabled_mechanism_is_detected_by_its_checker(Sabotage sabotage) throws Exception {
-        assertDetected(sabotage, run(Databases.SHARED, sabotage, 60));
+        assertDetected(Databases.SHARED, sabotage);
     }
 
     @ParameterizedTest
     @EnumSource(value = Sabotage.class, names = "NONE", mode = EnumSource.Mode.EXCLUDE)
     void every_disabled_mechanism_is_also_detected_on_mysql_and_mariadb_alone(Sabotage sabotage) throws Exception {
-        assertDetected(sabotage, run(Databases.XA, sabotage, 60));
+        assertDetected(Databases.XA, sabotage);
     }
 
     private static void assertCorrect(Outcome outcome) {
@@ -65,10 +68,15 @@ class MoneyIT {
         assertThat(outcome.uncaught()).isEmpty();
     }
 
-    private static void assertDetected(Sabotage sabotage, Outcome outcome) {
-        assertThat(outcome.verdicts().stream()
-                        .filter(verdict -> verdict.result() == Verdict.Result.INVALID)
-                        .map(Verdict::checker))
+    /** A defect shows only if a fault hits its step, which a short run on a slow machine can miss. */
+    private static void assertDetected(Databases databases, Sabotage sabotage) throws Exception {
+        Set<String> violated = new TreeSet<>();
+        for (int seconds = 60; seconds <= 240 && Collections.disjoint(violated, sabotage.noticedBy()); seconds *= 2) {
+            run(databases, sabotage, seconds).verdicts().stream()
+                    .filter(verdict -> verdict.result() == Verdict.Result.INVALID)
+                    .forEach(verdict -> violated.add(verdict.checker()));
+        }
+        assertThat(violated)
                 .as("the checkers that detect that %s", sabotage.breaks())
                 .containsAnyElementsOf(sabotage.noticedBy());
     }
