@@ -103,6 +103,7 @@ final class RunningWorkloads implements AutoCloseable {
     @Override
     public void close() {
         stop();
+        workloads.forEach(Workload::abandon);
         clients.forEach(client -> client.close(Duration.ofSeconds(1)));
     }
 }

@@ -196,6 +196,11 @@ final class QueueWorkload extends RecordedWorkload<QueueRequest, QueueResponse> 
         return MergedHistory.of(List.of(super.calls(), consumers.callsOfProcess()));
     }
 
+    @Override
+    public void abandon() {
+        consumers.stop();
+    }
+
     boolean isCalm() {
         return consumers.isCalm();
     }

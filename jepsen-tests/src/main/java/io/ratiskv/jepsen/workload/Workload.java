@@ -18,4 +18,7 @@ public interface Workload {
      * serves and no fault is active.
      */
     WorkloadResult finish();
+
+    /** Ends the threads that outlast the meter, for a run that failed before {@link #finish}. Harmless after it. */
+    default void abandon() {}
 }
