@@ -4,7 +4,9 @@ import io.ratiskv.client.Bytes;
 import io.ratiskv.client.KvClient;
 import io.ratiskv.sync.sql.Database;
 import io.ratiskv.sync.sql.Json;
+import io.ratiskv.sync.sql.Kind;
 import io.ratiskv.sync.sql.Session;
+import io.ratiskv.sync.sql.ValueComparison;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -14,6 +16,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongConsumer;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** Tells how a captured table differs from its prefix. A key is in flight if it has a mark. */
 final class CaptureVerification {
@@ -31,6 +34,26 @@ final class CaptureVerification {
             Bytes expected = source.values().encode(row.columns());
             return expected.equals(value) ? Optional.empty() : Optional.of(howValuesDiffer(expected, value));
         });
+    }
+
+    /** Also checks the conversion that has written the values. A repair could not correct that, so only this reports it. */
+    private static Comparison withConversion(Comparison plain) {
+        return new Comparison(
+                plain.db(),
+                plain.database(),
+                plain.table(),
+                plain.primaryKey(),
+                (key, row, value) -> plain.rule()
+                        .difference(key, row, value)
+                        .or(() -> plain.table().values().columns().stream()
+                                .filter(column -> !isConverted(column.kind(), row.columns().get(column)))
+                                .map(column -> "the field of column " + column.name() + " does not hold its value")
+                                .findFirst()));
+    }
+
+    /** A document is copied, not converted. */
+    private static boolean isConverted(Kind kind, @Nullable String stored) {
+        return stored == null || kind == Kind.JSON || ValueComparison.holds(kind, stored, kind.toJson(stored));
     }
 
     private static String howValuesDiffer(Bytes row, Bytes value) {
@@ -52,7 +75,7 @@ final class CaptureVerification {
                         session, job, plan.changes().table().name()))
                 .orElseThrow(() -> new SyncException("capture " + job + " has never run; start it first"));
         return new Verification(
-                        comparison(db, database, plan),
+                        withConversion(comparison(db, database, plan)),
                         job,
                         bookmark,
                         (session, state) -> backlog(session, state, plan))

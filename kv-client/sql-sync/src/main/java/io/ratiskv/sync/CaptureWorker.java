@@ -45,6 +45,7 @@ final class CaptureWorker implements TableCopy {
     private final Capture.Settings settings;
     private final Database database;
     private final CaptureTriggers triggers;
+    private final UntriggeredRestore restore;
     private final ContinuousComparison continuous;
     private final Relay.Memory memory = new Relay.Memory();
     private final Ticker inspection = new Ticker(INSPECTION_INTERVAL);
@@ -65,6 +66,7 @@ final class CaptureWorker implements TableCopy {
         this.settings = capture.settings();
         this.database = new Database(capture.pool());
         this.triggers = new CaptureTriggers(db, database, capture);
+        this.restore = new UntriggeredRestore(db, database, capture.name());
         this.continuous = continuous;
     }
 
@@ -189,6 +191,7 @@ final class CaptureWorker implements TableCopy {
                     + " capture continues after it; otherwise add the primary key (id)");
         }
         triggers.requireNoRestore(plan, seen, columns);
+        restore.requireNone(plan, seen);
         // The layout includes the change table, which may be new.
         CaptureTriggers.Outcome outcome = triggers.ensure(creation.isKnown() ? plan : plan());
         return new Installed(outcome.plan(), bookmark, outcome.problem(), outcome.notes());
@@ -312,6 +315,10 @@ final class CaptureWorker implements TableCopy {
         ReceiptChain chain = chain(installed);
         chain.startIfNew();
         chain.resume(true, false);
+        if (!settings.usesTriggers) {
+            // This accepts a table that has been replaced. The empty layout requests a repair.
+            new SeenTable(installed.plan().incarnation().created(), "").write(db, capture.name());
+        }
         // The new definition stops the processes that still have the previous prefix.
         inspect();
     }

@@ -26,6 +26,9 @@ import org.jspecify.annotations.Nullable;
  * harmless; a verification {@linkplain Verification examines} it together with the job's bookmark.
  */
 record Comparison(KvClient db, Database database, KeyedTable table, List<Column> primaryKey, Rule rule) {
+    private static final String ROWS = "rows ";
+    private static final String KEYS = "keys ";
+
     /** How a row and a value are compared. */
     @FunctionalInterface
     interface Rule {
@@ -66,6 +69,24 @@ record Comparison(KvClient db, Database database, KeyedTable table, List<Column>
 
         boolean isDone() {
             return nextKey == null;
+        }
+
+        /** Returns where the next chunk starts, for {@link #continueAt}; empty at the start and at the end. */
+        String position() {
+            Bytes key = areRowsDone ? nextKey : lastRow;
+            return key == null ? "" : (areRowsDone ? KEYS : ROWS) + key.utf8();
+        }
+
+        /** Ignores a position that does not fit the table's prefix or key. */
+        void continueAt(String position) {
+            String prefix = table.keys().prefix();
+            if (position.startsWith(KEYS + prefix)) {
+                areRowsDone = true;
+                nextKey = Bytes.of(position.substring(KEYS.length()));
+            } else if (position.startsWith(ROWS + prefix)) {
+                Bytes key = Bytes.of(position.substring(ROWS.length()));
+                lastRow = table.keys().isValid(table.dialect(), key) ? key : null;
+            }
         }
 
         /** Compares the next chunk, and returns its suspects. */

@@ -3,6 +3,8 @@ package io.ratiskv.sync;
 import io.ratiskv.client.Bytes;
 import io.ratiskv.client.KeyValue;
 import io.ratiskv.client.KvClient;
+import io.ratiskv.client.Put;
+import io.ratiskv.client.Txn;
 import java.lang.System.Logger.Level;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -25,6 +27,9 @@ final class ContinuousComparison {
 
     /** Differences stay published for this long after their correction, so that an alert can fire. */
     static final Duration RETENTION = Duration.ofMinutes(10);
+
+    /** The position is saved at this interval, because a pass over a large table can outlast a process. */
+    static final Duration SAVE_INTERVAL = Duration.ofMinutes(1);
 
     private static final int PAUSE_FACTOR = 49;
 
@@ -50,6 +55,7 @@ final class ContinuousComparison {
     private Comparison.@Nullable Scan scan;
     private @Nullable KeyedTable table;
     private long found;
+    private long savedNanos;
 
     /** The revision of the published number, and when this process first saw it. */
     private long publishedRevision;
@@ -76,7 +82,12 @@ final class ContinuousComparison {
         // A chunk that keeps failing must not fail every step of the job.
         dueNanos = start + PASS_PAUSE.toNanos();
         if (scan == null || !comparison.table().equals(table)) {
-            scan = comparison.scan(0);
+            Comparison.Scan started = comparison.scan(0);
+            if (table == null) {
+                db.get(Names.comparedKey(job)).map(KeyValue::valueText).ifPresent(started::continueAt);
+            }
+            scan = started;
+            savedNanos = start;
             table = comparison.table();
             found = 0;
         }
@@ -91,6 +102,15 @@ final class ContinuousComparison {
             publish(corrected, comparison);
         } else if (isLast && found == 0) {
             withdraw();
+        }
+        boolean isSaveDue = isLast
+                ? db.get(Names.comparedKey(job))
+                        .filter(saved -> !saved.value().isEmpty())
+                        .isPresent()
+                : start - savedNanos >= SAVE_INTERVAL.toNanos();
+        if (isSaveDue) {
+            savedNanos = start;
+            Store.commit(db, Txn.of(Put.of(Names.comparedKey(job), current.position())));
         }
         long end = nanoTime.getAsLong();
         long pause = corrected >= URGENT_DIFFERENCES

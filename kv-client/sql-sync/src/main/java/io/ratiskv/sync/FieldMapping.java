@@ -137,9 +137,23 @@ record FieldMapping(
             if (value != Json.Null.NULL && isEncodingUnknown(column)) {
                 object(FieldNotes.Topic.DECODED, column.name(), unknownEncoding(column));
             }
-            values.put(column, value);
+            values.put(column, rules.isStrict() ? value : tolerated(column, value));
         });
         return values;
+    }
+
+    private Object tolerated(Column column, Object value) {
+        Optional<Object> approximation;
+        try {
+            approximation = column.kind().approximation(value);
+        } catch (IllegalArgumentException e) {
+            throw RowValues.misfit(column, String.valueOf(e.getMessage()));
+        }
+        if (approximation.isPresent()) {
+            rules.notes()
+                    .add(column.kind() == Kind.BINARY ? FieldNotes.Topic.DECODED : FieldNotes.Topic.ROUNDED, column.name());
+        }
+        return approximation.orElse(value);
     }
 
     /** A binary part of the key is hexadecimal there, and its field must agree with it. */

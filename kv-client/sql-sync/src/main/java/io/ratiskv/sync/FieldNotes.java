@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /** Collects the fields and columns whose data a follower does not copy exactly, for its notes. Thread-safe. */
 final class FieldNotes {
@@ -13,9 +14,10 @@ final class FieldNotes {
 
     private static final int NAME_CHARACTERS_MAX = 100;
 
-    /** All but the first are errors, except for a job that an earlier release has started. */
+    /** All but the first two are errors, except for a job that an earlier release has started. */
     enum Topic {
         IGNORED("ignored fields: "),
+        FOREIGN("columns with values that no field has written, which a change of the key resets: "),
         UNFILLED("listed columns that a value has had no field for: "),
         DECODED("columns whose fields are decoded as Base64 although they are not listed in base64: "),
         ROUNDED("columns that have rounded a number: ");
@@ -28,6 +30,7 @@ final class FieldNotes {
     }
 
     private final Map<Topic, Set<String>> names = new EnumMap<>(Topic.class);
+    private final Set<String> remarks = new TreeSet<>();
     private List<?> subject = List.of();
 
     /** Forgets the notes if they were made for another table or source. */
@@ -35,6 +38,7 @@ final class FieldNotes {
         if (!subject.equals(newSubject)) {
             subject = newSubject;
             names.clear();
+            remarks.clear();
         }
     }
 
@@ -45,15 +49,19 @@ final class FieldNotes {
         }
     }
 
+    synchronized void addSentence(String sentence) {
+        remarks.add(sentence);
+    }
+
     static String shortened(String name) {
         return name.length() > NAME_CHARACTERS_MAX ? name.substring(0, NAME_CHARACTERS_MAX) + "..." : name;
     }
 
     synchronized List<String> sentences() {
-        return names.entrySet().stream()
+        Stream<String> lists = names.entrySet().stream()
                 .map(topic -> topic.getKey().introduction
                         + String.join(", ", topic.getValue())
-                        + (topic.getValue().size() == NAMES_MAX ? " and possibly more" : ""))
-                .toList();
+                        + (topic.getValue().size() == NAMES_MAX ? " and possibly more" : ""));
+        return Stream.concat(lists, remarks.stream()).toList();
     }
 }

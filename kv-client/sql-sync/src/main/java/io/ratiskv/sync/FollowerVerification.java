@@ -20,6 +20,16 @@ final class FollowerVerification {
                 db, database, target.rows(), target.info().key(), (key, row, value) -> target.difference(row, value));
     }
 
+    /** For the continuous comparison, which nobody has asked to reset an application's columns. */
+    static Comparison ofOwnColumns(KvClient db, Database database, TargetTable target) {
+        return new Comparison(
+                db,
+                database,
+                target.rows(),
+                target.info().key(),
+                (key, row, value) -> target.differenceInOwnColumns(row, value));
+    }
+
     static Differences run(KvClient db, Database database, String job, TargetTable target, LongConsumer progress)
             throws SQLException {
         Bookmark bookmark = database.transaction(session ->

@@ -94,6 +94,10 @@ final class Names {
         return ROOT + job + STATUS;
     }
 
+    static String comparedKey(String job) {
+        return ROOT + job + "/compared";
+    }
+
     static String differencesKey(String job) {
         return ROOT + job + "/differences";
     }

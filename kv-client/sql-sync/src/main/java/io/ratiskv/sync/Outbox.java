@@ -13,7 +13,6 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLTransientConnectionException;
 import java.time.Duration;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -67,6 +66,10 @@ public final class Outbox implements AutoCloseable {
     private final Set<String> verifiedUrls = ConcurrentHashMap.newKeySet();
     private final CompletableFuture<OutboxRows> opened = new CompletableFuture<>();
     private final CountDownLatch closed = new CountDownLatch(1);
+
+    /** Only identifies the database, so a connection with the pool's own URL can send without it. */
+    private volatile @Nullable Bookmark bookmark;
+
     private volatile @Nullable Exception openFailure;
     private volatile @Nullable RunningJob relay;
 
@@ -86,7 +89,7 @@ public final class Outbox implements AutoCloseable {
      * is unavailable, this method logs a warning, and the tables are created once it is available.
      *
      * <p>If the tables are missing although the store knows the outbox, a restore may be in progress. They are then not
-     * created, and sending fails until they are back or an operator {@linkplain TableSync#resume decides}.
+     * created, and sending fails until the outbox table is back or an operator {@linkplain TableSync#resume decides}.
      *
      * @throws SyncException if the tables are missing and cannot be created, or belong to another job
      */
@@ -113,7 +116,7 @@ public final class Outbox implements AutoCloseable {
     private static Outbox start(@Nullable KvClient db, OutboxTable table) {
         Outbox outbox = new Outbox(db, table);
         try {
-            outbox.opened.complete(OwnThread.call(table, outbox::open));
+            OwnThread.call(table, outbox::open);
         } catch (SQLException e) {
             if (Dialect.isSetupError(e)) {
                 throw new SyncException(
@@ -132,7 +135,7 @@ public final class Outbox implements AutoCloseable {
     }
 
     private void openLater(Exception failure, String reason) {
-        LOG.log(Level.WARNING, "outbox {0} starts without its database: {1}", table.name(), reason);
+        LOG.log(Level.WARNING, "outbox {0} cannot use its database fully yet: {1}", table.name(), reason);
         openFailure = failure;
         OwnThread.create("sync-" + table.name() + "-open", this::retryOpen).start();
     }
@@ -179,7 +182,11 @@ public final class Outbox implements AutoCloseable {
         if (verifiedUrls.contains(url)) {
             return;
         }
-        if (!rows.isIn(new Session(transaction, Dialect.of(transaction)))) {
+        Bookmark known = bookmark;
+        if (known == null) {
+            throw notOpen("its bookmark", null);
+        }
+        if (!rows.isIn(new Session(transaction, Dialect.of(transaction)), known)) {
             throw new IllegalStateException("the connection belongs to another database than the pool of outbox "
                     + table.name() + "; create an outbox for each database. Nothing was sent");
         }
@@ -191,26 +198,35 @@ public final class Outbox implements AutoCloseable {
 
     private OutboxRows rows(long waitSeconds) throws SQLException {
         try {
-            return opened.get(waitSeconds, TimeUnit.SECONDS);
+            return opened.get(isRefused() ? 0 : waitSeconds, TimeUnit.SECONDS);
         } catch (TimeoutException | ExecutionException e) {
-            throw new SQLTransientConnectionException(
-                    "outbox " + table.name() + " has not found its tables yet, so nothing was sent: "
-                            + JobMonitor.conditionOf(Objects.requireNonNullElse(openFailure, e))
-                                    .problem(),
-                    "08001",
-                    e);
+            throw notOpen("its tables", e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new SQLTransientConnectionException("interrupted while opening outbox " + table.name(), "08001", e);
         }
     }
 
+    /** A refusal lasts until a restore has ended or an operator has acted, so a send does not wait for that. */
+    private boolean isRefused() {
+        return openFailure instanceof SyncException failure && failure.isNameTaken();
+    }
+
+    private SQLException notOpen(String missing, @Nullable Exception cause) {
+        Exception failure = openFailure;
+        return new SQLTransientConnectionException(
+                "outbox " + table.name() + " has not found " + missing + " yet, so nothing was sent"
+                        + (failure == null ? "" : ": " + JobMonitor.conditionOf(failure).problem()),
+                "08001",
+                cause);
+    }
+
     /** Opening at the first send instead would need a second connection while every sender holds one. */
     private void retryOpen() {
         try {
-            while (!opened.isDone() && !closed.await(OPEN_RETRY_MILLIS, TimeUnit.MILLISECONDS)) {
+            while (bookmark == null && !closed.await(OPEN_RETRY_MILLIS, TimeUnit.MILLISECONDS)) {
                 try {
-                    opened.complete(open());
+                    open();
                 } catch (SQLException | RuntimeException e) {
                     openFailure = e;
                 }
@@ -221,9 +237,20 @@ public final class Outbox implements AutoCloseable {
     }
 
     private OutboxRows open() throws SQLException {
-        OutboxRows rows = OutboxRows.open(database, table, creation());
+        Creation creation = creation();
+        OutboxRows rows = OutboxRows.open(database, table, creation);
         verifiedUrls.add(database.autoCommit(
                 session -> String.valueOf(session.connection().getMetaData().getURL())));
+        try {
+            bookmark = Bookmark.open(database, table.name(), rows.table().name(), creation);
+        } catch (SyncException e) {
+            if (e.isNameTaken()) {
+                // The rows wait until the relay has its bookmark.
+                opened.complete(rows);
+            }
+            throw e;
+        }
+        opened.complete(rows);
         return rows;
     }
 

@@ -47,18 +47,16 @@ final class OutboxRows implements RelaySource<OutboxRows.Row> {
     private final Database database;
     private final Dialect dialect;
     private final RelayTable table;
-    private final Bookmark bookmark;
     private final String databaseName;
 
-    private OutboxRows(Database database, Dialect dialect, RelayTable table, Bookmark bookmark, String databaseName) {
+    private OutboxRows(Database database, Dialect dialect, RelayTable table, String databaseName) {
         this.databaseName = databaseName;
         this.database = database;
         this.dialect = dialect;
         this.table = table;
-        this.bookmark = bookmark;
     }
 
-    /** Finds the table, and creates it and the bookmark if necessary and allowed. Does not call the store. */
+    /** Finds the table, and creates it if necessary and allowed. Does not call the store. */
     static OutboxRows open(Database database, OutboxTable outbox, Creation creation) throws SQLException {
         Dialect dialect = database.autoCommit(Session::dialect);
         RelayTable table = new RelayTable(database.autoCommit(outbox.tableRef()::resolve));
@@ -72,12 +70,7 @@ final class OutboxRows implements RelaySource<OutboxRows.Row> {
                         + column + "; choose another table, or create it as 'kvctl sync ddl' shows");
             }
         }
-        return new OutboxRows(
-                database,
-                dialect,
-                table,
-                Bookmark.open(database, outbox.name(), table.name(), creation),
-                database.autoCommit(dialect::databaseName));
+        return new OutboxRows(database, dialect, table, database.autoCommit(dialect::databaseName));
     }
 
     static String createTable(Dialect dialect, RelayTable table) {
@@ -95,12 +88,8 @@ final class OutboxRows implements RelaySource<OutboxRows.Row> {
         return table;
     }
 
-    Bookmark bookmark() {
-        return bookmark;
-    }
-
     /** Returns whether the session is connected to the database that has this outbox. */
-    boolean isIn(Session session) throws SQLException {
+    boolean isIn(Session session, Bookmark bookmark) throws SQLException {
         // A database that was created from a template has the same bookmark.
         if (!session.dialect().equals(dialect)
                 || !dialect.databaseName(session).equals(databaseName)

@@ -18,6 +18,7 @@ final class OutboxWorker implements Worker {
     private final Database database;
     private final Relay.Memory memory = new Relay.Memory();
     private final Ticker reconciliation = new Ticker(INSPECTION_INTERVAL);
+    private final Ticker watch = new Ticker(INSPECTION_INTERVAL);
     private @Nullable Relay<OutboxRows.Row> relay;
 
     OutboxWorker(KvClient db, OutboxTable outbox) {
@@ -31,13 +32,15 @@ final class OutboxWorker implements Worker {
         if (relay == null) {
             Creation creation = creation(db, outbox);
             OutboxRows rows = OutboxRows.open(database, outbox, creation);
+            Bookmark bookmark = bookmark(rows, creation);
             if (!creation.isKnown()) {
                 // There is no receipt until the first message.
                 Store.commit(db, Txn.of(Put.of(Names.tablesKey(outbox.name()), "")));
             }
             relay = new Relay<>(
-                    new Relay.Parts(database, rows.bookmark(), rows.table(), chain(rows), ""), rows, memory);
+                    new Relay.Parts(database, bookmark, rows.table(), chain(rows, bookmark), ""), rows, memory);
             reconciliation.expire();
+            watch.expire();
         }
         if (reconciliation.isDue()) {
             relay.reconcile();
@@ -48,7 +51,11 @@ final class OutboxWorker implements Worker {
             throw new SyncException("the bookmark of job " + outbox.name() + " is not that of an outbox; choose another"
                     + " name and table");
         }
-        return relay.pauseAfter(outcome, System.nanoTime() - start);
+        Pause pause = relay.pauseAfter(outcome, System.nanoTime() - start);
+        if ((outcome == Relay.Outcome.IDLE || outcome == Relay.Outcome.DRAINED) && watch.isDue()) {
+            relay.recordWatch();
+        }
+        return pause;
     }
 
     static Creation creation(Kv db, OutboxTable outbox) {
@@ -60,8 +67,12 @@ final class OutboxWorker implements Worker {
                 Names.tablesKey(outbox.name()));
     }
 
-    private ReceiptChain chain(OutboxRows rows) {
-        return new ReceiptChain(db, database, outbox.name(), "", rows.bookmark(), rows.table());
+    private Bookmark bookmark(OutboxRows rows, Creation creation) throws SQLException {
+        return Bookmark.open(database, outbox.name(), rows.table().name(), creation);
+    }
+
+    private ReceiptChain chain(OutboxRows rows, Bookmark bookmark) {
+        return new ReceiptChain(db, database, outbox.name(), "", bookmark, rows.table());
     }
 
     @Override
@@ -103,7 +114,8 @@ final class OutboxWorker implements Worker {
 
     long resume(boolean discards) throws SQLException {
         Creation creation = discards ? creation(db, outbox) : Creation.of(outbox.createsTables());
-        return chain(OutboxRows.open(database, outbox, creation)).resume(false, discards);
+        OutboxRows rows = OutboxRows.open(database, outbox, creation);
+        return chain(rows, bookmark(rows, creation)).resume(false, discards);
     }
 
     /** Returns whether the row existed. */

@@ -283,7 +283,7 @@ final class PrefixFollower implements TableCopy {
         }
         if (isDrained && settings.comparesContinuously) {
             comparison.step(
-                    FollowerVerification.comparison(db, database, current.target()),
+                    FollowerVerification.ofOwnColumns(db, database, current.target()),
                     new FollowerCorrection(db, database, current.target(), current.bookmark(), continuity));
         }
     }

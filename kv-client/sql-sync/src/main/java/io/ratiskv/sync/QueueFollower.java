@@ -86,7 +86,7 @@ final class QueueFollower implements Worker {
         this.follow = follow;
         this.settings = follow.settings();
         this.database = new Database(follow.pool());
-        this.continuity = new InboxContinuity(db, database, follow.name(), new QuietPeriod(quietPeriod, nanoTime));
+        this.continuity = new InboxContinuity(db, database, follow.name(), quietPeriod, nanoTime);
     }
 
     @Override
@@ -228,6 +228,7 @@ final class QueueFollower implements Worker {
                 }
                 requireIntact(session, target.name(), inboxTable);
             });
+            continuity.received(withUniqueId(messages.get(messages.size() - 1)).id());
             return Optional.empty();
         } catch (IllegalArgumentException e) {
             if (isReceiving.get()) {

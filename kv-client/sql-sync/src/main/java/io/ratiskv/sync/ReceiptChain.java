@@ -42,6 +42,7 @@ final class ReceiptChain {
     private final RelayTable table;
     private final String key;
     private final RestoredRows restored;
+    private final LateRows late;
 
     /** Saves reading the latest receipt in each round, while no other process relays. */
     private @Nullable Receipt appended;
@@ -58,6 +59,7 @@ final class ReceiptChain {
         this.table = table;
         this.key = Names.receiptKey(job);
         this.restored = new RestoredRows(db, database, table);
+        this.late = new LateRows(db, key);
     }
 
     Receipt receipt(long previous, long timeMicros, List<RowId> rows, List<RowId> witness, RestoreWatch watch) {
@@ -68,10 +70,50 @@ final class ReceiptChain {
      * Makes sure that a restore has not brought back these rows of an outbox after they were sent.
      *
      * @param state the bookmark, read before the rows
+     * @param wereHeld whether the rows belong to a held lane, which explains that later ones have been sent
      * @return the watch for their receipt; empty if they must be read again
      * @throws SyncException if an operator must decide
      */
-    Optional<RestoreWatch> admit(Bookmark.State state, List<RowId> rows) throws SQLException {
+    Optional<RestoreWatch> admit(Bookmark.State state, List<RowId> rows, boolean wereHeld) throws SQLException {
+        Optional<RestoreWatch> admitted = admitSuspects(state, rows);
+        if (admitted.isEmpty() || wereHeld) {
+            return admitted;
+        }
+        RestoreWatch watch = admitted.get();
+        RestoreWatch.Held held = watch.held();
+        boolean skipsHeld = rows.get(0).id() <= held.lastId() && restored.isUnchanged(held);
+        List<RowId> sent = late.sent(
+                state.revision(),
+                rows.stream()
+                        .filter(row -> row.id() <= watch.sentId() && row.createdMicros() > watch.untilMicros())
+                        .filter(row -> !skipsHeld || row.id() > held.lastId())
+                        .toList());
+        if (sent.isEmpty()) {
+            return admitted;
+        }
+        database.update(session -> table.delete(session, sent));
+        return Optional.empty();
+    }
+
+    /** Appends a receipt without rows if the watch of an outbox has changed; see {@link RestoredRows#current}. */
+    void recordWatch() throws SQLException {
+        Bookmark.State state = database.autoCommit(bookmark::read);
+        Optional<KeyValue> latest = db.get(key).filter(entry -> entry.modRevision() == state.revision());
+        if (latest.isPresent()) {
+            Receipt receipt = Receipt.decode(latest.get());
+            RestoreWatch watch = restored.current(latest.get(), state);
+            if (!watch.with(receipt.watch().sentId(), watch.held()).equals(receipt.watch())) {
+                appendWatch(state.revision(), receipt, watch);
+            }
+        }
+    }
+
+    /** If another process is faster, its receipt has a watch too. */
+    private void appendWatch(long revision, Receipt latest, RestoreWatch watch) throws SQLException {
+        append(revision, receipt(revision, latest.timeMicros(), List.of(), List.of(), watch), List.of());
+    }
+
+    private Optional<RestoreWatch> admitSuspects(Bookmark.State state, List<RowId> rows) throws SQLException {
         Receipt known = appended;
         if (known != null && appendedRevision == state.revision()) {
             Optional<RestoreWatch> admitted = restored.admit(restored.after(known, state.rewinds()), rows);
@@ -107,6 +149,9 @@ final class ReceiptChain {
         if (result.succeeded()) {
             appended = receipt;
             appendedRevision = result.revision();
+            if (prefix.isEmpty()) {
+                late.keep(appendedRevision, receipt);
+            }
             complete(receipt, result.revision());
         }
         return result.succeeded();
@@ -164,6 +209,12 @@ final class ReceiptChain {
         } else if (deleteRelayedRows(state.revision(), latest.orElseThrow())) {
             if (database.transaction(session -> skipTo(session, state.revision(), latestRevision))) {
                 warnOfLostCommits();
+                if (prefix.isEmpty()) {
+                    // The history has reached the restored bookmark, so the other rows of its backup were not sent.
+                    RestoreWatch watch = restored.after(receipt, state.rewinds() + 1);
+                    long sentUntil = Math.max(watch.untilMicros(), receipt.timeMicros());
+                    appendWatch(latestRevision, receipt, watch.until(sentUntil, Long.MAX_VALUE));
+                }
             }
         } else if (mayRepeat || rowsUpTo(receipt.timeMicros(), 1).isEmpty()) {
             if (restart(latestRevision, state, 0, receipt.timeMicros())) {

@@ -115,6 +115,10 @@ final class Relay<R> {
         parts.chain().reconcile(source.isIdempotent());
     }
 
+    void recordWatch() throws SQLException {
+        parts.chain().recordWatch();
+    }
+
     /** Runs a round for the rows that are not held, and then rounds for the held lanes. */
     Outcome step() throws SQLException {
         long start = System.nanoTime();
@@ -208,7 +212,8 @@ final class Relay<R> {
                 : parts.chain()
                         .admit(
                                 read.bookmark(),
-                                rows.stream().map(RelaySource.Queued::id).toList());
+                                rows.stream().map(RelaySource.Queued::id).toList(),
+                                lane != null);
         if (admitted.isEmpty()) {
             return Outcome.CONTENDED;
         }

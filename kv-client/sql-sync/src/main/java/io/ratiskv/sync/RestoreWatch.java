@@ -12,12 +12,32 @@ import java.util.Map;
  * @param table changes when the outbox table is replaced; empty in the receipts of release 0.3
  * @param untilMicros rows created up to this time may have been relayed before the latest such change; 0 for none
  * @param clearedId rows up to this id are not in doubt merely because the receipts of their time are gone
+ * @param sentId the highest id in the earlier receipts, as far as it is known
  */
-record RestoreWatch(String timeline, String table, long untilMicros, long clearedId) {
-    static final RestoreWatch NONE = new RestoreWatch("", "", 0, 0);
+record RestoreWatch(String timeline, String table, long untilMicros, long clearedId, long sentId, Held held) {
+    static final RestoreWatch NONE = new RestoreWatch("", "", 0, 0, 0, Held.NONE);
+
+    /** Describes all rows up to an id, which the relay had left in the table. A rebuild of the table keeps them. */
+    record Held(long lastId, String checksum) {
+        static final Held NONE = new Held(0, "");
+    }
+
+    RestoreWatch with(long newSentId, Held newHeld) {
+        return new RestoreWatch(timeline, table, untilMicros, clearedId, newSentId, newHeld);
+    }
+
+    /** Returns whether both suspect the same rows, for the same reason. */
+    boolean suspectsLike(RestoreWatch other) {
+        return timeline.equals(other.timeline) && table.equals(other.table) && untilMicros == other.untilMicros;
+    }
+
+    /** The timeline starts with the id of the server. */
+    boolean isOfSameServer(RestoreWatch other) {
+        return other.timeline.startsWith(timeline.substring(0, timeline.indexOf('/') + 1));
+    }
 
     RestoreWatch until(long micros, long id) {
-        return new RestoreWatch(timeline, table, micros, id);
+        return new RestoreWatch(timeline, table, micros, id, sentId, held);
     }
 
     Map<String, Object> encode() {
@@ -26,6 +46,9 @@ record RestoreWatch(String timeline, String table, long untilMicros, long cleare
         fields.put("table", table);
         fields.put("until_us", untilMicros);
         fields.put("cleared_id", clearedId);
+        fields.put("sent_id", sentId);
+        fields.put("held_id", held.lastId());
+        fields.put("held_checksum", held.checksum());
         return fields;
     }
 
@@ -34,6 +57,8 @@ record RestoreWatch(String timeline, String table, long untilMicros, long cleare
                 Json.string(fields.get("timeline")),
                 Json.string(fields.get("table")),
                 Json.integer(fields.get("until_us")),
-                Json.integer(fields.get("cleared_id")));
+                Json.integer(fields.get("cleared_id")),
+                Json.integer(fields.get("sent_id")),
+                new Held(Json.integer(fields.get("held_id")), Json.string(fields.get("held_checksum"))));
     }
 }

@@ -21,6 +21,9 @@ final class RestoredRows {
     /** One pass through the history clears up to this many rows. */
     private static final int CLEARED_MAX = 50_000;
 
+    /** A younger row that the relay has passed is probably just a late commit, and is about to be sent. */
+    private static final long HELD_MICROS = 60_000_000;
+
     private static final int DELETE_ROWS_MIN = 300;
     private static final int TABLE_DIGITS = 16;
 
@@ -53,22 +56,69 @@ final class RestoredRows {
                 session.dialect().serverId(session) + "/" + rewinds,
                 Digests.of(session.dialect().incarnation(session, table.name()).toString(), TABLE_DIGITS),
                 0,
-                0));
+                0,
+                0,
+                RestoreWatch.Held.NONE));
     }
 
     /** Returns the watch for the receipt after this one. Call this after reading the rows of that receipt. */
     RestoreWatch after(Receipt latest, long rewinds) throws SQLException {
         RestoreWatch before = latest.watch();
-        RestoreWatch now = observe(rewinds);
+        long sentId = latest.rows().stream().mapToLong(RowId::id).reduce(before.sentId(), Math::max);
+        RestoreWatch now = observe(rewinds).with(sentId, before.held());
         long sentUntil = Math.max(before.untilMicros(), latest.timeMicros());
-        if (before.table().isEmpty() && rewinds == 0) {
-            return now;
+        if (now.table().equals(before.table()) && now.timeline().equals(before.timeline())) {
+            return before.with(sentId, before.held());
         }
-        if (!now.timeline().equals(before.timeline())) {
-            // The history has reached the restored bookmark, and the rows of the backup were unsent at that point.
+        if (now.table().equals(before.table()) || !now.isOfSameServer(before)) {
+            // After a failover, or a receipt of release 0.3, nothing suggests that the rows are older than the bookmark.
             return now.until(sentUntil, Long.MAX_VALUE);
         }
-        return now.table().equals(before.table()) ? before : now.until(sentUntil, 0);
+        return now.until(sentUntil, isUnchanged(before.held()) ? before.held().lastId() : 0);
+    }
+
+    /** Returns whether the table has exactly these rows up to the last of them. */
+    boolean isUnchanged(RestoreWatch.Held held) throws SQLException {
+        return held.lastId() > 0 && held.equals(rowsUpTo(held.lastId()));
+    }
+
+    private RestoreWatch.Held rowsUpTo(long lastId) throws SQLException {
+        return new RestoreWatch.Held(
+                lastId,
+                database.transaction(session -> session.strings("SELECT CONCAT_WS('/', COUNT(*), SUM(created_us)) FROM "
+                                + session.name(table.name()) + " WHERE id <= " + lastId))
+                        .get(0));
+    }
+
+    /**
+     * Returns the watch with what is known now, and might not be once the history has been compacted: which rows are
+     * held, and that they have not been sent. Call this when the relay has sent what it can.
+     *
+     * @param latest a receipt that has been completed
+     */
+    RestoreWatch current(KeyValue latest, Bookmark.State state) throws SQLException {
+        RestoreWatch watch = after(Receipt.decode(latest), state.rewinds());
+        List<RowId> unexamined = watch.untilMicros() == 0
+                ? List.of()
+                : ids("WHERE id > ? AND created_us <= ? ORDER BY id LIMIT 1", watch.clearedId(), watch.untilMicros());
+        if (admit(watch, unexamined).isEmpty()) {
+            clear(latest, watch, unexamined);
+        }
+        List<RowId> last = ids(
+                "WHERE id <= ? AND created_us <= ? ORDER BY id DESC LIMIT 1",
+                watch.sentId(),
+                state.nowMicros() - HELD_MICROS);
+        return admit(watch, unexamined)
+                .orElse(watch)
+                .with(
+                        watch.sentId(),
+                        last.isEmpty()
+                                ? RestoreWatch.Held.NONE
+                                : rowsUpTo(last.get(0).id()));
+    }
+
+    private List<RowId> ids(String whereAndOrder, Object... parameters) throws SQLException {
+        return database.transaction(session -> table.ids(session, whereAndOrder, parameters));
     }
 
     /** Returns the watch to commit with the rows; empty if {@link #clear} must examine them first. */
@@ -89,7 +139,7 @@ final class RestoredRows {
     }
 
     private boolean isClearedFor(RestoreWatch watch) {
-        return watch.until(watch.untilMicros(), clearedFor.clearedId()).equals(clearedFor);
+        return watch.suspectsLike(clearedFor);
     }
 
     /**

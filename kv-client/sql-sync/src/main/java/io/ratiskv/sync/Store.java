@@ -50,15 +50,7 @@ final class Store {
 
     /** Returns the version of a key before this one; empty if there is none, or it has been compacted. */
     static Optional<KeyValue> previous(Kv db, KeyValue entry) {
-        if (entry.version() == 1) {
-            return Optional.empty();
-        }
-        try {
-            return db.range(Range.key(entry.key()).atRevision(entry.modRevision() - 1)).entries().stream()
-                    .findFirst();
-        } catch (CompactedException e) {
-            return Optional.empty();
-        }
+        return entry.version() == 1 ? Optional.empty() : at(db, entry.key(), entry.modRevision() - 1);
     }
 
     /** Reads the keys at a revision, or at the latest if it is 0. At most one response is in memory at a time. */
@@ -91,6 +83,16 @@ final class Store {
                 visitor.visit(part.get(i), result.get(i).map(KeyValue::value).orElse(null));
             }
             from += part.size();
+        }
+    }
+
+    /** Returns a key as it was at a revision; empty if it did not exist, or the history no longer has that revision. */
+    static Optional<KeyValue> at(Kv db, Bytes key, long revision) {
+        try {
+            return db.range(Range.key(key).atRevision(revision)).entries().stream()
+                    .findFirst();
+        } catch (CompactedException e) {
+            return Optional.empty();
         }
     }
 }

@@ -139,7 +139,10 @@ final class TableContinuity {
         TableName table = target.info().name();
         boolean isEmpty = found.firstKeys().isEmpty();
         String remedy = "run 'kvctl sync repair FILE " + job + "'";
-        if (isEmpty && Incarnations.isRecent(known.ownReplacedMillis()) && hadKeys(target, known.restoredRevision())) {
+        if (isEmpty
+                && Incarnations.isRecent(known.ownReplacedMillis())
+                && hadKeys(target, known.restoredRevision())
+                && hadKeys(target, Math.abs(found.state().revision()))) {
             quiet.reset();
             throw new SyncException("the bookmark of follower " + job + " has been restored, but table " + table
                     + " is empty; the follower continues when the restore has loaded it. If there is nothing to load, "
@@ -245,7 +248,7 @@ final class TableContinuity {
             return target.rows().existing(session, key).isEmpty();
         }
         KeyedTable.Row row = target.rows().read(session, key).rows().get(known.key());
-        return row == null || target.difference(row, known.value().get()).isPresent();
+        return row == null || target.differenceInOwnColumns(row, known.value().get()).isPresent();
     }
 
     /** Records that the table has all these changes, which lead from one revision to the other. */
@@ -254,10 +257,11 @@ final class TableContinuity {
         witness = known != null && from <= known.revision() && known.revision() <= to && !changes.containsKey(known.key())
                 ? new Witness(known.key(), known.value(), to)
                 : null;
+        boolean compares = target.mapping().rules().settings().comparesContinuously;
         // The latest change is the one that an older copy of the table most likely lacks.
         changes.forEach((key, value) -> {
             if (value.isPresent()) {
-                witness = new Witness(key, value.filter(json -> json.length() <= WITNESS_BYTES_MAX), to);
+                witness = new Witness(key, value.filter(json -> compares && json.length() <= WITNESS_BYTES_MAX), to);
             }
         });
         witnessDefinition = target.definition();

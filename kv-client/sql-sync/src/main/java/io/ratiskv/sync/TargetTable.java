@@ -75,7 +75,14 @@ record TargetTable(TableInfo info, KeyedTable rows, FieldMapping mapping, Source
         SyncException.throwIfAny(problems);
         RowValues values = new RowValues(dialect, List.copyOf(columns));
         FieldMapping mapping = FieldMapping.of(rules, info, values.columns(), key, problems);
-        source.schema().ifPresent(schema -> problems.addAll(SourceFit.reinterpretations(mapping, schema)));
+        List<String> reinterpretations = source.schema()
+                .map(schema -> SourceFit.reinterpretations(mapping, schema))
+                .orElse(List.of());
+        if (rules.isStrict()) {
+            problems.addAll(reinterpretations);
+        } else {
+            reinterpretations.forEach(rules.notes()::addSentence);
+        }
         SyncException.throwIfAny(problems);
         return new TargetTable(
                 info, new KeyedTable(info.name(), new RowKeys(settings.prefix, key), values), mapping, source);
@@ -98,31 +105,55 @@ record TargetTable(TableInfo info, KeyedTable rows, FieldMapping mapping, Source
 
     /** Returns how a row differs from the value of its key; empty if it does not. */
     Optional<String> difference(KeyedTable.Row row, Bytes value) {
+        return mapping.rules().isStrict() ? difference(row, value, true) : differenceInOwnColumns(row, value);
+    }
+
+    /** Like {@link #difference}, but a column that is not listed and has no field may be an application's. */
+    Optional<String> differenceInOwnColumns(KeyedTable.Row row, Bytes value) {
+        return difference(row, value, !mapping.rules().settings().columns.isEmpty());
+    }
+
+    private Optional<String> difference(KeyedTable.Row row, Bytes value, boolean comparesUnfilled) {
         try {
             return row.isOversized()
                     ? Optional.of("the row is larger than any value")
-                    : firstDifferent(row, mapping.read(value))
+                    : firstDifferent(row, mapping.read(value), comparesUnfilled)
                             .map(column -> "column " + column.name() + " differs");
         } catch (IllegalArgumentException e) {
             return Optional.of(String.valueOf(e.getMessage()));
         }
     }
 
-    private Optional<Column> firstDifferent(KeyedTable.Row row, Map<Column, Object> fields) {
+    private Optional<Column> firstDifferent(KeyedTable.Row row, Map<Column, Object> fields, boolean comparesUnfilled) {
         for (Column column : mapping.columns()) {
             Object field = fields.get(column);
             if (field == null && (column.hasDefault() || mapping.key().contains(column))) {
                 continue;
             }
             String stored = row.columns().get(column);
+            if (field == null && stored != null && !comparesUnfilled) {
+                mapping.rules().notes().add(FieldNotes.Topic.FOREIGN, column.name());
+                continue;
+            }
             boolean isSame = (field == null || field == Json.Null.NULL)
                     ? stored == null
-                    : stored != null && ValueComparison.holds(column.kind(), stored, field);
+                    : stored != null && holds(column, stored, field);
             if (!isSame) {
                 return Optional.of(column);
             }
         }
         return Optional.empty();
+    }
+
+    private boolean holds(Column column, String stored, Object field) {
+        if (ValueComparison.holds(column.kind(), stored, field)) {
+            return true;
+        }
+        boolean isTolerated = !mapping.rules().isStrict() && ValueComparison.holdsRounded(column.kind(), stored, field);
+        if (isTolerated) {
+            mapping.rules().notes().add(FieldNotes.Topic.ROUNDED, column.name());
+        }
+        return isTolerated;
     }
 
     /**
@@ -212,7 +243,7 @@ record TargetTable(TableInfo info, KeyedTable rows, FieldMapping mapping, Source
                 if (row == null) {
                     throw blocked(key, "the primary key " + rows.keys().names() + " cannot hold it exactly");
                 }
-                Optional<Column> changed = firstDifferent(row, requireNonNull(written.get(key)));
+                Optional<Column> changed = firstDifferent(row, requireNonNull(written.get(key)), true);
                 if (changed.isPresent()) {
                     throw blocked(
                             key,

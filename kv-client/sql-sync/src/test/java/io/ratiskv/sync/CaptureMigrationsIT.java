@@ -262,4 +262,39 @@ final class CaptureMigrationsIT {
         assertThat(CaptureVerification.correct(comparison, plan, bookmark, suspects))
                 .isZero();
     }
+
+    @Test
+    void the_continuous_comparison_continues_where_an_earlier_process_has_stopped() throws Exception {
+        SyncedTables tables = SyncedTables.on(fixture, Engine.POSTGRESQL, ITEMS);
+        tables.stepped(tables.capture()).drain();
+        tables.put("9", "extra");
+
+        // Each process compares two of the three chunks.
+        for (int process = 0; process < 3; process++) {
+            SteppedJob capture = compared(tables.capture()).drain();
+            for (int chunk = 0; chunk < 2; chunk++) {
+                nanos.addAndGet(ContinuousComparison.SAVE_INTERVAL.toNanos());
+                capture.drain();
+            }
+            capture.drain().close();
+        }
+
+        assertThat(tables.stored()).containsOnlyKeys("1", "2");
+    }
+
+    @Test
+    void an_open_connection_keeps_writing_after_the_previous_type_of_the_key_was_dropped() throws Exception {
+        SyncedTables tables = SyncedTables.on(
+                fixture, Engine.POSTGRESQL, "CREATE DOMAIN code AS INT", "CREATE TABLE items (id code PRIMARY KEY)");
+        SteppedJob capture = tables.stepped(tables.capture()).drain();
+
+        try (Connection open = tables.database().pool().getConnection()) {
+            TestDatabase.execute(open, "INSERT INTO items VALUES (1)");
+            tables.execute("ALTER TABLE items ALTER id TYPE bigint", "DROP DOMAIN code");
+            TestDatabase.execute(open, "INSERT INTO items VALUES (2)");
+        }
+
+        capture.inspect().drain();
+        assertThat(tables.stored()).containsOnlyKeys("1", "2");
+    }
 }

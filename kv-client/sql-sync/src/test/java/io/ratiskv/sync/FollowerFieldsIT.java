@@ -281,4 +281,22 @@ final class FollowerFieldsIT {
         assertThat(problems(tables.follow())).singleElement().asString().contains("positive");
         assertThat(tables.copies()).isEmpty();
     }
+
+    @Test
+    void a_job_of_an_earlier_release_keeps_rounding_and_converting_and_says_so() throws Exception {
+        create(
+                Engine.MYSQL,
+                "CREATE TABLE items (id INT PRIMARY KEY, photo VARBINARY(9), doc TEXT)",
+                "CREATE TABLE copies (id INT PRIMARY KEY, photo TEXT, doc JSON, ratio DOUBLE)");
+        tables.repair(tables.follow());
+        fixture.db().delete(Names.strictKey(tables.follow().name()));
+        tables.execute("INSERT INTO items VALUES (1, 'john', '[1234567890.123456789012]')");
+        tables.stepped(tables.capture()).drain();
+        tables.put("2", "{'ratio':0.12345678901234567890123}");
+
+        Differences found = tables.repair(tables.follow());
+
+        assertEqual(found, 2);
+        assertThat(String.join("; ", found.notes())).contains("number: doc, ratio", "column photo");
+    }
 }

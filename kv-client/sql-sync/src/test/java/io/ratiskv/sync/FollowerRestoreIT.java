@@ -11,6 +11,8 @@ import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Followers whose tables are replaced one at a time, emptied, or changed by another program. */
 final class FollowerRestoreIT {
@@ -227,6 +229,15 @@ final class FollowerRestoreIT {
         return follow;
     }
 
+    private void awaitEmptyQueue() {
+        follower.until(() -> assertThat(fixture.db()
+                        .queues()
+                        .find(tables.database().name())
+                        .orElseThrow()
+                        .messages())
+                .isZero());
+    }
+
     private void send(int id) {
         fixture.db().queues().send(Message.to(tables.database().name()).body("{\"id\":" + id + "}"));
     }
@@ -234,6 +245,14 @@ final class FollowerRestoreIT {
     @OnEachServer
     void a_message_is_not_inserted_into_a_table_that_a_restore_has_yet_to_replace(Engine engine) throws Exception {
         ledger(engine);
+        send(3);
+        follower.until(() -> assertThat(tables.copies()).hasSize(2));
+        awaitEmptyQueue();
+        // A migration of an hour ago is not a part of this restore.
+        Incarnations.Stored stored = Incarnations.read(fixture.db(), tables.database().name());
+        Incarnations known = stored.value().orElseThrow();
+        new Incarnations(known.table(), known.own(), System.currentTimeMillis() - 3_600_000, 0, 0)
+                .replace(fixture.db(), tables.database().name(), stored);
 
         createAgain("kv_sync_inbox");
         fill("kv_sync_inbox");
@@ -273,5 +292,52 @@ final class FollowerRestoreIT {
         fixture.db().delete(follower.blocked().replaceFirst(".*'kvctl del (.*)'", "$1"));
 
         awaitCopies("1|null", "2|null");
+    }
+
+    @OnEachServer
+    void a_rebuild_of_the_inbox_does_not_block_its_follower(Engine engine) throws Exception {
+        ledger(engine);
+        awaitEmptyQueue();
+
+        tables.execute((engine.isPostgres() ? "VACUUM FULL" : "OPTIMIZE TABLE") + " kv_sync_inbox");
+        send(2);
+
+        follower.inspect().until(() -> {
+            pass(InboxContinuity.REBUILD_WAIT);
+            assertThat(tables.copies()).hasSize(2);
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void a_column_that_an_application_fills_is_left_alone(boolean compares) throws Exception {
+        load(Engine.POSTGRESQL);
+        tables.execute("ALTER TABLE copies ADD processed INT");
+        follower.close();
+        start(tables.follow().continuousComparison(compares)).load();
+        tables.put("3", "{'n':3}");
+        follower.until(() -> assertThat(tables.copies()).hasSize(3));
+
+        tables.execute("UPDATE copies SET processed = 7");
+        for (int id = 4; id < 8; id++) {
+            pass(Duration.ofMinutes(1));
+            tables.put(String.valueOf(id), "{}");
+            int rows = id;
+            follower.until(() -> {
+                pass(QuietPeriod.DEFAULT);
+                assertThat(tables.copies()).hasSize(rows);
+            });
+        }
+        assertThat(tables.database().count("copies WHERE processed = 7")).isEqualTo(3);
+
+        // A rewrite of the table causes a load, which release 0.3 did not run.
+        fixture.db().delete(Names.strictKey(tables.follow().name()));
+        tables.execute("VACUUM FULL copies");
+        follower.inspect();
+        awaitWaiting();
+        pass(QuietPeriod.DEFAULT);
+        follower.load();
+        assertThat(tables.database().count("copies WHERE processed = 7")).isEqualTo(3);
+        assertThat(follower.notes()).singleElement().asString().contains("no field has written", "processed");
     }
 }

@@ -270,4 +270,134 @@ final class LogicalRestoreIT {
 
         assertThat(job.get()).isOne();
     }
+
+    private void compact() {
+        fixture.db().admin().compact(fixture.db().put(shop.name(), "").revision());
+    }
+
+    private void restartRelay() {
+        relay = SteppedJob.of(fixture, new OutboxWorker(fixture.db(), outbox));
+    }
+
+    private void rebuild(String table) throws SQLException {
+        awaitNextSecond();
+        shop.execute((shop.engine().isPostgres() ? "VACUUM FULL " : "OPTIMIZE TABLE ") + table);
+    }
+
+    private void stepUntilIdle() {
+        eventually(() -> {
+            Worker.Pause pause = relay.step();
+            assertThat(pause.maxMillis()).isGreaterThan(pause.minMillis());
+        });
+    }
+
+    @OnEachServer
+    void rows_that_are_inserted_again_into_the_same_table_are_not_sent_twice(Engine engine) throws Exception {
+        dumpAndRelay(engine);
+
+        load("kv_outbox", "id = 1");
+        relay.drain();
+        restartRelay();
+        load("kv_outbox", "TRUE");
+        send("new");
+        relay.drain();
+
+        assertThat(sent()).containsExactly("a", "b", "later", "new");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"POSTGRESQL, true", "POSTGRESQL, false", "MARIADB, true", "MYSQL, true"})
+    void a_rebuild_does_not_put_a_held_row_in_doubt(Engine engine, boolean isOld) throws Exception {
+        dumpAndRelay(engine);
+        shop.execute("INSERT INTO kv_outbox (destination, body) VALUES ('missing', 'held')");
+        if (isOld) {
+            shop.execute("UPDATE kv_outbox SET created_us = created_us - 7200000000");
+        }
+        send("before");
+        stepUntilIdle();
+        relay.inspect();
+        stepUntilIdle();
+        if (isOld) {
+            compact();
+        }
+
+        rebuild("kv_outbox");
+        relay.inspect();
+        stepUntilIdle();
+        send("after");
+        stepUntilIdle();
+        compact();
+        restartRelay();
+        send("last");
+
+        relay.until(() -> assertThat(sent()).endsWith("before", "after", "last"));
+        assertThat(shop.count("kv_outbox")).isOne();
+    }
+
+    @Test
+    void old_rows_are_in_doubt_although_a_rewind_was_counted_during_their_restore() throws Exception {
+        dumpAndRelay(Engine.POSTGRESQL);
+        compact();
+
+        shop.execute("TRUNCATE kv_outbox", "UPDATE kv_bookmarks SET rewinds = rewinds + 1");
+        load("kv_outbox", "TRUE");
+
+        assertThat(relay.blocked()).contains("may already have been sent");
+    }
+
+    @Test
+    void rows_that_are_restored_after_a_receipt_of_release_0_3_are_not_sent_twice() throws Exception {
+        dumpAndRelay(Engine.POSTGRESQL);
+        long revision = Long.parseLong(shop.rows("SELECT revision FROM kv_bookmarks").get(0));
+        Receipt latest =
+                Receipt.decode(fixture.db().get(Names.receiptKey(shop.name())).orElseThrow());
+        Receipt old = new Receipt(
+                latest.identity(), "", revision, latest.timeMicros(), List.of(), List.of(), false, 0, RestoreWatch.NONE);
+        fixture.db().put(Names.receiptKey(shop.name()), old.encode().utf8());
+
+        shop.execute("TRUNCATE kv_outbox");
+        load("kv_outbox", "TRUE");
+        restartRelay();
+        relay.drain();
+
+        assertThat(sent()).containsExactly("a", "b", "later");
+    }
+
+    @Test
+    void a_new_database_whose_migrations_have_created_the_tables_collects_messages() throws Exception {
+        dumpAndRelay(Engine.POSTGRESQL);
+        shop.execute("DELETE FROM kv_bookmarks");
+        Outbox service = fixture.closeLater(Outbox.withoutRelay(fixture.db(), outbox));
+
+        try (Connection sql = shop.begin()) {
+            service.send(sql, Message.to(shop.name()).body("new"));
+            sql.commit();
+        }
+
+        assertThat(shop.count("kv_bookmarks")).isZero();
+        fixture.newSync().resume(outbox, TableSync.RowsInDoubt.SEND);
+        relay.inspect().drain();
+        assertThat(sent()).containsExactly("a", "b", "later", "new");
+    }
+
+    @OnEachServer
+    void a_capture_without_triggers_waits_for_the_rows_of_a_replaced_table_but_not_after_a_rebuild(Engine engine)
+            throws Exception {
+        String items = "CREATE TABLE items (id INT PRIMARY KEY)";
+        SyncedTables tables = SyncedTables.on(fixture, engine, items, "INSERT INTO items VALUES (1), (2)");
+        shop = tables.database();
+        Capture job = tables.capture().triggers(false);
+        relay = tables.stepped(job).drain();
+        rebuild("items");
+        relay.inspect().drain();
+        awaitNextSecond();
+
+        tables.execute("DROP TABLE items", items, "INSERT INTO items VALUES (1)");
+
+        assertThat(relay.inspect().blocked()).contains("fewer rows", "--send");
+        assertThat(tables.stored()).containsOnlyKeys("1", "2");
+        tables.sync().resume(job, TableSync.RowsInDoubt.SEND);
+        relay.drain();
+        assertThat(tables.stored()).containsOnlyKeys("1");
+    }
 }

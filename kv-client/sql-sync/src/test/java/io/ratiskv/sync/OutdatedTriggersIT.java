@@ -130,4 +130,24 @@ final class OutdatedTriggersIT {
                 .hasSize(3)
                 .noneMatch(text -> text.contains("`" + tables.database().name() + "`."));
     }
+
+    @ParameterizedTest
+    @EnumSource(names = {"MARIADB", "MYSQL"})
+    void every_change_is_recorded_while_the_triggers_of_release_0_3_are_replaced(Engine engine) throws Exception {
+        SyncedTables tables = SyncedTables.on(fixture, engine, ITEMS);
+        installRelease03(tables, tables.database().name());
+        String triggers = "information_schema.triggers WHERE trigger_schema = DATABASE()";
+
+        for (String statement : TableSync.ddl(tables.capture())) {
+            if (statement.contains(" TRIGGER IF ")) {
+                tables.execute(statement);
+                assertThat(tables.database().rows("SELECT DISTINCT event_manipulation FROM " + triggers))
+                        .hasSize(3);
+            }
+        }
+
+        assertThat(tables.database().count(triggers)).isEqualTo(3);
+        assertThat(tables.stepped(tables.capture().createTables(false)).drain().notes())
+                .isEmpty();
+    }
 }

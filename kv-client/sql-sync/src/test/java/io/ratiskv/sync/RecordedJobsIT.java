@@ -125,10 +125,11 @@ final class RecordedJobsIT {
     }
 
     private void assertCaptureAndFollowerContinue(TableSync sync) throws SQLException {
-        // A follower that loads its table again, instead of continuing at its bookmark, would undo this.
+        // A follower that loads its table again, instead of continuing at its bookmark, would undo this. So would
+        // the continuous comparison.
         shop.execute("UPDATE copies SET name = 'not reloaded' WHERE id = 1");
         RunningJob capturing = sync.run(capture);
-        sync.run(copies);
+        sync.run(copies.continuousComparison(false));
         awaitCopies("1|not reloaded", "3|Cyrus", "4|Di", "6|Ed");
         // The restored triggers cause a repair, which must not be what finds the next changes.
         eventually(() -> assertThat(capturing.status().state()).isEqualTo(JobStatus.State.RUNNING));

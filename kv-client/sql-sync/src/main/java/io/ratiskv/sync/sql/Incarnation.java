@@ -10,4 +10,9 @@ package io.ratiskv.sync.sql;
  */
 public record Incarnation(String created, String storage) {
     static final Incarnation NONE = new Incarnation("", "");
+
+    /** Returns whether a rebuild of the table, such as OPTIMIZE TABLE, changes {@link #created}. */
+    public boolean countsRebuilds() {
+        return storage.isEmpty();
+    }
 }

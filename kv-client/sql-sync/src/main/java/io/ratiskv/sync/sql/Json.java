@@ -162,17 +162,28 @@ public final class Json {
 
     /** Compares values regardless of the order of fields and the notation of numbers. */
     static boolean equivalent(@Nullable Object a, @Nullable Object b) {
+        return equivalent(a, b, false);
+    }
+
+    /** @param rounds whether fractions may differ in the last bits of a double, as after MySQL has parsed them */
+    static boolean equivalent(@Nullable Object a, @Nullable Object b, boolean rounds) {
         if (a instanceof Map<?, ?> left && b instanceof Map<?, ?> right) {
             return left.size() == right.size()
                     && left.entrySet().stream()
-                            .allMatch(field -> equivalent(field.getValue(), right.get(field.getKey())));
+                            .allMatch(field -> equivalent(field.getValue(), right.get(field.getKey()), rounds));
         }
         if (a instanceof List<?> left && b instanceof List<?> right) {
             return left.size() == right.size()
-                    && IntStream.range(0, left.size()).allMatch(i -> equivalent(left.get(i), right.get(i)));
+                    && IntStream.range(0, left.size()).allMatch(i -> equivalent(left.get(i), right.get(i), rounds));
         }
         if (a instanceof Numeral left && b instanceof Numeral right) {
-            return new BigDecimal(left.text()).compareTo(new BigDecimal(right.text())) == 0;
+            BigDecimal x = new BigDecimal(left.text());
+            BigDecimal y = new BigDecimal(right.text());
+            return x.compareTo(y) == 0
+                    || (rounds
+                            && x.scale() != 0
+                            && y.scale() != 0
+                            && Math.abs(x.doubleValue() - y.doubleValue()) <= 4 * Math.ulp(x.doubleValue()));
         }
         return Objects.equals(a, b);
     }

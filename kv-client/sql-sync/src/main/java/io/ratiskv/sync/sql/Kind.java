@@ -8,6 +8,7 @@ import java.util.Base64;
 import java.util.HexFormat;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -117,14 +118,35 @@ public enum Kind {
         return rounded;
     }
 
-    /** The decoder alone also takes text whose last character has surplus bits, and drops them. */
-    private static String bytes(String base64) {
-        byte[] bytes;
+    /**
+     * Returns what release 0.3 stored for a value that {@link #fromJson} rejects: the nearest double for a fraction, and
+     * Base64 without its surplus bits. Empty for all other values.
+     */
+    public Optional<Object> approximation(Object json) {
+        if (this == BINARY && json instanceof String text) {
+            String exact = Base64.getEncoder().encodeToString(decodeBase64(text));
+            return exact.startsWith(text) ? Optional.empty() : Optional.of(exact);
+        }
+        if ((this == FLOAT || this == DOUBLE)
+                && json instanceof Json.Numeral number
+                && decimal(number.text()).scale() != 0) {
+            String rounded = DOUBLE.canonical(number.text());
+            return ValueComparison.holds(DOUBLE, rounded, json) ? Optional.empty() : Optional.of(DOUBLE.toJson(rounded));
+        }
+        return Optional.empty();
+    }
+
+    private static byte[] decodeBase64(String text) {
         try {
-            bytes = Base64.getDecoder().decode(base64);
+            return Base64.getDecoder().decode(text);
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException("it is not Base64", e);
         }
+    }
+
+    /** The decoder alone also takes text whose last character has surplus bits, and drops them. */
+    private static String bytes(String base64) {
+        byte[] bytes = decodeBase64(base64);
         if (!Base64.getEncoder().encodeToString(bytes).startsWith(base64)) {
             throw new IllegalArgumentException("it is not Base64");
         }

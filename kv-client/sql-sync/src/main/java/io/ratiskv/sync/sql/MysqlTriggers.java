@@ -56,15 +56,27 @@ record MysqlTriggers(MysqlDialect sql, String job, TableInfo source, TableName c
         List<Trigger> obsolete = new ArrayList<>(found);
         obsolete.removeIf(trigger -> trigger.effect() == Effect.RECORDS_KEYS);
         for (Event event : Event.values()) {
+            boolean hasOtherName = found.stream()
+                    .anyMatch(trigger -> trigger.event() == event
+                            && trigger.effect() == Effect.RECORDS_KEYS
+                            && !trigger.name().equals(name(event)));
+            // Each statement commits, so a stand-in records the changes while a working trigger is replaced.
+            boolean needsStandIn = !hasOtherName
+                    && working.stream()
+                            .anyMatch(trigger -> trigger.effect() == Effect.RECORDS_KEYS_AS_RELEASE_0_3
+                                    && trigger.name().equals(name(event)));
+            if (needsStandIn) {
+                statements.add(create(isQualified, standInName(event), event, statement(event)));
+            }
             // After an online schema change, the old table keeps its triggers and their names.
             if (obsolete.removeIf(trigger -> trigger.name().equals(name(event)))) {
                 statements.add(drop(name(event)));
             }
-            if (found.stream()
-                    .noneMatch(trigger -> trigger.event() == event
-                            && trigger.effect() == Effect.RECORDS_KEYS
-                            && !trigger.name().equals(name(event)))) {
+            if (!hasOtherName) {
                 statements.add(create(isQualified, name(event), event, statement(event)));
+            }
+            if (needsStandIn) {
+                statements.add(drop(standInName(event)));
             }
             beforeMigration.add(create(isQualified, migrationName(event), event, repairStatement()));
         }
@@ -107,7 +119,7 @@ record MysqlTriggers(MysqlDialect sql, String job, TableInfo source, TableName c
         TableName table = source.name();
         boolean foldsCase = session.number("SELECT @@lower_case_table_names") != 0;
         Pattern own =
-                Pattern.compile(Pattern.quote("kv_" + job + "_") + "\\p{XDigit}{" + SIGNATURE_DIGITS + "}_m?[iud]");
+                Pattern.compile(Pattern.quote("kv_" + job + "_") + "\\p{XDigit}{" + SIGNATURE_DIGITS + "}_[ms]?[iud]");
         return session
                 .list(
                         "SELECT trigger_name, event_object_table = ?, CAST(created AS CHAR), event_manipulation,"
@@ -131,7 +143,7 @@ record MysqlTriggers(MysqlDialect sql, String job, TableInfo source, TableName c
 
     private Effect effect(String name, Event event, String statement, boolean foldsCase) {
         // The catalog shows some characters of a column's name differently, so the digest has to vouch for those.
-        boolean isVouchedFor = name.equals(name(event))
+        boolean isVouchedFor = (name.equals(name(event)) || name.equals(standInName(event)))
                 && !source.key().stream()
                         .allMatch(column -> PLAIN_NAME.matcher(column.name()).matches());
         BiFunction<String, String, Boolean> is = (table, values) -> {
@@ -171,6 +183,10 @@ record MysqlTriggers(MysqlDialect sql, String job, TableInfo source, TableName c
 
     private String name(Event event) {
         return namePrefix() + event.letter();
+    }
+
+    private String standInName(Event event) {
+        return namePrefix() + "s" + event.letter();
     }
 
     private String migrationName(Event event) {

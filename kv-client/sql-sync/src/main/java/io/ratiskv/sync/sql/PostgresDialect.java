@@ -414,10 +414,10 @@ final class PostgresDialect implements Dialect {
     @Override
     public void markUnnoticed(Session session, TableName changes, String key) throws SQLException {
         String insert = "INSERT INTO " + quote(changes) + " (id, new_key) OVERRIDING SYSTEM VALUE VALUES ("
-                + PostgresTriggers.MARK_ID + ", ?) ON CONFLICT DO NOTHING";
-        int inserted = 0;
-        while (inserted == 0) {
-            inserted = session.update(insert, key);
+                + PostgresTriggers.markId("?") + ", ?) ON CONFLICT DO NOTHING";
+        long attempt = 0;
+        while (session.update(insert, attempt, key) == 0) {
+            attempt++;
         }
     }
 

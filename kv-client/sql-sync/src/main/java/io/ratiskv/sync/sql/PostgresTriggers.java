@@ -7,13 +7,6 @@ import java.util.stream.Collectors;
 
 /** Defines and recognizes the triggers of a capture on PostgreSQL. Their function has the name of the change table. */
 record PostgresTriggers(String job, TableInfo source, TableName changes) {
-    /**
-     * The id of a mark: 31 bits of the transaction's id, and 32 bits of the time in microseconds. A sequence would
-     * change the session's {@code lastval()}. Concurrent transactions cannot conflict, so they never wait for each other.
-     */
-    static final String MARK_ID = "((CAST(CAST(pg_current_xact_id() AS text) AS bigint) & 2147483647) << 32)"
-            + " | (CAST(date_part('epoch', clock_timestamp()) * 1000000 AS bigint) & 4294967295)";
-
     private static final PostgresDialect SQL = PostgresDialect.INSTANCE;
 
     /** The values of {@code tgtype} for AFTER INSERT OR UPDATE OR DELETE FOR EACH ROW, and for BEFORE TRUNCATE. */
@@ -30,6 +23,7 @@ record PostgresTriggers(String job, TableInfo source, TableName changes) {
                 kv_old text;
                 kv_new text;
                 kv_query text;
+                kv_attempt bigint := 0;
             BEGIN
                 IF %1$s
                         OR to_regclass(%2$s) IS NULL THEN
@@ -38,7 +32,7 @@ record PostgresTriggers(String job, TableInfo source, TableName changes) {
                     BEGIN
                         IF TG_OP <> 'INSERT' THEN kv_old := %3$s; END IF;
                         IF TG_OP <> 'DELETE' THEN kv_new := %4$s; END IF;
-                    EXCEPTION WHEN syntax_error_or_access_rule_violation OR data_exception THEN
+                    EXCEPTION WHEN syntax_error_or_access_rule_violation OR data_exception OR internal_error THEN
                         BEGIN
                             SELECT 'SELECT CAST(json_build_array(' || string_agg(format(
                                 CASE COALESCE(NULLIF(t.typbasetype, 0), t.oid)
@@ -55,7 +49,7 @@ record PostgresTriggers(String job, TableInfo source, TableName changes) {
                             WHERE c.conrelid = TG_RELID AND c.contype = 'p';
                             IF TG_OP <> 'INSERT' THEN EXECUTE kv_query INTO kv_old USING OLD; END IF;
                             IF TG_OP <> 'DELETE' THEN EXECUTE kv_query INTO kv_new USING NEW; END IF;
-                        EXCEPTION WHEN syntax_error_or_access_rule_violation OR data_exception THEN
+                        EXCEPTION WHEN syntax_error_or_access_rule_violation OR data_exception OR internal_error THEN
                             kv_old := NULL;
                             kv_new := NULL;
                         END;
@@ -66,10 +60,23 @@ record PostgresTriggers(String job, TableInfo source, TableName changes) {
                     VALUES (%6$s, kv_old, kv_new)
                     ON CONFLICT DO NOTHING;
                     EXIT WHEN FOUND;
+                    kv_attempt := kv_attempt + 1;
                 END LOOP;
                 RETURN NULL;
             END
             """;
+
+    /**
+     * The id of a mark: 31 bits of the transaction's id, and 32 bits of the time in microseconds. A sequence would
+     * change the session's {@code lastval()}. Concurrent transactions cannot conflict, so they never wait for each other.
+     *
+     * @param attempt an expression that grows after each conflict, because the clock may stand still
+     */
+    static String markId(String attempt) {
+        return "((CAST(CAST(pg_current_xact_id() AS text) AS bigint) & 2147483647) << 32)"
+                + " | ((CAST(date_part('epoch', clock_timestamp()) * 1000000 AS bigint) + " + attempt
+                + ") & 4294967295)";
+    }
 
     Triggers read(Session session) throws SQLException {
         String table = SQL.quote(source.name());
@@ -146,7 +153,7 @@ record PostgresTriggers(String job, TableInfo source, TableName changes) {
                 keyArray("OLD"),
                 keyArray("NEW"),
                 SQL.quote(changes),
-                MARK_ID);
+                markId("kv_attempt"));
     }
 
     private String bodyOfRelease03() {

@@ -57,6 +57,20 @@ public final class ValueComparison {
         }
     }
 
+    /** Returns whether a JSON column holds the field, except for the last bits of its fractions. */
+    public static boolean holdsRounded(Kind kind, String stored, Object field) {
+        try {
+            return kind == Kind.JSON
+                    && Json.equivalent(
+                            Json.parse(Bytes.of(stored)),
+                            field instanceof String text ? Json.parse(Bytes.of(text)) : field,
+                            true);
+        } catch (IllegalArgumentException e) {
+            // The field is not a document.
+            return false;
+        }
+    }
+
     /** A text can have more digits than the shortest one of its number, if they are the number's own. */
     private static boolean isNumber(String text, double number, String shortest) {
         BigDecimal given = Kind.decimal(text);
