@@ -68,7 +68,8 @@ final class RandomDamage {
 
     private static List<Path> filesIn(Path directory) throws IOException {
         try (Stream<Path> tree = Files.walk(directory)) {
-            return tree.filter(file -> Files.isRegularFile(file) && file.toFile().length() > 0)
+            return tree.filter(
+                            file -> Files.isRegularFile(file) && file.toFile().length() > 0)
                     .filter(file -> !NEVER_READ
                             .matcher(directory.relativize(file).toString())
                             .find())

@@ -103,7 +103,8 @@ public final class SyncFindings {
         String advice;
         if (job.problem().contains("'kvctl sync resume")) {
             advice = "if the change is intended, run " + command("resume") + " with --send"
-                    + (job.type() == Job.Type.OUTBOX ? " or --discard, which can duplicate or lose messages" : "") + "; otherwise undo it";
+                    + (job.type() == Job.Type.OUTBOX ? " or --discard, which can duplicate or lose messages" : "")
+                    + "; otherwise undo it";
         } else if (job.problem().contains("'kvctl sync repair")) {
             advice = "if the table's rows may be replaced, run " + command("repair") + "; otherwise correct the job";
         } else {

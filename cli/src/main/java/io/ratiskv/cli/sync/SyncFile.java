@@ -145,7 +145,8 @@ public final class SyncFile {
     }
 
     private FileJob capture(String name, YamlMapping entry) {
-        entry.allow(DATABASE, TABLE, COLUMNS, PREFIX, "announce", "triggers", "repair-every", COMPARISON, CREATE_TABLES);
+        entry.allow(
+                DATABASE, TABLE, COLUMNS, PREFIX, "announce", "triggers", "repair-every", COMPARISON, CREATE_TABLES);
         DatabasePool database = database(entry);
         Capture named = YamlMapping.checked(entry.place(), "capture", () -> Capture.of(name, database));
         Capture capture =
@@ -171,7 +172,18 @@ public final class SyncFile {
     }
 
     private FileJob follow(String name, YamlMapping entry) {
-        entry.allow(DATABASE, PREFIX, "queue", TABLE, COLUMNS, "key", "optional", "ignore", "base64", COMPARISON, CREATE_TABLES);
+        entry.allow(
+                DATABASE,
+                PREFIX,
+                "queue",
+                TABLE,
+                COLUMNS,
+                "key",
+                "optional",
+                "ignore",
+                "base64",
+                COMPARISON,
+                CREATE_TABLES);
         DatabasePool database = database(entry);
         Follow follow = YamlMapping.checked(entry.place(), "follower", () -> Follow.of(name, database));
         if (entry.has(PREFIX) == entry.has("queue")) {

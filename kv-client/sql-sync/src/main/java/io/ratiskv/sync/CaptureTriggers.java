@@ -47,7 +47,8 @@ final class CaptureTriggers {
      */
     void requireNoRestore(CapturePlan plan, Optional<SeenTable> seen, CapturedColumns columns) {
         if (plan.triggers().filter(Triggers::isAbsent).isPresent()
-                && seen.filter(table -> !table.created().equals(plan.incarnation().created()))
+                && seen.filter(table ->
+                                !table.created().equals(plan.incarnation().created()))
                         .isPresent()) {
             // The remedy below would also accept the loss of a column.
             columns.requireKept(plan);
@@ -114,7 +115,9 @@ final class CaptureTriggers {
             return Optional.of("a process of release 0.3 has run the job within the last minute");
         }
         Optional<String> obstacle = obstacle(plan);
-        return obstacle.isPresent() ? obstacle : missingPrivileges(plan).stream().findFirst();
+        return obstacle.isPresent()
+                ? obstacle
+                : missingPrivileges(plan).stream().findFirst();
     }
 
     private void logStatements(CapturePlan plan, Triggers.Drawback drawback) {

@@ -46,7 +46,8 @@ final class CaptureVerification {
                 (key, row, value) -> plain.rule()
                         .difference(key, row, value)
                         .or(() -> plain.table().values().columns().stream()
-                                .filter(column -> !isConverted(column.kind(), row.columns().get(column)))
+                                .filter(column -> !isConverted(
+                                        column.kind(), row.columns().get(column)))
                                 .map(column -> "the field of column " + column.name() + " does not hold its value")
                                 .findFirst()));
     }

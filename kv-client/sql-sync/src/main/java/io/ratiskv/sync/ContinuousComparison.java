@@ -115,7 +115,8 @@ final class ContinuousComparison {
         long end = nanoTime.getAsLong();
         long pause = corrected >= URGENT_DIFFERENCES
                 ? 0
-                : Math.min(CHUNK_PAUSE_MAX.toNanos(), Math.max(CHUNK_PAUSE_MIN.toNanos(), PAUSE_FACTOR * (end - start)));
+                : Math.min(
+                        CHUNK_PAUSE_MAX.toNanos(), Math.max(CHUNK_PAUSE_MIN.toNanos(), PAUSE_FACTOR * (end - start)));
         dueNanos = end + (isLast ? Math.max(pause, PASS_PAUSE.toNanos()) : pause);
     }
 

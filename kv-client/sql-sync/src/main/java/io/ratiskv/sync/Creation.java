@@ -23,7 +23,8 @@ record Creation(boolean isEnabled, String remedy) {
      * @param keys the keys that the job writes only after it has created its tables
      */
     static Creation unlessKnown(Kv db, boolean isEnabled, String remedy, String... keys) {
-        return new Creation(isEnabled, Stream.of(keys).anyMatch(key -> db.get(key).isPresent()) ? remedy : "");
+        return new Creation(
+                isEnabled, Stream.of(keys).anyMatch(key -> db.get(key).isPresent()) ? remedy : "");
     }
 
     boolean isKnown() {

@@ -58,7 +58,8 @@ record FieldMapping(
     }
 
     /** @param problems receives the reasons why the table does not fit the settings or the source */
-    static FieldMapping of(Rules rules, TableInfo table, List<Column> columns, List<Column> key, List<String> problems) {
+    static FieldMapping of(
+            Rules rules, TableInfo table, List<Column> columns, List<Column> key, List<String> problems) {
         Follow.Settings settings = rules.settings();
         Set<Column> required = new HashSet<>(settings.columns.isEmpty() ? List.of() : columns);
         key.forEach(required::remove);
@@ -120,7 +121,9 @@ record FieldMapping(
     /** All columns take part, so that the field of a column that is not written does not go to a similar one. */
     private static FieldNames match(Follow.Settings settings, Collection<String> fields, TableInfo table) {
         return FieldNames.match(
-                fields.stream().filter(field -> !settings.ignored.contains(field)).toList(),
+                fields.stream()
+                        .filter(field -> !settings.ignored.contains(field))
+                        .toList(),
                 table.columns().stream().map(Column::name).toList());
     }
 
@@ -151,7 +154,9 @@ record FieldMapping(
         }
         if (approximation.isPresent()) {
             rules.notes()
-                    .add(column.kind() == Kind.BINARY ? FieldNotes.Topic.DECODED : FieldNotes.Topic.ROUNDED, column.name());
+                    .add(
+                            column.kind() == Kind.BINARY ? FieldNotes.Topic.DECODED : FieldNotes.Topic.ROUNDED,
+                            column.name());
         }
         return approximation.orElse(value);
     }
@@ -188,7 +193,8 @@ record FieldMapping(
         }
         Set<String> used = new HashSet<>(assigned.values());
         List<String> unused = fields.stream()
-                .filter(field -> !used.contains(field) && !rules.settings().ignored.contains(field))
+                .filter(field ->
+                        !used.contains(field) && !rules.settings().ignored.contains(field))
                 .toList();
         boolean isQueue = !rules.settings().queue.isEmpty();
         if (isQueue && assigned.isEmpty()) {

@@ -67,8 +67,8 @@ record FirstRows(SourceLookup.Source source, Map<Bytes, Bytes> values) {
     void check(Database database, TargetTable target, Checks checks) throws SQLException {
         FieldMapping mapping = target.mapping();
         source.schema()
-                .ifPresent(schema ->
-                        SourceFit.misfits(target.rows().dialect(), mapping, schema).forEach(checks::add));
+                .ifPresent(schema -> SourceFit.misfits(target.rows().dialect(), mapping, schema)
+                        .forEach(checks::add));
         boolean rehearses = !values.isEmpty() && database.transaction(target::isEmpty);
         checks.fields(mapping, !rehearses);
         if (checks.problems().isEmpty()) {

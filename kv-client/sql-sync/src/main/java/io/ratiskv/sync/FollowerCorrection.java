@@ -35,7 +35,8 @@ record FollowerCorrection(
             List<Bytes> wanted = rest;
             Snapshot snapshot = database.snapshot(
                     target.info().name(),
-                    session -> new Snapshot(bookmark.read(session), target.rows().read(session, wanted)));
+                    session ->
+                            new Snapshot(bookmark.read(session), target.rows().read(session, wanted)));
             long revision = snapshot.state().revision();
             if (revision <= 0 || !snapshot.state().definition().equals(target.definition())) {
                 break;

@@ -128,7 +128,9 @@ final class InboxContinuity {
 
     private boolean isAccepted(Incarnations found) {
         Incarnations known = accepted;
-        return known != null && known.table().equals(found.table()) && known.own().equals(found.own());
+        return known != null
+                && known.table().equals(found.table())
+                && known.own().equals(found.own());
     }
 
     /** The queue no longer has the messages whose rows a restore has taken away. */

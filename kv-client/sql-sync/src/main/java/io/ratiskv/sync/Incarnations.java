@@ -48,7 +48,8 @@ record Incarnations(
     static Stored read(KvClient db, String job) {
         Optional<KeyValue> entry = db.get(Names.incarnationsKey(job));
         return new Stored(
-                entry.map(Incarnations::decode), entry.map(KeyValue::modRevision).orElse(0L));
+                entry.map(Incarnations::decode),
+                entry.map(KeyValue::modRevision).orElse(0L));
     }
 
     /** Returns false if another process has changed the record since it was read. */

@@ -216,7 +216,9 @@ public final class Outbox implements AutoCloseable {
         Exception failure = openFailure;
         return new SQLTransientConnectionException(
                 "outbox " + table.name() + " has not found " + missing + " yet, so nothing was sent"
-                        + (failure == null ? "" : ": " + JobMonitor.conditionOf(failure).problem()),
+                        + (failure == null
+                                ? ""
+                                : ": " + JobMonitor.conditionOf(failure).problem()),
                 "08001",
                 cause);
     }

@@ -120,7 +120,8 @@ final class OutboxWorker implements Worker {
 
     /** Returns whether the row existed. */
     boolean discard(long id) throws SQLException {
-        RelayTable table = OutboxRows.open(database, outbox, creation(db, outbox)).table();
+        RelayTable table =
+                OutboxRows.open(database, outbox, creation(db, outbox)).table();
         return database.transaction(session -> table.delete(session, table.ids(session, "WHERE id = ?", id))) > 0;
     }
 

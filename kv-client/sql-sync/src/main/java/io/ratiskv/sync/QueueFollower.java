@@ -326,8 +326,8 @@ final class QueueFollower implements Worker {
             try {
                 target.decode(message.sent().body());
             } catch (IllegalArgumentException e) {
-                rejections.add("a waiting message cannot be inserted into table " + target.name() + ": "
-                        + e.getMessage());
+                rejections.add(
+                        "a waiting message cannot be inserted into table " + target.name() + ": " + e.getMessage());
             }
         }
         // A single bad message among good ones is not a fault of the job.

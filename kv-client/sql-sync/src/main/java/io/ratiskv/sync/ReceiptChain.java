@@ -299,9 +299,8 @@ final class ReceiptChain {
     private boolean restart(long latestRevision, Bookmark.State state, long discardedMicros, long doubtMicros)
             throws SQLException {
         // Completing the receipt counts a rewind.
-        RestoreWatch watch = prefix.isEmpty()
-                ? restored.observe(state.rewinds() + 1).until(doubtMicros, 0)
-                : RestoreWatch.NONE;
+        RestoreWatch watch =
+                prefix.isEmpty() ? restored.observe(state.rewinds() + 1).until(doubtMicros, 0) : RestoreWatch.NONE;
         return append(
                 latestRevision,
                 new Receipt(

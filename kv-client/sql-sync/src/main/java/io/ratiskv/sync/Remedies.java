@@ -8,8 +8,9 @@ import io.ratiskv.client.QueueNotFoundException;
 /** The operator's remedies for a relay that cannot continue. */
 final class Remedies {
     /** How an outbox or capture continues in a database that the store does not know. */
-    static final String TAKE_OVER = "run 'kvctl sync resume' with --send, but not during a restore: an outbox then sends"
-            + " every row of its table, which duplicates the messages that were sent before";
+    static final String TAKE_OVER =
+            "run 'kvctl sync resume' with --send, but not during a restore: an outbox then sends"
+                    + " every row of its table, which duplicates the messages that were sent before";
 
     private Remedies() {}
 

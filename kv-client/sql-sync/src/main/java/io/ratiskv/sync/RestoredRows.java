@@ -71,7 +71,8 @@ final class RestoredRows {
             return before.with(sentId, before.held());
         }
         if (now.table().equals(before.table()) || !now.isOfSameServer(before)) {
-            // After a failover, or a receipt of release 0.3, nothing suggests that the rows are older than the bookmark.
+            // After a failover, or a receipt of release 0.3, nothing suggests that the rows are older than the
+            // bookmark.
             return now.until(sentUntil, Long.MAX_VALUE);
         }
         return now.until(sentUntil, isUnchanged(before.held()) ? before.held().lastId() : 0);

@@ -39,7 +39,11 @@ record SourceSchema(String capture, String prefix, List<Field> key, List<Field> 
     /** Returns the parts of a key after a prefix that starts with the capture's, and so can contain leading parts. */
     List<Field> keyAfter(String longerPrefix) {
         return key.stream()
-                .skip(longerPrefix.chars().skip(prefix.length()).filter(c -> c == '/').count())
+                .skip(longerPrefix
+                        .chars()
+                        .skip(prefix.length())
+                        .filter(c -> c == '/')
+                        .count())
                 .toList();
     }
 

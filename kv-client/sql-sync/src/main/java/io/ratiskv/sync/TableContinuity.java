@@ -95,7 +95,8 @@ final class TableContinuity {
         Found found = database.snapshot(target.info().name(), session -> {
             Bookmark.State state = bookmark.read(session);
             boolean lacksWitness = lacksWitness(session, target, state, Long.MAX_VALUE, Set.of());
-            List<Bytes> first = target.rows().keysAfter(session, null, target.info().key());
+            List<Bytes> first =
+                    target.rows().keysAfter(session, null, target.info().key());
             return new Found(state, incarnations(session, target), first, lacksWitness);
         });
         Incarnations known = judge(stored.value().orElse(found.tables()), found, target);
@@ -248,15 +249,17 @@ final class TableContinuity {
             return target.rows().existing(session, key).isEmpty();
         }
         KeyedTable.Row row = target.rows().read(session, key).rows().get(known.key());
-        return row == null || target.differenceInOwnColumns(row, known.value().get()).isPresent();
+        return row == null
+                || target.differenceInOwnColumns(row, known.value().get()).isPresent();
     }
 
     /** Records that the table has all these changes, which lead from one revision to the other. */
     void written(TargetTable target, Map<Bytes, Optional<Bytes>> changes, long from, long to) {
         Witness known = witness;
-        witness = known != null && from <= known.revision() && known.revision() <= to && !changes.containsKey(known.key())
-                ? new Witness(known.key(), known.value(), to)
-                : null;
+        witness =
+                known != null && from <= known.revision() && known.revision() <= to && !changes.containsKey(known.key())
+                        ? new Witness(known.key(), known.value(), to)
+                        : null;
         boolean compares = target.mapping().rules().settings().comparesContinuously;
         // The latest change is the one that an older copy of the table most likely lacks.
         changes.forEach((key, value) -> {

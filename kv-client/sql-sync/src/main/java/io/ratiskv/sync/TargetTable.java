@@ -287,9 +287,13 @@ record TargetTable(TableInfo info, KeyedTable rows, FieldMapping mapping, Source
                 && source.writer() != SourceLookup.Writer.NO_CAPTURE
                 && mapping.rules().isStrict()
                 && mapping.rules().settings().key.isEmpty()
-                && mapping.key().stream().filter(part -> !fields.containsKey(part)).count() > 1) {
+                && mapping.key().stream()
+                                .filter(part -> !fields.containsKey(part))
+                                .count()
+                        > 1) {
             throw new IllegalArgumentException("the value lacks the columns of the primary key, and the capture's"
-                    + " schema is not readable; set the job's key to " + rows.keys().names()
+                    + " schema is not readable; set the job's key to "
+                    + rows.keys().names()
                     + " in the source's order");
         }
     }

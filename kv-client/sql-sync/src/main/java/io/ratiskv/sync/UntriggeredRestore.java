@@ -34,8 +34,8 @@ final class UntriggeredRestore {
         long keys = db.range(Range.prefix(plan.source().keys().prefix()).withCountOnly())
                 .count()
                 .orElseThrow();
-        long rows = database.transaction(session ->
-                session.number("SELECT COUNT(*) FROM " + session.name(plan.info().name())));
+        long rows = database.transaction(session -> session.number(
+                "SELECT COUNT(*) FROM " + session.name(plan.info().name())));
         long marks = database.transaction(session -> plan.changes().table().count(session, Holds.Filter.ALL));
         if (rows + marks < keys && (rows == 0 || !quiet.hasPassed(rows))) {
             throw new SyncException("table " + plan.info().name() + " has been replaced, and has fewer rows than its"

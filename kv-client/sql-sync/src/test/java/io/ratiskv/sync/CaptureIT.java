@@ -88,7 +88,8 @@ final class CaptureIT {
 
     @ParameterizedTest
     @EnumSource(names = {"MARIADB", "MYSQL"})
-    void on_mysql_a_renamed_key_column_fails_writes_until_the_triggers_are_created_again(Engine engine) throws Exception {
+    void on_mysql_a_renamed_key_column_fails_writes_until_the_triggers_are_created_again(Engine engine)
+            throws Exception {
         SyncedTables tables = SyncedTables.on(fixture, engine, ITEMS);
         SteppedJob capture = tables.stepped(tables.capture()).drain();
 

@@ -10,7 +10,8 @@ import org.junit.jupiter.api.Test;
 final class FieldNamesTest {
     @Test
     void camel_case_and_snake_case_match_in_both_directions() {
-        FieldNames names = FieldNames.match(List.of("customerId", "total_amount"), List.of("customer_id", "TotalAmount"));
+        FieldNames names =
+                FieldNames.match(List.of("customerId", "total_amount"), List.of("customer_id", "TotalAmount"));
 
         assertThat(names.fieldOfColumn()).isEqualTo(Map.of("customer_id", "customerId", "TotalAmount", "total_amount"));
     }

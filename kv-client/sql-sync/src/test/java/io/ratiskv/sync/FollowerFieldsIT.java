@@ -29,7 +29,9 @@ final class FollowerFieldsIT {
     private Follow ledger() {
         String queue = tables.database().name();
         fixture.db().queues().declare(QueueSpec.of(queue));
-        return Follow.of(queue + "-ledger", tables.database().pool()).queue(queue).toTable("copies");
+        return Follow.of(queue + "-ledger", tables.database().pool())
+                .queue(queue)
+                .toTable("copies");
     }
 
     private void send(String... bodies) {
@@ -41,9 +43,9 @@ final class FollowerFieldsIT {
     /** Returns the reasons of the dead letters. */
     private List<String> consume(SteppedJob follower) {
         String queue = tables.database().name();
-        follower.until(() -> assertThat(
-                        fixture.db().queues().find(queue).orElseThrow().messages())
-                .isZero());
+        follower.until(
+                () -> assertThat(fixture.db().queues().find(queue).orElseThrow().messages())
+                        .isZero());
         return fixture.db().queues().find(queue + ".dead").isEmpty()
                 ? List.of()
                 : fixture.db().queues().peek(queue + ".dead", 0, 100).stream()
@@ -66,7 +68,8 @@ final class FollowerFieldsIT {
         tables.sync().run(tables.follow());
 
         eventually(() -> assertThat(tables.copies()).containsExactly("1|ann|null"));
-        eventually(() -> assertThat(tables.sync().status(tables.follow()).notes()).isEqualTo(notes));
+        eventually(
+                () -> assertThat(tables.sync().status(tables.follow()).notes()).isEqualTo(notes));
         assertThat(tables.verify(tables.follow()).notes()).isEqualTo(notes);
     }
 
@@ -184,7 +187,10 @@ final class FollowerFieldsIT {
         send(value.replace(":1,", ":2,"), "{'id':3,'ratio':0.123456789012}", "{'id':4,'ratio':0.1,'doc':[1e2]}");
 
         if (engine == Engine.MYSQL) {
-            assertThat(tables.sync().check(tables.follow())).singleElement().asString().contains("column doc");
+            assertThat(tables.sync().check(tables.follow()))
+                    .singleElement()
+                    .asString()
+                    .contains("column doc");
             assertThat(tables.stepped(tables.follow()).blocked()).contains("column doc", "a text column");
         } else {
             assertEqual(tables.repair(tables.follow()), 1);
@@ -249,8 +255,8 @@ final class FollowerFieldsIT {
     @Test
     void a_uuid_is_refused_for_a_binary_column_before_anything_runs() throws Exception {
         create(Engine.POSTGRESQL, "CREATE TABLE items (id UUID PRIMARY KEY, other UUID)");
-        SyncedTables target =
-                SyncedTables.on(fixture, Engine.MYSQL, "CREATE TABLE copies (id BINARY(16) PRIMARY KEY, other BINARY(16))");
+        SyncedTables target = SyncedTables.on(
+                fixture, Engine.MYSQL, "CREATE TABLE copies (id BINARY(16) PRIMARY KEY, other BINARY(16))");
 
         assertThat(problems(target.follow().prefix(tables.prefix())))
                 .hasSize(2)
@@ -266,7 +272,10 @@ final class FollowerFieldsIT {
                 "CREATE TABLE demanding (id INT PRIMARY KEY, extra INT NOT NULL)",
                 "CREATE TABLE copies (id INT PRIMARY KEY, n INT, CONSTRAINT positive CHECK (n > 0))");
 
-        assertThat(problems(tables.follow().toTable("typed"))).singleElement().asString().contains("column due");
+        assertThat(problems(tables.follow().toTable("typed")))
+                .singleElement()
+                .asString()
+                .contains("column due");
         assertThat(problems(tables.follow().toTable("demanding")))
                 .singleElement()
                 .asString()

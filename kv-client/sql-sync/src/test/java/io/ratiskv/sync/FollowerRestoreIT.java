@@ -174,7 +174,10 @@ final class FollowerRestoreIT {
 
         String problem = follower.inspect().blocked();
         assertThat(problem).contains("kv_bookmarks is missing", "kvctl sync repair");
-        assertThat(tables.sync().check(tables.follow())).singleElement().asString().contains("kvctl sync repair");
+        assertThat(tables.sync().check(tables.follow()))
+                .singleElement()
+                .asString()
+                .contains("kvctl sync repair");
         assertThat(tables.database().rows("SELECT to_regclass('kv_bookmarks')")).containsExactly("null");
         assertEqual(tables.repair(tables.follow()), 2);
         awaitCopies("1|1", "2|2");
@@ -249,7 +252,8 @@ final class FollowerRestoreIT {
         follower.until(() -> assertThat(tables.copies()).hasSize(2));
         awaitEmptyQueue();
         // A migration of an hour ago is not a part of this restore.
-        Incarnations.Stored stored = Incarnations.read(fixture.db(), tables.database().name());
+        Incarnations.Stored stored =
+                Incarnations.read(fixture.db(), tables.database().name());
         Incarnations known = stored.value().orElseThrow();
         new Incarnations(known.table(), known.own(), System.currentTimeMillis() - 3_600_000, 0, 0)
                 .replace(fixture.db(), tables.database().name(), stored);

@@ -34,7 +34,8 @@ record LogicalDump(List<List<String>> sections) {
             section.addAll(inserts(database, table, "QUOTE", ""));
             for (String trigger : database.rows("SELECT trigger_name FROM information_schema.triggers"
                     + " WHERE event_object_schema = DATABASE() AND event_object_table = '" + table + "'")) {
-                section.add(column(database, "SHOW CREATE TRIGGER " + trigger, 3).replace(" IF NOT EXISTS", ""));
+                section.add(
+                        column(database, "SHOW CREATE TRIGGER " + trigger, 3).replace(" IF NOT EXISTS", ""));
             }
             sections.add(section);
         }

@@ -99,7 +99,13 @@ final class LogicalRestoreIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"POSTGRESQL, true", "POSTGRESQL, false", "MARIADB, true", "MARIADB, false", "MYSQL, true", "MYSQL, false"
+    @CsvSource({
+        "POSTGRESQL, true",
+        "POSTGRESQL, false",
+        "MARIADB, true",
+        "MARIADB, false",
+        "MYSQL, true",
+        "MYSQL, false"
     })
     void nothing_is_sent_twice_whichever_table_is_loaded_first(Engine engine, boolean isBookmarkFirst)
             throws Exception {
@@ -348,11 +354,20 @@ final class LogicalRestoreIT {
     @Test
     void rows_that_are_restored_after_a_receipt_of_release_0_3_are_not_sent_twice() throws Exception {
         dumpAndRelay(Engine.POSTGRESQL);
-        long revision = Long.parseLong(shop.rows("SELECT revision FROM kv_bookmarks").get(0));
+        long revision =
+                Long.parseLong(shop.rows("SELECT revision FROM kv_bookmarks").get(0));
         Receipt latest =
                 Receipt.decode(fixture.db().get(Names.receiptKey(shop.name())).orElseThrow());
         Receipt old = new Receipt(
-                latest.identity(), "", revision, latest.timeMicros(), List.of(), List.of(), false, 0, RestoreWatch.NONE);
+                latest.identity(),
+                "",
+                revision,
+                latest.timeMicros(),
+                List.of(),
+                List.of(),
+                false,
+                0,
+                RestoreWatch.NONE);
         fixture.db().put(Names.receiptKey(shop.name()), old.encode().utf8());
 
         shop.execute("TRUNCATE kv_outbox");

@@ -59,10 +59,13 @@ final class MigratedShop {
         grant();
         target.execute("CREATE TABLE copies (id BIGINT PRIMARY KEY, n BIGINT, price BIGINT, stage VARCHAR(20),"
                 + " note VARCHAR(40))");
-        capturedSession = fixture.closeLater(captured.database().newLimitedPool().getConnection());
+        capturedSession =
+                fixture.closeLater(captured.database().newLimitedPool().getConnection());
         plainSession = fixture.closeLater(plain.newLimitedPool().getConnection());
         capture = random.nextBoolean() ? captured.capture() : captured.capture().columns(COLUMNS);
-        follow = Follow.of(target.name(), target.pool()).prefix(captured.prefix()).toTable("copies");
+        follow = Follow.of(target.name(), target.pool())
+                .prefix(captured.prefix())
+                .toTable("copies");
         startJobs();
         fixture.closeLater(this::stopJobs);
         settle();

@@ -28,14 +28,15 @@ final class OutdatedTriggersIT {
         tables.execute(TableSync.ddl(tables.capture()).stream()
                 .filter(statement -> statement.startsWith("CREATE TABLE"))
                 .toArray(String[]::new));
-        tables.execute(Recording.read(Path.of("src/test/resources/compat/0.3/jobs-" + engine + ".txt")).get("sql").stream()
-                .filter(statement -> statement.matches("(?s)(CREATE|ALTER).* (TRIGGER|FUNCTION) .*"))
-                .map(statement -> statement
-                        .replace("INTO `recorded`", "INTO `" + database + "`")
-                        .replace("recorded", name)
-                        .replace("_customers", "_" + name)
-                        .replace("customers", "items"))
-                .toArray(String[]::new));
+        tables.execute(
+                Recording.read(Path.of("src/test/resources/compat/0.3/jobs-" + engine + ".txt")).get("sql").stream()
+                        .filter(statement -> statement.matches("(?s)(CREATE|ALTER).* (TRIGGER|FUNCTION) .*"))
+                        .map(statement -> statement
+                                .replace("INTO `recorded`", "INTO `" + database + "`")
+                                .replace("recorded", name)
+                                .replace("_customers", "_" + name)
+                                .replace("customers", "items"))
+                        .toArray(String[]::new));
     }
 
     private void reportAsRelease03(Capture capture, long ageMillis) {

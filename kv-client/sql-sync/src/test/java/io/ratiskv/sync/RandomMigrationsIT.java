@@ -56,7 +56,8 @@ final class RandomMigrationsIT {
         List<Event> events = new ArrayList<>(List.of(Event.RESTORE_SOURCE, Event.RESTORE_TARGET));
         // The three servers share the other events between them.
         Stream.of(Event.values())
-                .filter(event -> event.ordinal() % 3 == engine.ordinal() && !event.name().startsWith("RESTORE"))
+                .filter(event ->
+                        event.ordinal() % 3 == engine.ordinal() && !event.name().startsWith("RESTORE"))
                 .forEach(events::add);
         run(engine, engine.ordinal() + 1, events);
     }
@@ -108,7 +109,8 @@ final class RandomMigrationsIT {
         String integer = random.nextBoolean() ? "INT" : "BIGINT";
         String name = "v" + ++names;
         switch (event) {
-            case RETYPE_COLUMN -> shop.migrate("ALTER TABLE items " + (isPostgres ? "ALTER n TYPE " : "MODIFY n ") + integer);
+            case RETYPE_COLUMN ->
+                shop.migrate("ALTER TABLE items " + (isPostgres ? "ALTER n TYPE " : "MODIFY n ") + integer);
             case RETYPE_KEY ->
                 shop.migrate(
                         isPostgres
@@ -172,7 +174,8 @@ final class RandomMigrationsIT {
                 shop.allowDecision(EMPTY_AFTER_RESTORE);
                 shop.restore(shop.target(), targetDump);
             }
-            case EMPTY_TARGET -> shop.target().execute(random.nextBoolean() ? "TRUNCATE TABLE copies" : "DELETE FROM copies");
+            case EMPTY_TARGET ->
+                shop.target().execute(random.nextBoolean() ? "TRUNCATE TABLE copies" : "DELETE FROM copies");
             case ALTER_TARGET -> shop.target().execute("ALTER TABLE copies ADD own_" + name + " INT DEFAULT 0");
             case RESTART -> shop.restartJobs();
         }
@@ -198,7 +201,8 @@ final class RandomMigrationsIT {
         if (shop.isPostgres()) {
             shop.settle();
             List<String> before = shop.copy();
-            shop.define("UPDATE items SET n = n; ALTER TABLE items ENABLE ROW LEVEL SECURITY, FORCE ROW LEVEL SECURITY");
+            shop.define(
+                    "UPDATE items SET n = n; ALTER TABLE items ENABLE ROW LEVEL SECURITY, FORCE ROW LEVEL SECURITY");
             shop.awaitBlocked("row-level security");
             assertThat(shop.copy()).isEqualTo(before);
             shop.migrate("ALTER TABLE items DISABLE ROW LEVEL SECURITY, NO FORCE ROW LEVEL SECURITY");

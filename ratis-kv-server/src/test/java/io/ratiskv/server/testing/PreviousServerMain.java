@@ -10,8 +10,8 @@ import io.ratiskv.server.command.LogFormats;
  * in the test jar alone.
  */
 public final class PreviousServerMain {
-    private static final LogFormats PREVIOUS =
-            new LogFormats(LogFormat.OLDEST, Integer.getInteger("log-format.newest", LogFormat.VERSION - 1), LogFormat::neededBy);
+    private static final LogFormats PREVIOUS = new LogFormats(
+            LogFormat.OLDEST, Integer.getInteger("log-format.newest", LogFormat.VERSION - 1), LogFormat::neededBy);
 
     private PreviousServerMain() {}
 

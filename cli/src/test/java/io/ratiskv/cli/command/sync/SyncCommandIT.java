@@ -142,7 +142,9 @@ final class SyncCommandIT {
             assertThat(ddl.err).contains("job keyless: ", "primary key");
             assertThat(ddl.out).contains("-- INCOMPLETE: job keyless", "SET NAMES utf8mb4;");
             execute(shop, ddl.out);
-            assertThat(offline("sync ddl sync.yaml customers --before-migration").expect(0).out)
+            assertThat(offline("sync ddl sync.yaml customers --before-migration")
+                            .expect(0)
+                            .out)
                     .contains("VALUES (NULL)", "DROP TRIGGER")
                     .doesNotContain("CREATE TABLE");
             assertThat(column(shop, "SHOW TABLES")).contains("gr\u00fcn`; --", "kv_changes_customers");

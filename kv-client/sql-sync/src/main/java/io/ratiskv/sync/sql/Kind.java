@@ -131,7 +131,9 @@ public enum Kind {
                 && json instanceof Json.Numeral number
                 && decimal(number.text()).scale() != 0) {
             String rounded = DOUBLE.canonical(number.text());
-            return ValueComparison.holds(DOUBLE, rounded, json) ? Optional.empty() : Optional.of(DOUBLE.toJson(rounded));
+            return ValueComparison.holds(DOUBLE, rounded, json)
+                    ? Optional.empty()
+                    : Optional.of(DOUBLE.toJson(rounded));
         }
         return Optional.empty();
     }

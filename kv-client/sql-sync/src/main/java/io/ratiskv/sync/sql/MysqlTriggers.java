@@ -48,8 +48,9 @@ record MysqlTriggers(MysqlDialect sql, String job, TableInfo source, TableName c
 
     Triggers read(Session session) throws SQLException {
         List<Trigger> found = find(session);
-        List<Trigger> working =
-                found.stream().filter(trigger -> trigger.effect() != Effect.OTHER).toList();
+        List<Trigger> working = found.stream()
+                .filter(trigger -> trigger.effect() != Effect.OTHER)
+                .toList();
         boolean isQualified = needsQualifiedNames(session);
         List<String> statements = new ArrayList<>();
         List<String> beforeMigration = new ArrayList<>();

@@ -28,7 +28,8 @@ public final class ValueComparison {
      * @param field a value of {@link Json} other than null
      */
     public static boolean holds(Kind kind, String stored, Object field) {
-        String text = field instanceof String string ? string : Json.write(field).utf8();
+        String text =
+                field instanceof String string ? string : Json.write(field).utf8();
         if (kind != Kind.BINARY && stored.equals(text)) {
             return true;
         }
@@ -44,9 +45,10 @@ public final class ValueComparison {
                 case DOUBLE -> isNumber(text, Double.parseDouble(stored), stored);
                 case BOOLEAN -> text.equals(stored.equals("true") ? "1" : "0");
                 case UUID -> stored.equalsIgnoreCase(text);
-                case BINARY -> field instanceof String && isBase64(text, HexFormat.of().parseHex(stored));
-                case TIME -> isTime(kind, stored, text, time -> LocalTime.parse(time)
-                        .truncatedTo(ChronoUnit.MICROS));
+                case BINARY ->
+                    field instanceof String && isBase64(text, HexFormat.of().parseHex(stored));
+                case TIME ->
+                    isTime(kind, stored, text, time -> LocalTime.parse(time).truncatedTo(ChronoUnit.MICROS));
                 case TIMESTAMP, INSTANT -> isTime(kind, stored, text, ValueComparison::inUtc);
                 case JSON -> Json.equivalent(Json.parse(Bytes.of(stored)), Json.parse(Bytes.of(text)));
                 case TEXT, DATE, OTHER, UNSUPPORTED -> false;
