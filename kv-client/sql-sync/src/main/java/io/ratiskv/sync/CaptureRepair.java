@@ -23,20 +23,24 @@ final class CaptureRepair {
     private final Comparison comparison;
     private final Comparison.Scan scan;
     private final CapturePlan plan;
+    private final KeyForms forms;
     private final Bookmark.State atStart;
     private final Ticker renewal = new Ticker(RENEWAL_INTERVAL);
     private List<Bytes> unmarked = List.of();
     private long lastMark;
 
-    CaptureRepair(Comparison comparison, CapturePlan plan, Bookmark.State atStart) {
+    CaptureRepair(Comparison comparison, CapturePlan plan, KeyForms forms, Bookmark.State atStart) {
         this.comparison = comparison;
         this.scan = comparison.scan(0);
         this.plan = plan;
+        this.forms = forms;
         this.atStart = atStart;
     }
 
-    String definition() {
-        return plan.definition();
+    /** The definition lacks the types of key columns that are not in the value. */
+    boolean isFor(CapturePlan current) {
+        return plan.definition().equals(current.definition())
+                && plan.source().keys().equals(current.source().keys());
     }
 
     long compared() {
@@ -58,11 +62,7 @@ final class CaptureRepair {
                 database.update(session -> complete(session, bookmark));
                 return Progress.DONE;
             }
-            // A key that no row can have is not the capture's to delete; a verification reports it.
-            KeyedTable source = plan.source();
-            unmarked = scan.next().stream()
-                    .filter(key -> source.keys().isValid(source.dialect(), key))
-                    .toList();
+            unmarked = forms.own(scan.next());
         }
         if (!unmarked.isEmpty()) {
             ChangeTable changes = plan.changes();
@@ -81,7 +81,7 @@ final class CaptureRepair {
     /** The number of requests alone can be the same again, if another process has completed a repair meanwhile. */
     private void complete(Session session, Bookmark bookmark) throws SQLException {
         Bookmark.State state = bookmark.lock(session);
-        if (state.rewinds() == atStart.rewinds() && state.definition().equals(definition())) {
+        if (state.rewinds() == atStart.rewinds() && state.definition().equals(plan.definition())) {
             bookmark.completeRepair(session, atStart.repairsDue());
         } else {
             bookmark.releaseRepair(session);

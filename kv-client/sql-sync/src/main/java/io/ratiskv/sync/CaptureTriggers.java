@@ -45,18 +45,23 @@ final class CaptureTriggers {
      *
      * @throws SyncException if a restore may be loading the table
      */
-    void requireNoRestore(CapturePlan plan, Optional<SeenTable> seen, CapturedColumns columns) {
-        if (plan.triggers().filter(Triggers::isAbsent).isPresent()
-                && seen.filter(table ->
-                                !table.created().equals(plan.incarnation().created()))
-                        .isPresent()) {
+    void requireNoRestore(CapturePlan plan, Optional<SeenTable> seen, CapturedColumns columns) throws SQLException {
+        if (mayBeRestoring(plan, seen)) {
             // The remedy below would also accept the loss of a column.
             columns.requireKept(plan);
+            String resume =
+                    obstacle(plan).isPresent() ? "" : "run 'kvctl sync resume FILE " + capture.name() + " --send', or ";
             throw new SyncException("table " + plan.info().name() + " has been replaced or rebuilt, and its triggers"
                     + " are missing. If a restore is in progress, the capture continues once that has created them."
-                    + " Otherwise run 'kvctl sync resume FILE " + capture.name() + " --send', or " + OwnTables.RUN_DDL
-                    + ". The capture then repairs its keys");
+                    + " Otherwise " + resume + OwnTables.RUN_DDL + ". The capture then repairs its keys");
         }
+    }
+
+    static boolean mayBeRestoring(CapturePlan plan, Optional<SeenTable> seen) {
+        return plan.triggers().filter(Triggers::isAbsent).isPresent()
+                && seen.filter(table ->
+                                !table.created().equals(plan.incarnation().created()))
+                        .isPresent();
     }
 
     Outcome ensure(CapturePlan plan) throws SQLException {

@@ -88,16 +88,13 @@ final class CaptureVerification {
             throws SQLException {
         record Snapshot(KeyedTable.Rows rows, Bookmark.State state, Optional<Set<Bytes>> marked) {}
         KeyedTable source = plan.source();
-        List<Bytes> keys = suspects.stream()
-                .filter(key -> source.keys().isValid(source.dialect(), key))
-                .toList();
         long revision = Store.revision(comparison.db(), source.keys().prefix());
         Snapshot snapshot = comparison
                 .database()
                 .snapshot(
                         source.name(),
                         session -> new Snapshot(
-                                source.read(session, keys),
+                                source.read(session, suspects),
                                 bookmark.read(session),
                                 plan.isOfCurrentTable(session)
                                         ? plan.changes().markedKeys(session, MARKS_MAX)

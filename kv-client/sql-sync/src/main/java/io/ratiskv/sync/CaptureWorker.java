@@ -9,6 +9,7 @@ import io.ratiskv.sync.sql.Column;
 import io.ratiskv.sync.sql.Database;
 import io.ratiskv.sync.sql.TableName;
 import io.ratiskv.sync.sql.Triggers;
+import java.lang.System.Logger.Level;
 import java.sql.SQLException;
 import java.sql.SQLTransientException;
 import java.time.Duration;
@@ -46,6 +47,7 @@ final class CaptureWorker implements TableCopy {
     private final Database database;
     private final CaptureTriggers triggers;
     private final UntriggeredRestore restore;
+    private final KeyForms forms;
     private final ContinuousComparison continuous;
     private final Relay.Memory memory = new Relay.Memory();
     private final Ticker inspection = new Ticker(INSPECTION_INTERVAL);
@@ -67,6 +69,7 @@ final class CaptureWorker implements TableCopy {
         this.database = new Database(capture.pool());
         this.triggers = new CaptureTriggers(db, database, capture);
         this.restore = new UntriggeredRestore(db, database, capture.name());
+        this.forms = new KeyForms(db, capture.name(), settings.prefix);
         this.continuous = continuous;
     }
 
@@ -77,6 +80,14 @@ final class CaptureWorker implements TableCopy {
             current = inspect();
             repairPoll.expire();
         }
+        try {
+            return advance(current);
+        } catch (SQLException e) {
+            throw current.plan().source().explain(e, () -> plan().source());
+        }
+    }
+
+    private Pause advance(Open current) throws SQLException {
         if (repair == null && current.triggerProblem().isEmpty() && repairPoll.isDue()) {
             claimRepair(current);
         }
@@ -104,7 +115,8 @@ final class CaptureWorker implements TableCopy {
         Comparison comparison = CaptureVerification.comparison(db, database, current.plan());
         continuous.step(
                 comparison,
-                suspects -> CaptureVerification.correct(comparison, current.plan(), current.bookmark(), suspects));
+                suspects -> CaptureVerification.correct(
+                        comparison, current.plan(), current.bookmark(), forms.own(suspects)));
     }
 
     private void requestRepair(Bookmark bookmark) throws SQLException {
@@ -139,6 +151,7 @@ final class CaptureWorker implements TableCopy {
         relay.reconcile();
         columns.requireKept(plan);
         record(columns, plan);
+        forms.include(plan.source().keys());
         SourceSchema.of(capture.name(), plan.source()).publish(db);
         if (!database.autoCommit(bookmark::read).definition().equals(definition)) {
             database.update(session -> {
@@ -155,7 +168,7 @@ final class CaptureWorker implements TableCopy {
         if (seen.isEmpty() || (!plan.lacksTriggers() && !seen.get().equals(SeenTable.of(plan)))) {
             SeenTable.of(plan).write(db, capture.name());
         }
-        if (repair != null && !repair.definition().equals(definition)) {
+        if (repair != null && !repair.isFor(plan)) {
             repair = null;
         }
         Open opened = new Open(plan, bookmark, relay, installed.triggerProblem(), installed.notes());
@@ -249,6 +262,7 @@ final class CaptureWorker implements TableCopy {
         repair = new CaptureRepair(
                 CaptureVerification.comparison(db, database, current.plan()),
                 current.plan(),
+                forms,
                 database.autoCommit(current.bookmark()::read));
         return repair;
     }
@@ -311,6 +325,14 @@ final class CaptureWorker implements TableCopy {
                                 && receipt.prefix().equals(settings.prefix))
                 .isPresent()) {
             record(columns, installed.plan());
+            for (String column : columns.lost(installed.plan())) {
+                System.getLogger("io.ratiskv.sync")
+                        .log(
+                                Level.WARNING,
+                                "capture {0} continues without column {1}, which its followers reset",
+                                capture.name(),
+                                column);
+            }
         }
         ReceiptChain chain = chain(installed);
         chain.startIfNew();
@@ -318,6 +340,9 @@ final class CaptureWorker implements TableCopy {
         if (!settings.usesTriggers) {
             // This accepts a table that has been replaced. The empty layout requests a repair.
             new SeenTable(installed.plan().incarnation().created(), "").write(db, capture.name());
+        }
+        if (CaptureTriggers.mayBeRestoring(installed.plan(), SeenTable.read(db, capture.name()))) {
+            throw new SyncException(installed.triggerProblem());
         }
         // The new definition stops the processes that still have the previous prefix.
         inspect();
@@ -336,7 +361,10 @@ final class CaptureWorker implements TableCopy {
     @Override
     public List<String> notes() {
         Open current = open;
-        return current == null ? List.of() : current.notes();
+        return current == null
+                ? List.of()
+                : Stream.concat(current.notes().stream(), forms.notes().stream())
+                        .toList();
     }
 
     @Override
@@ -362,7 +390,10 @@ final class CaptureWorker implements TableCopy {
                     session,
                     settings.usesTriggers ? session.dialect().capturePrivileges() : "SELECT",
                     plan.info().name()));
-            plan.triggers().ifPresent(triggers -> statements.addAll(triggers.statements()));
+            plan.triggers().ifPresent(triggers -> {
+                statements.addAll(triggers.freeingNames());
+                statements.addAll(triggers.statements());
+            });
             return statements;
         });
     }

@@ -57,9 +57,7 @@ final class CapturedColumns {
 
     /** @throws SyncException if the values would lose a field, unless the job lists its columns */
     void requireKept(CapturePlan plan) {
-        List<String> current = namesOf(plan);
-        List<String> lost =
-                names.stream().filter(name -> !current.contains(name)).toList();
+        List<String> lost = lost(plan);
         if (!lost.isEmpty() && capture.settings().columns.isEmpty()) {
             throw new SyncException("table " + plan.info().name() + " no longer has the captured "
                     + (lost.size() == 1 ? "column " : "columns ") + String.join(", ", lost)
@@ -67,6 +65,11 @@ final class CapturedColumns {
                     + " the change, or prepare the followers' tables and accept it: run 'kvctl sync resume FILE "
                     + capture.name() + " --send', or list the job's columns");
         }
+    }
+
+    List<String> lost(CapturePlan plan) {
+        List<String> current = namesOf(plan);
+        return names.stream().filter(name -> !current.contains(name)).toList();
     }
 
     boolean matches(CapturePlan plan) {

@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The table in which triggers record the keys of a captured table's changed rows. A <em>mark</em> has the old key, the
  * new key or both, each as a JSON array of strings. It names no other column, so that migrations do not break the
- * application's writes.
+ * application's writes. The capture itself marks a key of an earlier primary key with a JSON string, the key's text
+ * after the prefix.
  */
 record ChangeTable(RelayTable table, RowKeys keys) {
     /** A key is null if the row did not exist before or after the change. */
@@ -55,9 +56,7 @@ record ChangeTable(RelayTable table, RowKeys keys) {
         for (String key : Arrays.asList(mark.oldKey(), mark.newKey())) {
             try {
                 if (key != null) {
-                    found.add(keys.encode(Json.array(Json.parse(Bytes.of(key))).stream()
-                            .map(part -> part instanceof Json.Numeral number ? number.text() : Json.string(part))
-                            .toList()));
+                    found.add(keyOf(Json.parse(Bytes.of(key))));
                 }
             } catch (IllegalArgumentException e) {
                 System.getLogger("io.ratiskv.sync")
@@ -65,6 +64,15 @@ record ChangeTable(RelayTable table, RowKeys keys) {
             }
         }
         return found;
+    }
+
+    private Bytes keyOf(Object json) {
+        if (json instanceof String rest) {
+            return Bytes.of(keys.prefix() + rest);
+        }
+        return keys.encode(Json.array(json).stream()
+                .map(part -> part instanceof Json.Numeral number ? number.text() : Json.string(part))
+                .toList());
     }
 
     /** Inserts a mark for each key. */
@@ -75,7 +83,12 @@ record ChangeTable(RelayTable table, RowKeys keys) {
         session.update(
                 "INSERT INTO " + session.name(table.name()) + " (new_key) VALUES (?)"
                         + ", (?)".repeat(changed.size() - 1),
-                changed.stream().map(key -> text(session, key)).toArray());
+                changed.stream()
+                        .map(key -> keys.isValid(session.dialect(), key)
+                                ? text(session, key)
+                                : Json.write(key.utf8().substring(keys.prefix().length()))
+                                        .utf8())
+                        .toArray());
     }
 
     /** Inserts a mark in a transaction of the application. */

@@ -140,9 +140,22 @@ record FieldMapping(
             if (value != Json.Null.NULL && isEncodingUnknown(column)) {
                 object(FieldNotes.Topic.DECODED, column.name(), unknownEncoding(column));
             }
+            if (value instanceof String text && losesNotation(column, text)) {
+                object(
+                        FieldNotes.Topic.PARSED,
+                        column.name(),
+                        "column " + column.name() + " of type " + column.type() + " would turn a text into a number"
+                                + " and lose its notation, such as leading zeros; use a text column");
+            }
             values.put(column, rules.isStrict() ? value : tolerated(column, value));
         });
         return values;
+    }
+
+    /** A string that no capture describes as text may be a decimal, for which JSON has no other exact form. */
+    private boolean losesNotation(Column column, String text) {
+        SourceSchema.Field source = sources.get(column);
+        return NumericText.losesNotation(column.kind(), text, source != null && source.kind() == Kind.TEXT);
     }
 
     private Object tolerated(Column column, Object value) {

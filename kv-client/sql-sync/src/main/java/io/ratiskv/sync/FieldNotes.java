@@ -20,6 +20,7 @@ final class FieldNotes {
         FOREIGN("columns with values that no field has written, which a change of the key resets: "),
         UNFILLED("listed columns that a value has had no field for: "),
         DECODED("columns whose fields are decoded as Base64 although they are not listed in base64: "),
+        PARSED("numeric columns that have not kept the notation of a text: "),
         ROUNDED("columns that have rounded a number: ");
 
         private final String introduction;

@@ -79,6 +79,9 @@ record FirstRows(SourceLookup.Source source, Map<Bytes, Bytes> values) {
                     target.requireConvertible(row.getKey(), row.getValue());
                 }
             }
+            if (rehearses) {
+                target.rehearseTogether(database, values);
+            }
         }
     }
 }

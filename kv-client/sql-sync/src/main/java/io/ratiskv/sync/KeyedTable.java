@@ -17,6 +17,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -79,6 +80,32 @@ record KeyedTable(TableName name, RowKeys keys, RowValues values) {
                         + "), so that type has just changed",
                 "40001",
                 cause);
+    }
+
+    /** Reads a table's definition from the catalog. */
+    @FunctionalInterface
+    interface Lookup {
+        KeyedTable read() throws SQLException;
+    }
+
+    /** Returns the failure, or a transient one if the statement was made for columns that have changed since. */
+    SQLException explain(SQLException failure, Lookup current) throws SQLException {
+        return (Dialect.isSetupError(failure) || Dialect.isDataError(failure)) && !equals(current.read())
+                ? new SQLTransientException("the columns of table " + name + " have just changed", "40001", failure)
+                : failure;
+    }
+
+    /** Returns the key of the row that the database finds for this key, if the two differ only in trailing spaces. */
+    Optional<Bytes> paddedTwin(Session session, Bytes key) throws SQLException {
+        List<Object> parameters = new ArrayList<>();
+        String sql = select(List.of()) + " WHERE " + matching(List.of(key), parameters);
+        return session.list(sql, this::key, parameters.toArray()).stream()
+                .filter(found -> !found.equals(key) && unpadded(found).equals(unpadded(key)))
+                .findFirst();
+    }
+
+    private List<String> unpadded(Bytes key) {
+        return keys.texts(key).stream().map(String::stripTrailing).toList();
     }
 
     /** Returns those of the keys that have a row. */

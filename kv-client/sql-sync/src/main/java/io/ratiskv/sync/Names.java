@@ -101,4 +101,9 @@ final class Names {
     static String differencesKey(String job) {
         return ROOT + job + "/differences";
     }
+
+    /** The prefix of a capture's {@link KeyForms}. */
+    static String keyFormsPrefix(String job) {
+        return ROOT + job + "/key-forms/";
+    }
 }

@@ -112,6 +112,8 @@ final class PrefixFollower implements TableCopy {
         } catch (SyncException e) {
             misfit = String.valueOf(e.getMessage());
             throw e;
+        } catch (SQLException e) {
+            throw current.target().rows().explain(e, () -> target().rows());
         }
         return Pause.NONE;
     }

@@ -45,10 +45,29 @@ record RowKeys(String prefix, List<Column> columns) {
         if (texts.size() != columns.size()) {
             throw new IllegalArgumentException("it has " + texts.size() + " parts, but the primary key is " + names());
         }
+        return encode(prefix, form(), texts);
+    }
+
+    List<Kind> form() {
+        return columns.stream().map(Column::kind).toList();
+    }
+
+    /** Returns whether a primary key with columns of these kinds can result in the key. */
+    static boolean hasForm(String prefix, List<Kind> form, Bytes key) {
+        try {
+            List<String> texts = split(prefix, key);
+            return texts.size() == form.size() && encode(prefix, form, texts).equals(key);
+        } catch (IllegalArgumentException e) {
+            // A part is of another kind.
+            return false;
+        }
+    }
+
+    private static Bytes encode(String prefix, List<Kind> form, List<String> texts) {
         StringBuilder key = new StringBuilder(prefix);
         for (int i = 0; i < texts.size(); i++) {
             key.append(i == 0 ? "" : "/");
-            columns.get(i).kind().keyText(texts.get(i)).chars().forEach(c -> {
+            form.get(i).keyText(texts.get(i)).chars().forEach(c -> {
                 if (c == '%' || c == '/' || c < ' ' || c == 0x7f) {
                     key.append('%').append(HexFormat.of().withUpperCase().toHexDigits((byte) c));
                 } else {
@@ -71,16 +90,20 @@ record RowKeys(String prefix, List<Column> columns) {
 
     /** @throws IllegalArgumentException if the key is not a result of {@link #encode} */
     List<String> texts(Bytes key) {
-        List<String> texts = Stream.of(key.utf8().substring(prefix.length()).split("/", -1))
-                .map(part -> ESCAPE.matcher(part)
-                        .replaceAll(code ->
-                                Matcher.quoteReplacement(Character.toString(Integer.parseInt(code.group(1), 16)))))
-                .toList();
+        List<String> texts = split(prefix, key);
         Bytes canonical = encode(texts);
         if (!canonical.equals(key)) {
             throw new IllegalArgumentException("a row with this primary key would have the key " + canonical.utf8());
         }
         return texts;
+    }
+
+    private static List<String> split(String prefix, Bytes key) {
+        return Stream.of(key.utf8().substring(prefix.length()).split("/", -1))
+                .map(part -> ESCAPE.matcher(part)
+                        .replaceAll(code ->
+                                Matcher.quoteReplacement(Character.toString(Integer.parseInt(code.group(1), 16)))))
+                .toList();
     }
 
     boolean isValid(Dialect dialect, Bytes key) {

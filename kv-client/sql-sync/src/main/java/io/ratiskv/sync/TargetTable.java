@@ -241,10 +241,12 @@ record TargetTable(TableInfo info, KeyedTable rows, FieldMapping mapping, Source
             for (Bytes key : stored.keys()) {
                 KeyedTable.Row row = stored.rows().get(key);
                 if (row == null) {
+                    requireDistinctKeys(session, keys);
                     throw blocked(key, "the primary key " + rows.keys().names() + " cannot hold it exactly");
                 }
                 Optional<Column> changed = firstDifferent(row, requireNonNull(written.get(key)), true);
                 if (changed.isPresent()) {
+                    requireDistinctKeys(session, keys);
                     throw blocked(
                             key,
                             String.valueOf(RowValues.misfit(
@@ -257,6 +259,23 @@ record TargetTable(TableInfo info, KeyedTable rows, FieldMapping mapping, Source
                 }
             }
             keys = keys.subList(stored.keys().size(), keys.size());
+        }
+    }
+
+    /** Of two keys that the table takes for the same, one has no row, and has overwritten the row of the other. */
+    private void requireDistinctKeys(Session session, List<Bytes> written) throws SQLException {
+        Set<Bytes> existing = rows.existing(session, written);
+        for (Bytes key : written) {
+            Optional<Bytes> twin = existing.contains(key) ? Optional.empty() : rows.paddedTwin(session, key);
+            if (twin.isPresent()) {
+                throw blocked(
+                        key,
+                        "the primary key " + rows.keys().names() + " cannot hold it exactly, because it ignores"
+                                + " trailing spaces, and so takes '" + key.utf8() + "' for '"
+                                + twin.get().utf8()
+                                + "'; use VARCHAR, on MySQL with the collation utf8mb4_0900_bin, and on MariaDB with"
+                                + " utf8mb4_nopad_bin");
+            }
         }
     }
 
@@ -317,6 +336,21 @@ record TargetTable(TableInfo info, KeyedTable rows, FieldMapping mapping, Source
             Collection<Session.Value> values =
                     value.map(json -> wanted(key, mapping.read(json)).values()).orElse(List.of());
             throw blocked(key, RowValues.explain(database, values).orElse(reason.get()));
+        }
+    }
+
+    /**
+     * Writes values that fit one by one in a single transaction, which rolls back.
+     *
+     * @throws SyncException if they do not fit together
+     */
+    void rehearseTogether(Database database, Map<Bytes, Bytes> values) throws SQLException {
+        Map<Bytes, Optional<Bytes>> changes = new LinkedHashMap<>();
+        values.forEach((key, value) -> changes.put(key, Optional.of(value)));
+        Optional<String> reason = database.rejection(session -> write(session, changes));
+        if (reason.isPresent()) {
+            throw new SyncException("table " + info.name() + " rejects the first rows together: " + reason.get()
+                    + ". Change the table or the values");
         }
     }
 

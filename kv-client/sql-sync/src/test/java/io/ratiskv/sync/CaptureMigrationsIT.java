@@ -297,4 +297,125 @@ final class CaptureMigrationsIT {
         capture.inspect().drain();
         assertThat(tables.stored()).containsOnlyKeys("1", "2");
     }
+
+    @Test
+    void keys_of_an_earlier_type_leave_the_copy_also_if_the_capture_was_stopped() throws Exception {
+        SyncedTables tables = SyncedTables.on(
+                fixture,
+                Engine.POSTGRESQL,
+                "CREATE TABLE items (id TEXT PRIMARY KEY, n INT)",
+                "CREATE TABLE copies (id TEXT PRIMARY KEY, n INT)",
+                "INSERT INTO items VALUES ('007', 0), ('008', 0)");
+        Capture job = tables.capture().columns("n");
+        tables.stepped(job).drain().close();
+        SteppedJob follower = tables.stepped(tables.follow()).load();
+
+        tables.execute("ALTER TABLE items ALTER id TYPE int USING id::int", "DELETE FROM items WHERE id = 8");
+        tables.stepped(job).drain();
+
+        assertThat(tables.stored()).containsOnlyKeys("7");
+        follower.until(() -> assertThat(tables.copies()).containsExactly("7|0"));
+    }
+
+    @OnEachServer
+    void a_column_that_joins_the_primary_key_replaces_the_captures_keys_and_no_others(Engine engine) throws Exception {
+        SyncedTables tables = SyncedTables.on(fixture, engine, ITEMS);
+        tables.execute("CREATE TABLE copies (id INT PRIMARY KEY, n INT)");
+        SteppedJob capture = tables.stepped(tables.capture()).drain();
+        tables.stepped(tables.follow()).load().close();
+        tables.put("lines/1", "{}");
+
+        for (String table : List.of("items", "copies")) {
+            tables.execute("ALTER TABLE " + table + " DROP "
+                    + (engine.isPostgres() ? "CONSTRAINT " + table + "_pkey" : "PRIMARY KEY")
+                    + ", ADD PRIMARY KEY (n, id)");
+        }
+        SteppedJob follower = tables.stepped(tables.follow());
+        follower.blocked();
+        capture.inspect().drain();
+
+        assertThat(tables.stored()).containsOnlyKeys("0/1", "0/2", "lines/1");
+        assertThat(capture.notes()).singleElement().asString().contains("lines/1", "kvctl del");
+        tables.delete("lines/1");
+        assertThat(capture.inspect().drain().notes()).isEmpty();
+        follower.load();
+        assertEqual(tables.verify(tables.follow()), 2);
+    }
+
+    @Test
+    void a_statement_for_a_column_that_was_just_renamed_is_retried() throws Exception {
+        SyncedTables tables = SyncedTables.on(fixture, Engine.POSTGRESQL, ITEMS);
+        Database database = new Database(tables.database().pool());
+        KeyedTable.Lookup lookup =
+                () -> CapturePlan.read(database, tables.capture()).source();
+        KeyedTable before = lookup.read();
+        SQLException failure = new SQLException("no such column", "42703");
+        assertThat((Throwable) before.explain(failure, lookup)).isSameAs(failure);
+
+        tables.execute("ALTER TABLE items RENAME id TO code");
+
+        assertThat(JobMonitor.conditionOf(before.explain(failure, lookup)).state())
+                .isEqualTo(JobStatus.State.RETRYING);
+    }
+
+    @OnEachServer
+    void the_remedy_after_a_swap_of_tables_works_for_a_user_who_may_not_create_triggers(Engine engine)
+            throws Exception {
+        SyncedTables tables = SyncedTables.on(fixture, engine, ITEMS);
+        TestDatabase database = tables.database();
+        Capture job = Capture.of(database.name(), database.newLimitedPool())
+                .table("items")
+                .createTables(false);
+        String grant = "GRANT SELECT ON items TO " + database.limitedUser();
+        database.executeAsAdministrator(List.of(grant));
+        database.executeAsAdministrator(TableSync.ddl(job));
+        SteppedJob capture = tables.stepped(job).drain();
+
+        tables.execute(
+                "CREATE TABLE ghost (id INT PRIMARY KEY, n INT)",
+                "INSERT INTO ghost VALUES (1, 5)",
+                "ALTER TABLE items RENAME TO retired",
+                "ALTER TABLE ghost RENAME TO items");
+        database.executeAsAdministrator(List.of(grant));
+
+        assertThat(capture.inspect().blocked()).contains("kvctl sync ddl").doesNotContain("resume");
+        database.executeAsAdministrator(TableSync.ddl(job));
+        capture.inspect().drain();
+        tables.execute("INSERT INTO items VALUES (3, 0)");
+        capture.drain();
+        assertThat(tables.stored()).containsOnly(entry("1", "{'id':1,'n':5}"), entry("3", "{'id':3,'n':0}"));
+    }
+
+    @OnEachServer
+    void the_copy_is_correct_after_a_restore_of_data_only_under_a_running_capture(Engine engine) throws Exception {
+        SyncedTables tables = SyncedTables.on(fixture, engine, ITEMS);
+        SyncedTables target = SyncedTables.on(fixture, engine, "CREATE TABLE copies (id INT PRIMARY KEY, n INT)");
+        SteppedJob capture = tables.stepped(tables.capture()).drain();
+        SteppedJob follower =
+                target.stepped(target.follow().prefix(tables.prefix())).load();
+        tables.execute(
+                "CREATE TABLE dumped_items AS SELECT * FROM items",
+                "CREATE TABLE dumped_bookmarks AS SELECT * FROM kv_bookmarks");
+        String loadItems = "INSERT INTO items SELECT * FROM dumped_items";
+        String loadBookmarks = "INSERT INTO kv_bookmarks SELECT * FROM dumped_bookmarks";
+
+        for (List<String> order : List.of(List.of(loadItems, loadBookmarks), List.of(loadBookmarks, loadItems))) {
+            tables.execute("UPDATE items SET n = 1", "INSERT INTO items VALUES (3, 1)");
+            capture.drain();
+            follower.until(() -> assertThat(target.copies()).hasSize(3));
+            tables.execute("TRUNCATE items");
+            capture.inspect().drain();
+            tables.execute("TRUNCATE kv_bookmarks", "TRUNCATE kv_changes_" + tables.capture().name());
+            capture.inspect().blocked();
+            tables.execute(order.get(0));
+            if (order.get(0).equals(loadBookmarks)) {
+                capture.inspect().drain();
+                follower.until(() -> assertThat(target.copies()).isEmpty());
+            }
+            tables.execute(order.get(1));
+
+            capture.inspect().drain();
+            follower.until(() -> assertThat(target.copies()).containsExactly("1|0", "2|0"));
+        }
+    }
 }

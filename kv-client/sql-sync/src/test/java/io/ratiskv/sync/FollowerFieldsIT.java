@@ -12,6 +12,8 @@ import java.sql.SQLException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** No follower drops or reinterprets a field silently, and a check finds the schemas that would block it. */
 final class FollowerFieldsIT {
@@ -307,5 +309,47 @@ final class FollowerFieldsIT {
 
         assertEqual(found, 2);
         assertThat(String.join("; ", found.notes())).contains("number: doc, ratio", "column photo");
+    }
+
+    @Test
+    void text_becomes_a_number_only_if_its_notation_is_kept() throws Exception {
+        create(
+                Engine.POSTGRESQL,
+                "CREATE TABLE items (id INT PRIMARY KEY, zip TEXT, total TEXT)",
+                "CREATE TABLE copies (id INT PRIMARY KEY, zip INT, total DECIMAL(9, 2))",
+                "INSERT INTO items VALUES (1, '1234', '12.50')");
+        assertThat(problems(tables.follow())).isEmpty();
+        tables.execute("UPDATE items SET total = '1e3'");
+        assertThat(problems(tables.follow())).singleElement().asString().contains("column total", "notation");
+        tables.execute("UPDATE items SET zip = '01234', total = '1'");
+        tables.stepped(tables.capture()).drain();
+        assertThat(tables.stepped(tables.follow()).blocked()).contains("column zip", "notation");
+
+        fixture.db().delete(Names.strictKey(tables.follow().name()));
+
+        Differences found = tables.repair(tables.follow());
+        assertEqual(found, 1);
+        assertThat(found.notes()).singleElement().asString().contains("notation of a text: zip");
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"MARIADB", "MYSQL"})
+    void keys_that_differ_only_in_trailing_spaces_are_named_as_the_cause(Engine engine) throws Exception {
+        String exact = SyncedTables.exactText(engine);
+        create(
+                engine,
+                "CREATE TABLE items (id " + exact + " PRIMARY KEY, n INT)",
+                "CREATE TABLE copies (id VARCHAR(9) CHARACTER SET utf8mb4 COLLATE utf8mb4_bin PRIMARY KEY, n INT)",
+                "INSERT INTO items VALUES ('a', 1)");
+        assertThat(problems(tables.follow())).isEmpty();
+
+        tables.execute("INSERT INTO items VALUES ('a ', 2)");
+
+        assertThat(problems(tables.follow())).singleElement().asString().contains("ignores trailing spaces");
+        tables.stepped(tables.capture()).drain();
+        SteppedJob follower = tables.stepped(tables.follow());
+        assertThat(follower.blocked()).contains("ignores trailing spaces");
+        tables.execute("ALTER TABLE copies MODIFY id " + exact + " NOT NULL");
+        follower.until(() -> assertThat(tables.copies()).containsExactly("a|1", "a |2"));
     }
 }

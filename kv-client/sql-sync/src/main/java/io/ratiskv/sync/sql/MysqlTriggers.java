@@ -52,6 +52,8 @@ record MysqlTriggers(MysqlDialect sql, String job, TableInfo source, TableName c
                 .filter(trigger -> trigger.effect() != Effect.OTHER)
                 .toList();
         boolean isQualified = needsQualifiedNames(session);
+        List<String> names = found.stream().map(Trigger::name).toList();
+        List<String> freeingNames = new ArrayList<>();
         List<String> statements = new ArrayList<>();
         List<String> beforeMigration = new ArrayList<>();
         List<Trigger> obsolete = new ArrayList<>(found);
@@ -74,10 +76,16 @@ record MysqlTriggers(MysqlDialect sql, String job, TableInfo source, TableName c
                 statements.add(drop(name(event)));
             }
             if (!hasOtherName) {
+                if (!names.contains(name(event))) {
+                    freeingNames.add(drop(name(event)));
+                }
                 statements.add(create(isQualified, name(event), event, statement(event)));
             }
             if (needsStandIn) {
                 statements.add(drop(standInName(event)));
+            }
+            if (!names.contains(migrationName(event))) {
+                beforeMigration.add(drop(migrationName(event)));
             }
             beforeMigration.add(create(isQualified, migrationName(event), event, repairStatement()));
         }
@@ -90,6 +98,7 @@ record MysqlTriggers(MysqlDialect sql, String job, TableInfo source, TableName c
                 coversAllEvents(working) && working.size() == found.size(),
                 !coversAllEvents(found) && found.stream().allMatch(Trigger::isOnTable),
                 working.stream().map(Trigger::stamp).toList().toString(),
+                freeingNames,
                 statements,
                 drawback(working, statements),
                 beforeMigration);

@@ -125,6 +125,7 @@ record PostgresTriggers(String job, TableInfo source, TableName changes) {
                         && (isOutdated || installedBody.equals(body())),
                 !isComplete && found.size() == all.size(),
                 found.stream().map(Found::version).toList().toString(),
+                List.of(),
                 statements,
                 isOutdated
                         ? Optional.of(new Triggers.Drawback(

@@ -10,6 +10,8 @@ import java.util.Optional;
  * @param isAbsent whether the table lacks one of them altogether and no other table has any, as while a dump is loading
  * @param stamp changes whenever one of them is created again or is disabled and enabled, because changes may have been
  *     missed in between
+ * @param freeingNames precede an administrator's statements, and drop triggers of the same names that the user cannot
+ *     see, such as those on the table that an online schema change has left
  * @param statements install the triggers and drop obsolete ones
  * @param drawback what is wrong with triggers that do record every change
  * @param beforeMigration keep the application's writes working while a migration changes the primary key's columns
@@ -18,6 +20,7 @@ public record Triggers(
         boolean installed,
         boolean isAbsent,
         String stamp,
+        List<String> freeingNames,
         List<String> statements,
         Optional<Drawback> drawback,
         List<String> beforeMigration) {
