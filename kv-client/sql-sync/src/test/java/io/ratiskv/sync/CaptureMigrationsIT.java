@@ -405,7 +405,9 @@ final class CaptureMigrationsIT {
             follower.until(() -> assertThat(target.copies()).hasSize(3));
             tables.execute("TRUNCATE items");
             capture.inspect().drain();
-            tables.execute("TRUNCATE kv_bookmarks", "TRUNCATE kv_changes_" + tables.capture().name());
+            tables.execute(
+                    "TRUNCATE kv_bookmarks",
+                    "TRUNCATE kv_changes_" + tables.capture().name());
             capture.inspect().blocked();
             tables.execute(order.get(0));
             if (order.get(0).equals(loadBookmarks)) {
