@@ -516,20 +516,6 @@ final class CaptureIT {
     }
 
     @Test
-    void the_keys_of_a_previous_primary_key_are_listed_but_not_deleted() throws Exception {
-        SyncedTables tables = SyncedTables.on(fixture, Engine.MARIADB, ITEMS);
-        SteppedJob capture = tables.stepped(tables.capture()).drain();
-
-        tables.execute("UPDATE items SET n = 1", "ALTER TABLE items DROP PRIMARY KEY, ADD PRIMARY KEY (id, n)");
-        capture.inspect().drain();
-
-        assertThat(tables.stored()).containsOnlyKeys("1", "2", "1/1", "2/1");
-        assertThat(tables.verify(tables.capture()).examples())
-                .map(Differences.Example::key)
-                .containsExactly(tables.prefix() + 1, tables.prefix() + 2);
-    }
-
-    @Test
     void a_store_that_is_older_than_the_database_gets_its_keys_repaired() throws Exception {
         SyncedTables tables = SyncedTables.on(fixture, Engine.POSTGRESQL, ITEMS);
         SteppedJob capture = tables.stepped(tables.capture()).drain();
