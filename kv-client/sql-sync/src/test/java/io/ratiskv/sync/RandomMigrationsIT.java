@@ -52,6 +52,7 @@ final class RandomMigrationsIT {
     private int names;
 
     @OnEachServer
+    @SuppressWarnings("EnumOrdinal") // Any distribution of the events will do.
     void a_short_sequence_with_a_restore_of_each_database(Engine engine) throws Exception {
         List<Event> events = new ArrayList<>(List.of(Event.RESTORE_SOURCE, Event.RESTORE_TARGET));
         // The three servers share the other events between them.
