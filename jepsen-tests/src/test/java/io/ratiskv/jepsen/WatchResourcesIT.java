@@ -13,7 +13,6 @@ import io.ratiskv.jepsen.cluster.MemberHeap;
 import io.ratiskv.jepsen.cluster.Poll;
 import io.ratiskv.jepsen.load.Load;
 import io.ratiskv.jepsen.load.NumberedEvents;
-import io.ratiskv.jepsen.wire.Frames;
 import io.ratiskv.jepsen.wire.WireConnection;
 import io.ratiskv.jepsen.workload.Clients;
 import io.ratiskv.protocol.Request;
@@ -58,15 +57,14 @@ class WatchResourcesIT {
             writePhase(writer, 1, "without stalled watchers");
             long heapBefore = MemberHeap.afterCollection(member.process());
 
-            byte[] watch = Frames.frame(Request.newBuilder()
-                    .setRequestId(7)
+            Request.Builder watch = Request.newBuilder()
                     .setWatch(WatchRequest.newBuilder()
                             .setKey(ByteString.copyFromUtf8(PREFIX))
-                            .setRangeEnd(ByteString.copyFromUtf8("watched0")))
-                    .build());
+                            .setRangeEnd(ByteString.copyFromUtf8("watched0")));
             for (int i = 0; i < STALLED_WATCHERS; i++) {
                 stalled.add(member.connect(TIMEOUT));
-                stalled.get(i).sendRaw(watch);
+                // Reads only the confirmation, so that a rejection is reported with its cause.
+                stalled.get(i).callOrThrow(watch);
             }
             awaitWatches(member, WATCHES + STALLED_WATCHERS);
             writePhase(writer, 2, "while their windows fill");
