@@ -239,8 +239,12 @@ final class Cluster implements AutoCloseable {
 
     private static Member stop(Running target) throws IOException, InterruptedException, TimeoutException {
         target.tasks().shutdown(); // An interrupt would close the files of the log.
-        if (!target.tasks().awaitTermination(STOP_TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
-            throw new TimeoutException("its locks are never released");
+        long deadline = System.nanoTime() + STOP_TIMEOUT.toNanos();
+        while (!target.tasks().awaitTermination(100, TimeUnit.MILLISECONDS)) {
+            if (System.nanoTime() - deadline > 0) {
+                throw new TimeoutException("its locks are never released");
+            }
+            target.member().endRemovedLeader();
         }
         target.member().stop();
         return target.member();

@@ -17,6 +17,7 @@ import io.ratiskv.server.raft.workaround.RequesteeGuard;
 import io.ratiskv.server.runtime.FatalFaultHandler;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.protocol.RaftPeerId;
@@ -115,6 +116,21 @@ final class Member {
                 environment.invariants().acknowledged(key, observer.appliedIndex());
             }
             environment.counts().add(failure == null ? "puts acknowledged" : "puts refused or unknown");
+        });
+    }
+
+    /**
+     * A leader that has removed itself waits, under the division's lock, for requests that need that lock. A real process
+     * has halted by then, which this stands for.
+     */
+    void endRemovedLeader() {
+        String leader = division().getMemberId() + "-LeaderStateImpl";
+        Thread.getAllStackTraces().forEach((thread, stack) -> {
+            if (status == Status.REMOVED
+                    && thread.getName().equals(leader)
+                    && Arrays.stream(stack).anyMatch(frame -> frame.getMethodName().equals("shutdownAndWait"))) {
+                thread.interrupt();
+            }
         });
     }
 
