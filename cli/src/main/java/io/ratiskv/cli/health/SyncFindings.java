@@ -101,7 +101,9 @@ public final class SyncFindings {
     /** A decision can delete rows or duplicate messages, so it is offered only if the job asks for it. */
     private Finding blocked() {
         String advice;
-        if (job.problem().contains("'kvctl sync resume")) {
+        if (job.type() == Job.Type.FOLLOW && job.problem().contains("'kvctl sync resume")) {
+            advice = "if no restore is in progress, run " + command("resume") + " with --discard, which accepts lost rows";
+        } else if (job.problem().contains("'kvctl sync resume")) {
             advice = "if the change is intended, run " + command("resume") + " with --send"
                     + (job.type() == Job.Type.OUTBOX ? " or --discard, which can duplicate or lose messages" : "")
                     + "; otherwise undo it";

@@ -151,7 +151,9 @@ final class CaptureWorker implements TableCopy {
         relay.reconcile();
         columns.requireKept(plan);
         record(columns, plan);
-        forms.include(plan.source().keys());
+        if (forms.include(plan.source().keys())) {
+            requestRepair(bookmark);
+        }
         SourceSchema.of(capture.name(), plan.source()).publish(db);
         if (!database.autoCommit(bookmark::read).definition().equals(definition)) {
             database.update(session -> {
@@ -353,6 +355,10 @@ final class CaptureWorker implements TableCopy {
         Open current = open;
         if (current != null && !current.triggerProblem().isEmpty()) {
             return new Condition(JobStatus.State.BLOCKED, current.triggerProblem());
+        }
+        Optional<String> doubt = forms.problem();
+        if (doubt.isPresent()) {
+            return new Condition(JobStatus.State.BLOCKED, doubt.get());
         }
         Condition relaying = Condition.of(memory.holds());
         return isRepairDue && relaying.problem().isEmpty() ? Condition.LOADING : relaying;

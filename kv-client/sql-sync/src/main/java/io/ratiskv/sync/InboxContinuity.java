@@ -9,6 +9,7 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -17,112 +18,139 @@ import org.jspecify.annotations.Nullable;
  * Keeps the follower of a queue from inserting while a restore replaces its inbox and its table. A row in a table that
  * is about to be replaced would be lost with its acknowledged message, and one in a table that is still loading could
  * fail the restore. One thread calls {@link #examine}; the other methods are thread-safe.
+ *
+ * <p>In the catalog of MySQL and MariaDB, a rebuild of the inbox looks like its restore. So each examination inserts a
+ * <em>heartbeat</em> row, which a rebuild keeps and an earlier dump lacks.
  */
 final class InboxContinuity {
-    /** How long a restore gets to replace the table, if the inbox may also just have been rebuilt. */
+    /** A dump that was made seconds ago has the heartbeat too. Its restore gets this long to replace the table. */
     static final Duration REBUILD_WAIT = Duration.ofMinutes(1);
 
-    /** A table that was replaced longer before the inbox has had a migration, not a restore. */
-    private static final Duration RESTORE_GAP_MAX = Duration.ofMinutes(10);
+    /** An older heartbeat proves nothing. This allows for one examination that has waited for a lock. */
+    private static final Duration HEARTBEAT_AGE_MAX = Duration.ofSeconds(45);
 
-    /** In the inbox, the id of a message follows this. */
-    private static final String MESSAGE_ROW = "message/";
-
-    /** Equals no table, so that every process knows that the inbox has lost rows. */
-    private static final Incarnation RESTORED = new Incarnation("restored", "");
-
-    /** A row of the inbox. A rebuild keeps it, and an earlier backup lacks it. */
-    private record Witness(long id, long millis) {}
+    private record Heartbeat(String row, long nanos) {}
 
     private final KvClient db;
     private final Database database;
     private final String job;
+    private final InsertedMessages inserted;
+    private final LongSupplier nanoTime;
     private final QuietPeriod quiet;
     private final QuietPeriod rebuild;
     private volatile @Nullable Incarnations accepted;
-    private volatile @Nullable Witness witness;
+    private @Nullable Heartbeat heartbeat;
 
-    InboxContinuity(KvClient db, Database database, String job, Duration quietPeriod, LongSupplier nanoTime) {
+    /** The latest inbox that was found to have the heartbeat. */
+    private @Nullable Incarnation rebuilt;
+
+    InboxContinuity(
+            KvClient db,
+            Database database,
+            String job,
+            InsertedMessages inserted,
+            Duration quietPeriod,
+            LongSupplier nanoTime) {
         this.db = db;
         this.database = database;
         this.job = job;
+        this.inserted = inserted;
+        this.nanoTime = nanoTime;
         this.quiet = new QuietPeriod(quietPeriod, nanoTime);
         this.rebuild = new QuietPeriod(REBUILD_WAIT, nanoTime);
-    }
-
-    /** Records that the inbox has committed the message with this id. */
-    void received(long id) {
-        witness = new Witness(id, System.currentTimeMillis());
     }
 
     /**
      * Returns whether messages may be inserted; false if the tables have only just been replaced.
      *
-     * @throws SyncException if a restore is incomplete
+     * @throws SyncException if a restore is incomplete, or has lost rows
      */
-    boolean examine(TableName table, TableName inbox) throws SQLException {
+    boolean examine(TableName table, InboxTable inbox) throws SQLException {
         Incarnations found = database.transaction(session -> incarnations(session, table, inbox));
         if (isAccepted(found)) {
-            return true;
+            requireMessages(inbox, false);
+        } else if (!accept(found, table, inbox)) {
+            return false;
         }
+        if (found.own().countsRebuilds()) {
+            beat(inbox, found.own());
+        }
+        return true;
+    }
+
+    private boolean accept(Incarnations found, TableName table, InboxTable inbox) throws SQLException {
         // pg_restore adds the primary keys after it has loaded all rows and set all sequences.
-        if (database.transaction(session -> session.dialect().describe(session, inbox))
+        if (database.transaction(session -> session.dialect().describe(session, inbox.name()))
                 .filter(info -> !info.key().isEmpty())
                 .isEmpty()) {
             quiet.reset();
-            throw new SyncException("table " + inbox + " has no primary key. If a restore is in progress, the follower"
-                    + " continues after it. Otherwise make its column id the primary key");
+            throw new SyncException("table " + inbox.name() + " has no primary key. If a restore is in progress, the"
+                    + " follower continues after it. Otherwise make its column id the primary key");
         }
         Incarnations.Stored stored = Incarnations.read(db, job);
         Incarnations known = stored.value().orElse(found);
-        long now = System.currentTimeMillis();
         boolean isInboxNew = !known.own().created().equals(found.own().created());
         boolean isTableNew = !known.table().created().equals(found.table().created());
-        if (isInboxNew && !isTableNew && now - known.tableReplacedMillis() > RESTORE_GAP_MAX.toMillis()) {
-            if (!found.own().countsRebuilds() || known.own().equals(RESTORED) || lacksWitness(inbox)) {
-                // If another process gets ahead, the next examination reads its record.
-                Incarnations.of(known.table(), RESTORED).replace(db, job, stored);
+        requireMessages(inbox, isInboxNew);
+        boolean isQuiet = quiet.hasPassed(found);
+        if (isInboxNew && !isTableNew) {
+            if (!isRebuilt(inbox, found.own())) {
                 quiet.reset();
-                throw new SyncException("table " + inbox + " has been replaced, but table " + table + " has not. If a"
-                        + " restore is in progress, the follower continues when that has replaced both. Otherwise run"
-                        + " 'kvctl del " + Names.incarnationsKey(job) + "'");
+                throw new SyncException("table " + inbox.name() + " has been replaced, but table " + table
+                        + " has not since. If a restore is in progress, the follower continues when that has replaced"
+                        + " it. Otherwise " + InsertedMessages.remedy(job));
             }
-            boolean isQuiet = quiet.hasPassed(found);
-            if (!rebuild.hasPassed(found) || !isQuiet) {
+            if (!rebuild.hasPassed(found)) {
                 return false;
             }
         }
-        if ((isInboxNew || !known.table().equals(found.table())) && !quiet.hasPassed(found)) {
+        if ((isInboxNew || !known.table().equals(found.table())) && !isQuiet) {
             return false;
         }
-        Incarnations next = new Incarnations(
-                found.table(),
-                found.own(),
-                // Once both have been replaced, the restore is complete, and another one starts from the beginning.
-                isInboxNew ? 0 : isTableNew ? now : known.tableReplacedMillis(),
-                isInboxNew ? now : known.ownReplacedMillis(),
-                0);
+        long tableReplacedMillis =
+                isInboxNew ? 0 : isTableNew ? System.currentTimeMillis() : known.tableReplacedMillis();
+        Incarnations next = new Incarnations(found.table(), found.own(), tableReplacedMillis, 0, 0);
         if (!next.replace(db, job, stored)) {
             return false;
         }
         quiet.reset();
         rebuild.reset();
-        witness = null;
         accepted = next;
         return true;
     }
 
-    /** The inbox forgets old rows, so only a recent witness counts. */
-    private boolean lacksWitness(TableName inbox) throws SQLException {
-        Witness known = witness;
-        return known != null
-                && Incarnations.isRecent(known.millis())
-                && !database.transaction(session -> session.any(
-                        "SELECT 1 FROM " + session.name(inbox) + " WHERE id = ?", MESSAGE_ROW + known.id()));
+    private void requireMessages(InboxTable inbox, boolean isInboxNew) throws SQLException {
+        List<InsertedMessages.Witness> witnesses = inserted.witnesses();
+        database.update(session -> inserted.requireKept(session, inbox, witnesses, isInboxNew));
+    }
+
+    private void beat(InboxTable inbox, Incarnation expected) throws SQLException {
+        Heartbeat previous = heartbeat;
+        heartbeat = database.transaction(session -> {
+            // The lock of this read keeps the inbox from being replaced after the check.
+            session.any("SELECT 1 FROM " + session.name(inbox.name()) + " LIMIT 0");
+            if (!session.dialect().incarnation(session, inbox.name()).equals(expected)) {
+                return Optional.ofNullable(previous);
+            }
+            if (previous != null) {
+                inbox.delete(session, previous.row());
+            }
+            return Optional.of(new Heartbeat(inbox.mark(session), nanoTime.getAsLong()));
+        }).orElse(null);
+    }
+
+    private boolean isRebuilt(InboxTable inbox, Incarnation found) throws SQLException {
+        Heartbeat last = heartbeat;
+        if (last != null
+                && nanoTime.getAsLong() - last.nanos() < HEARTBEAT_AGE_MAX.toNanos()
+                && database.transaction(session -> inbox.has(session, last.row()))) {
+            rebuilt = found;
+        }
+        return found.equals(rebuilt);
     }
 
     /** The result holds until the transaction ends if that has already used both tables. */
-    boolean isIntact(Session session, TableName table, TableName inbox) throws SQLException {
+    boolean isIntact(Session session, TableName table, InboxTable inbox) throws SQLException {
         return isAccepted(incarnations(session, table, inbox));
     }
 
@@ -133,18 +161,18 @@ final class InboxContinuity {
                 && known.own().equals(found.own());
     }
 
-    /** The queue no longer has the messages whose rows a restore has taken away. */
+    /** The table is the application's, which may rebuild, rotate or restore it. The follower cannot read it. */
     Optional<String> note() {
         return Optional.ofNullable(accepted)
-                .map(Incarnations::ownReplacedMillis)
+                .map(Incarnations::tableReplacedMillis)
                 .filter(Incarnations::isRecent)
-                .map(millis -> "the follower's tables were found replaced at "
+                .map(millis -> "the follower's table was found rebuilt or replaced at "
                         + Instant.ofEpochMilli(millis).truncatedTo(ChronoUnit.SECONDS)
-                        + "; if they come from a backup, they lack the messages that were inserted after it");
+                        + ", without its inbox; if it comes from a backup, it lacks the rows that were inserted since");
     }
 
-    private static Incarnations incarnations(Session session, TableName table, TableName inbox) throws SQLException {
+    private static Incarnations incarnations(Session session, TableName table, InboxTable inbox) throws SQLException {
         return Incarnations.of(
-                session.dialect().incarnation(session, table), session.dialect().incarnation(session, inbox));
+                session.dialect().incarnation(session, table), session.dialect().incarnation(session, inbox.name()));
     }
 }

@@ -102,6 +102,16 @@ final class Names {
         return ROOT + job + "/differences";
     }
 
+    /** The prefix of a follower's {@link InsertedMessages}. */
+    static String witnessesPrefix(String job) {
+        return ROOT + job + "/inserted/";
+    }
+
+    /** Exists if a capture's prefix may have keys of forms that it does not know. */
+    static String earlierKeysKey(String job) {
+        return ROOT + job + "/earlier-keys";
+    }
+
     /** The prefix of a capture's {@link KeyForms}. */
     static String keyFormsPrefix(String job) {
         return ROOT + job + "/key-forms/";

@@ -2,6 +2,7 @@ package io.ratiskv.sync;
 
 import io.ratiskv.client.Consume;
 import io.ratiskv.client.ConsumeHandle;
+import io.ratiskv.client.Delete;
 import io.ratiskv.client.KvClient;
 import io.ratiskv.client.KvException;
 import io.ratiskv.client.PermissionDeniedException;
@@ -9,6 +10,7 @@ import io.ratiskv.client.QueueInfo;
 import io.ratiskv.client.QueuedMessage;
 import io.ratiskv.client.ReceivedMessage;
 import io.ratiskv.client.RetryLaterException;
+import io.ratiskv.client.Txn;
 import io.ratiskv.client.recipes.JdbcInbox;
 import io.ratiskv.sync.sql.Column;
 import io.ratiskv.sync.sql.Database;
@@ -40,9 +42,6 @@ final class QueueFollower implements Worker {
     private static final String[] INBOX_PRIVILEGES = {"SELECT", "INSERT", "DELETE"};
     private static final int BATCH_MAX = 100;
 
-    /** Longer than a redelivery can take, as {@link JdbcInbox#forget} recommends. */
-    private static final Duration INBOX_RETENTION = Duration.ofDays(7);
-
     private static final Duration CLEANUP_INTERVAL = Duration.ofHours(1);
     private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(1);
@@ -61,6 +60,7 @@ final class QueueFollower implements Worker {
     private final Follow.Settings settings;
     private final Database database;
     private final JdbcInbox inbox = JdbcInbox.inTable(INBOX.name());
+    private final InsertedMessages inserted;
     private final InboxContinuity continuity;
     private final FieldNotes fieldNotes = new FieldNotes();
     private final Ticker inspection = new Ticker(INSPECTION_INTERVAL);
@@ -86,7 +86,8 @@ final class QueueFollower implements Worker {
         this.follow = follow;
         this.settings = follow.settings();
         this.database = new Database(follow.pool());
-        this.continuity = new InboxContinuity(db, database, follow.name(), quietPeriod, nanoTime);
+        this.inserted = new InsertedMessages(db, database, follow.name());
+        this.continuity = new InboxContinuity(db, database, follow.name(), inserted, quietPeriod, nanoTime);
     }
 
     @Override
@@ -101,7 +102,8 @@ final class QueueFollower implements Worker {
                     creation(),
                     createInbox(target.values().dialect(), inboxTable));
             isReplaced = false;
-            if (!continuity.examine(target.name(), inboxTable)) {
+            inserted.recordPostponed();
+            if (!continuity.examine(target.name(), new InboxTable(inboxTable))) {
                 close();
                 condition = Condition.LOADING;
                 return QuietPeriod.POLL_PAUSE;
@@ -164,7 +166,8 @@ final class QueueFollower implements Worker {
 
     private void forgetOldMessages() {
         try {
-            database.autoCommit(session -> inbox.forget(session.connection(), INBOX_RETENTION));
+            inserted.renew(database.autoCommit(INBOX::resolve));
+            database.autoCommit(session -> inbox.forget(session.connection(), InboxTable.RETENTION));
         } catch (SQLException e) {
             LOG.log(
                     Level.WARNING,
@@ -199,7 +202,7 @@ final class QueueFollower implements Worker {
     /** Returns the reason if the table rejects a message; nothing is inserted then. */
     private Optional<String> insert(List<ReceivedMessage> messages) throws SQLException {
         // Read for each batch, because the field for a column that has just been added would otherwise be lost.
-        TableName inboxTable = database.autoCommit(INBOX::resolve);
+        InboxTable inboxTable = new InboxTable(database.autoCommit(INBOX::resolve));
         MessageTable target = database.transaction(session -> {
             MessageTable read = target(session);
             // A table that is being restored could also reject a good message.
@@ -214,21 +217,28 @@ final class QueueFollower implements Worker {
         } catch (IllegalArgumentException e) {
             return Optional.of(rejection(target, String.valueOf(e.getMessage())));
         }
+        List<InsertedMessages.Witness> earlier = inserted.witnesses();
         AtomicBoolean isReceiving = new AtomicBoolean();
         try {
-            database.update(session -> {
+            String witness = database.transaction(session -> {
+                inserted.requireKept(session, inboxTable, earlier, false);
+                String newRow = "";
                 for (int i = 0; i < messages.size(); i++) {
                     // A duplicate key in the inbox means that another process has the message, not that it is bad.
                     isReceiving.set(true);
-                    boolean isNew = inbox.receive(session.connection(), withUniqueId(messages.get(i)));
+                    ReceivedMessage message = withUniqueId(messages.get(i));
+                    boolean isNew = inbox.receive(session.connection(), message);
                     isReceiving.set(false);
                     if (isNew) {
                         target.insert(session, rows.get(i));
+                        newRow = InboxTable.rowOf(message.id());
                     }
                 }
                 requireIntact(session, target.name(), inboxTable);
+                // The process that inserted the duplicates may have died before it recorded its witness.
+                return newRow.isEmpty() ? inboxTable.mark(session) : newRow;
             });
-            continuity.received(withUniqueId(messages.get(messages.size() - 1)).id());
+            inserted.record(witness, earlier);
             return Optional.empty();
         } catch (IllegalArgumentException e) {
             if (isReceiving.get()) {
@@ -245,11 +255,11 @@ final class QueueFollower implements Worker {
         }
     }
 
-    private void requireIntact(Session session, TableName table, TableName inboxTable) throws SQLException {
+    private void requireIntact(Session session, TableName table, InboxTable inboxTable) throws SQLException {
         if (!continuity.isIntact(session, table, inboxTable)) {
             isReplaced = true;
             throw new SQLTransientException(
-                    "table " + table + " or table " + inboxTable + " has just been replaced", "40001");
+                    "table " + table + " or table " + inboxTable.name() + " has just been replaced", "40001");
         }
     }
 
@@ -263,6 +273,12 @@ final class QueueFollower implements Worker {
 
     private Optional<QueueInfo> queue() {
         return db.queues().find(settings.queue);
+    }
+
+    /** Accepts the tables as they are, also if they lack the rows of acknowledged messages. */
+    void resume() throws SQLException {
+        inserted.acceptLoss(database.autoCommit(INBOX::resolve));
+        Store.commit(db, Txn.of(Delete.key(Names.incarnationsKey(follow.name()))));
     }
 
     @Override
@@ -313,6 +329,9 @@ final class QueueFollower implements Worker {
             Creation creation = creation();
             if (creation.isKnown() && !database.transaction(session -> OwnTables.exists(session, inboxTable))) {
                 creation.refusal("table " + inboxTable).problems().forEach(checks::add);
+            } else if (creation.isKnown()) {
+                List<InsertedMessages.Witness> witnesses = inserted.witnesses();
+                database.update(session -> inserted.requireKept(session, new InboxTable(inboxTable), witnesses, false));
             }
         }
         MessageTable target = database.transaction(this::target);

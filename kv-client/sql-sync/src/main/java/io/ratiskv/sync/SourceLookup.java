@@ -5,6 +5,7 @@ import io.ratiskv.client.KvClient;
 import io.ratiskv.client.PermissionDeniedException;
 import io.ratiskv.sync.sql.Json;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -90,15 +91,31 @@ final class SourceLookup {
         });
     }
 
-    /** The receipt of an outbox has an empty prefix. */
     private boolean coversPrefix(KeyValue entry) {
+        return prefixOf(entry).filter(prefix::startsWith).isPresent();
+    }
+
+    /** Returns the longer prefixes that captures write below this one; none if their receipts may not be read. */
+    static List<String> prefixesBelow(KvClient db, String prefix) {
         try {
-            return Json.parseObject(entry.value()).get("prefix") instanceof String written
-                    && !written.isEmpty()
-                    && prefix.startsWith(written);
+            return PublishedStatus.jobsWith(db, Names::receiptKey).stream()
+                    .flatMap(job -> db.get(Names.receiptKey(job)).flatMap(SourceLookup::prefixOf).stream())
+                    .filter(other -> other.startsWith(prefix) && !other.equals(prefix))
+                    .toList();
+        } catch (PermissionDeniedException e) {
+            return List.of();
+        }
+    }
+
+    /** The receipt of an outbox has an empty prefix. */
+    private static Optional<String> prefixOf(KeyValue entry) {
+        try {
+            return Json.parseObject(entry.value()).get("prefix") instanceof String written && !written.isEmpty()
+                    ? Optional.of(written)
+                    : Optional.empty();
         } catch (IllegalArgumentException e) {
             // Applications of earlier releases may have their own keys under the root.
-            return false;
+            return Optional.empty();
         }
     }
 }

@@ -267,9 +267,11 @@ public final class TableSync implements AutoCloseable {
      * a captured column are gone. Otherwise this does nothing. <b>Do not call this during a restore.</b>
      * A capture has no rows in doubt; it replaces the keys under its prefix. If a
      * column is gone and another decision is due as well, the first call throws {@link SyncException} with its name.
+     * With {@link RowsInDoubt#DISCARD}, the follower of a queue continues without the rows that its database has lost.
      *
      * @return the number of discarded rows
-     * @throws IllegalArgumentException for a follower, which {@link #repair(Job, LongConsumer)} lets continue
+     * @throws IllegalArgumentException for the follower of a prefix, which {@link #repair(Job, LongConsumer)} lets
+     *     continue, and for that of a queue with {@link RowsInDoubt#SEND}
      */
     public long resume(Job job, RowsInDoubt decision) throws SQLException {
         if (job instanceof OutboxTable outbox) {
@@ -281,7 +283,18 @@ public final class TableSync implements AutoCloseable {
                 return 0L;
             });
         }
-        throw new IllegalArgumentException("job " + job.name() + " is a follower; use repair instead of resume");
+        Follow follow = (Follow) job;
+        if (!followsQueue(follow)) {
+            throw new IllegalArgumentException("job " + job.name() + " is a follower; use repair instead of resume");
+        }
+        if (decision == RowsInDoubt.SEND) {
+            throw new IllegalArgumentException("job " + job.name() + " is a follower, and its queue no longer has the"
+                    + " messages that it has inserted; it can only continue without them, with the decision to discard");
+        }
+        return OwnThread.call(job, () -> {
+            new QueueFollower(db, follow).resume();
+            return 0L;
+        });
     }
 
     /** Deletes a row of an outbox without sending it, and returns whether the row existed. */

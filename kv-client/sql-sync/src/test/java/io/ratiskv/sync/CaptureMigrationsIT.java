@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.entry;
 
+import io.ratiskv.client.Delete;
+import io.ratiskv.client.KeyRange;
+import io.ratiskv.client.Txn;
 import io.ratiskv.client.Bytes;
 import io.ratiskv.sync.sql.Database;
 import io.ratiskv.sync.sql.Dialect;
@@ -20,6 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The application does not notice a capture, and the capture notices the application's migrations. */
 final class CaptureMigrationsIT {
@@ -340,6 +344,39 @@ final class CaptureMigrationsIT {
         assertThat(capture.inspect().drain().notes()).isEmpty();
         follower.load();
         assertEqual(tables.verify(tables.follow()), 2);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void keys_from_before_the_first_recorded_primary_key_wait_for_a_decision(boolean areOwn) throws Exception {
+        SyncedTables tables = SyncedTables.on(fixture, Engine.POSTGRESQL, ITEMS);
+        tables.execute("CREATE TABLE lines (id INT PRIMARY KEY)", "INSERT INTO lines VALUES (1)");
+        tables.stepped(tables.capture()).drain().close();
+        tables.stepped(Capture.of(tables.database().name() + "-lines", tables.database().pool())
+                        .table("lines")
+                        .toPrefix(tables.prefix() + "00/lines/"))
+                .drain();
+        // Release 0.3 records no primary keys.
+        String forms = Names.keyFormsPrefix(tables.capture().name());
+        fixture.db().txn(Txn.of(Delete.of(KeyRange.prefix(forms))));
+        tables.execute("ALTER TABLE items DROP CONSTRAINT items_pkey, ADD PRIMARY KEY (n, id)");
+
+        String problem = tables.stepped(tables.capture()).blocked();
+
+        assertThat(problem).contains(tables.prefix() + "1 do not fit");
+        SteppedJob restarted = tables.stepped(tables.capture());
+        assertThat(restarted.blocked()).isEqualTo(problem);
+        if (areOwn) {
+            fixture.db().put(problem.replaceFirst(".*'kvctl put (\\S+) own'.*", "$1"), "own");
+        } else {
+            fixture.db().delete(problem.replaceFirst(".*'kvctl del (\\S+)'", "$1"));
+        }
+        // This stands for the time after which the first process's claim on the repair expires.
+        tables.execute("UPDATE kv_bookmarks SET repaired_us = 0");
+        restarted.inspect().drain();
+        assertThat(tables.stored().keySet())
+                .containsExactlyElementsOf(
+                        areOwn ? List.of("0/1", "0/2", "00/lines/1") : List.of("0/1", "0/2", "00/lines/1", "1", "2"));
     }
 
     @Test

@@ -2,12 +2,16 @@ package io.ratiskv.sync;
 
 import static io.ratiskv.sync.SyncedTables.assertEqual;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import io.ratiskv.client.Message;
 import io.ratiskv.client.QueueSpec;
+import io.ratiskv.client.Range;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -226,7 +230,8 @@ final class FollowerRestoreIT {
         fixture.db().queues().declare(QueueSpec.of(queue));
         Follow follow = Follow.of(queue, tables.database().pool()).queue(queue).toTable("copies");
         send(1);
-        start(follow).until(() -> assertThat(tables.copies()).hasSize(1));
+        start(follow);
+        awaitEmptyQueue();
         dump("kv_sync_inbox", "copies");
         awaitNextSecond();
         return follow;
@@ -245,29 +250,73 @@ final class FollowerRestoreIT {
         fixture.db().queues().send(Message.to(tables.database().name()).body("{\"id\":" + id + "}"));
     }
 
+    private void resume(Follow follow) throws SQLException {
+        tables.sync().resume(follow, TableSync.RowsInDoubt.DISCARD);
+    }
+
     @OnEachServer
     void a_message_is_not_inserted_into_a_table_that_a_restore_has_yet_to_replace(Engine engine) throws Exception {
         ledger(engine);
-        send(3);
-        follower.until(() -> assertThat(tables.copies()).hasSize(2));
-        awaitEmptyQueue();
-        // A migration of an hour ago is not a part of this restore.
-        Incarnations.Stored stored =
-                Incarnations.read(fixture.db(), tables.database().name());
-        Incarnations known = stored.value().orElseThrow();
-        new Incarnations(known.table(), known.own(), System.currentTimeMillis() - 3_600_000, 0, 0)
-                .replace(fixture.db(), tables.database().name(), stored);
+        follower.inspect().step();
 
         createAgain("kv_sync_inbox");
         fill("kv_sync_inbox");
         send(2);
         assertThat(follower.blocked()).contains("has been replaced, but table");
+        pass(Duration.ofHours(1));
+        follower.blocked();
         createAgain("copies");
         awaitWaiting();
         fill("copies");
 
         awaitCopies("1|null", "2|null");
-        assertThat(follower.notes()).singleElement().asString().contains("lack the messages");
+    }
+
+    @OnEachServer
+    void a_database_that_has_lost_acknowledged_messages_blocks_the_follower_until_that_is_accepted(Engine engine)
+            throws Exception {
+        Follow follow = ledger(engine);
+        send(2);
+        awaitEmptyQueue();
+
+        // As after a failover, the catalog shows nothing.
+        for (String table : List.of("kv_sync_inbox", "copies")) {
+            tables.execute("DELETE FROM " + table);
+            fill(table);
+        }
+        send(3);
+
+        assertThat(follower.blocked()).contains("has lost rows", "--discard");
+        follower.close();
+        assertThat(start(follow).blocked()).contains("has lost rows");
+        assertThat(tables.sync().check(follow)).singleElement().asString().contains("has lost rows");
+        assertThatIllegalArgumentException().isThrownBy(() -> tables.sync().resume(follow, TableSync.RowsInDoubt.SEND));
+        assertThat(tables.copies()).containsExactly("1|null");
+        resume(follow);
+        awaitCopies("1|null", "3|null");
+    }
+
+    @OnEachServer
+    void the_cleanup_keeps_the_row_of_the_last_message_and_one_that_has_expired_is_no_loss(Engine engine)
+            throws Exception {
+        Follow follow = ledger(engine);
+        follower.close();
+        String witness = fixture.db()
+                .range(Range.prefix(Names.witnessesPrefix(follow.name())))
+                .entries()
+                .get(0)
+                .keyText();
+        Instant lastWeek = Instant.now().minus(Duration.ofDays(8));
+        tables.execute("UPDATE kv_sync_inbox SET changed_ms = " + lastWeek.toEpochMilli());
+        fixture.db().put(witness, lastWeek.toString());
+
+        start(follow).load();
+        follower.inspect().load();
+        tables.execute("DELETE FROM kv_sync_inbox");
+        assertThat(follower.inspect().blocked()).contains("has lost rows");
+
+        fixture.db().put(witness, lastWeek.toString());
+        follower.load();
     }
 
     @Test
@@ -289,11 +338,13 @@ final class FollowerRestoreIT {
 
     @Test
     void an_inbox_that_was_replaced_alone_is_accepted_by_the_printed_remedy() throws Exception {
-        ledger(Engine.POSTGRESQL);
+        Follow follow = ledger(Engine.POSTGRESQL);
         createAgain("kv_sync_inbox");
+        fill("kv_sync_inbox");
         send(2);
 
-        fixture.db().delete(follower.blocked().replaceFirst(".*'kvctl del (.*)'", "$1"));
+        assertThat(follower.blocked()).contains("has been replaced", "--discard");
+        resume(follow);
 
         awaitCopies("1|null", "2|null");
     }
@@ -301,7 +352,6 @@ final class FollowerRestoreIT {
     @OnEachServer
     void a_rebuild_of_the_inbox_does_not_block_its_follower(Engine engine) throws Exception {
         ledger(engine);
-        awaitEmptyQueue();
 
         tables.execute((engine.isPostgres() ? "VACUUM FULL" : "OPTIMIZE TABLE") + " kv_sync_inbox");
         send(2);

@@ -222,8 +222,8 @@ final class MigratedShop {
     }
 
     /** MySQL and MariaDB keep the creation time of a table in seconds, and real migrations are further apart. */
-    void awaitNextSecond(TestDatabase database) {
-        if (!isPostgres()) {
+    static void awaitNextSecond(TestDatabase database) {
+        if (!database.engine().isPostgres()) {
             eventually(() -> assertThat(database.count("information_schema.tables WHERE table_schema = DATABASE()"
                             + " AND create_time > NOW(3) - INTERVAL 1.1 SECOND"))
                     .isZero());
@@ -241,7 +241,7 @@ final class MigratedShop {
     }
 
     /** Takes a step as a running job does, and returns the condition that its status would show. */
-    private static Worker.Condition step(Worker worker, boolean inspects) throws InterruptedException {
+    static Worker.Condition step(Worker worker, boolean inspects) throws InterruptedException {
         if (inspects) {
             worker.close();
         }

@@ -185,7 +185,7 @@ final class RandomMigrationsIT {
     /** Replaces the table with a filled copy, as the tools for online schema changes do. */
     private void swapTable() throws Exception {
         shop.allowDecision(REPLACED_TABLE);
-        shop.awaitNextSecond(shop.source());
+        MigratedShop.awaitNextSecond(shop.source());
         shop.define(
                 shop.isPostgres() ? "CREATE TABLE ghost (LIKE items INCLUDING ALL)" : "CREATE TABLE ghost LIKE items",
                 "INSERT INTO ghost SELECT * FROM items",

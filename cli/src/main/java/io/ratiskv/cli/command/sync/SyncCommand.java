@@ -216,7 +216,7 @@ public final class SyncCommand extends CommandGroup {
 
     @Command(
             name = "resume",
-            description = "Lets an outbox or capture continue that is blocked until an operator decides, for example"
+            description = "Lets a job continue that is blocked until an operator decides, for example"
                     + " after a restore of its database, or after a captured column was renamed or dropped. Does nothing to"
                     + " a job that needs no decision.",
             footerHeading = "%nExamples:%n",
@@ -227,7 +227,7 @@ public final class SyncCommand extends CommandGroup {
         @Parameters(index = "0", paramLabel = "FILE", description = SelectedJobs.FILE)
         private Path file = Path.of("");
 
-        @Parameters(index = "1", paramLabel = "JOB", description = "An outbox or capture of the file.")
+        @Parameters(index = "1", paramLabel = "JOB", description = "An outbox, a capture, or the follower of a queue.")
         private String name = "";
 
         @Option(
@@ -238,7 +238,8 @@ public final class SyncCommand extends CommandGroup {
 
         @Option(
                 names = "--discard",
-                description = "Delete the outbox's rows in doubt, although some may never have been sent.")
+                description = "Delete the outbox's rows in doubt, although some may never have been sent. The follower of a"
+                        + " queue continues without the rows that its database has lost.")
         private boolean discards;
 
         Resume(Session session) {
@@ -253,9 +254,13 @@ public final class SyncCommand extends CommandGroup {
             }
             List<FileJob> selected = SelectedJobs.read(session, file, List.of(name));
             Job.Type type = selected.get(0).job().type();
-            if (type == Job.Type.FOLLOW) {
+            if (type == Job.Type.FOLLOW && selected.get(0).keepsCopy()) {
                 throw new UsageException(
                         "job " + name + " is a follower, which has no rows in doubt; use 'kvctl sync repair'");
+            }
+            if (type == Job.Type.FOLLOW && sends) {
+                throw new UsageException("job " + name + " is a follower, and its queue no longer has the messages that"
+                        + " it has inserted; --discard lets it continue without them");
             }
             if (type == Job.Type.CAPTURE && discards) {
                 throw new UsageException("job " + name + " is a capture, which has no rows to discard; --send lets it"

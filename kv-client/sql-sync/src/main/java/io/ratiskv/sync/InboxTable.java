@@ -1,0 +1,57 @@
+package io.ratiskv.sync;
+
+import io.ratiskv.client.Bytes;
+import io.ratiskv.client.recipes.JdbcInbox;
+import io.ratiskv.sync.sql.Session;
+import io.ratiskv.sync.sql.TableName;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.UUID;
+
+/** The statements on the inbox of a queue's follower that {@link JdbcInbox} does not have. They need no UPDATE. */
+record InboxTable(TableName name) {
+    /** Longer than a redelivery can take, as {@link JdbcInbox#forget} recommends. */
+    static final Duration RETENTION = Duration.ofDays(7);
+
+    /** {@link JdbcInbox#forget} deletes the old rows with this prefix. */
+    private static final String MESSAGE = "message/";
+
+    static String rowOf(long messageId) {
+        return MESSAGE + messageId;
+    }
+
+    boolean has(Session session, String row) throws SQLException {
+        return session.any("SELECT 1 FROM " + session.name(name) + " WHERE id = ?", id(session, row));
+    }
+
+    /** Inserts a row that belongs to no message, and returns its id. */
+    String mark(Session session) throws SQLException {
+        String row = MESSAGE + UUID.randomUUID();
+        insert(session, row);
+        return row;
+    }
+
+    /** Returns false if the row does not exist. */
+    boolean renew(Session session, String row) throws SQLException {
+        boolean exists = delete(session, row);
+        if (exists) {
+            insert(session, row);
+        }
+        return exists;
+    }
+
+    boolean delete(Session session, String row) throws SQLException {
+        return session.update("DELETE FROM " + session.name(name) + " WHERE id = ?", id(session, row)) > 0;
+    }
+
+    private void insert(Session session, String row) throws SQLException {
+        session.update(
+                "INSERT INTO " + session.name(name) + " (id, state, changed_ms) VALUES (?, 'DONE', ?)",
+                id(session, row),
+                System.currentTimeMillis());
+    }
+
+    private static Object id(Session session, String row) {
+        return session.dialect().exactText(Bytes.of(row));
+    }
+}
