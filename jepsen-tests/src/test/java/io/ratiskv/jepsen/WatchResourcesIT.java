@@ -21,6 +21,7 @@ import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
@@ -52,7 +53,7 @@ class WatchResourcesIT {
                 KvClient reader = Clients.open(cluster.member("n1").endpoint(), "reader")) {
             Member member = cluster.member("n1");
             openWatches(reader);
-            awaitWatches(member, WATCHES);
+            awaitWatches(cluster, WATCHES);
             writePhase(writer, 0, "warm-up");
             writePhase(writer, 1, "without stalled watchers");
             long heapBefore = MemberHeap.afterCollection(member.process());
@@ -66,7 +67,7 @@ class WatchResourcesIT {
                 // Reads only the confirmation, so that a rejection is reported with its cause.
                 stalled.get(i).callOrThrow(watch);
             }
-            awaitWatches(member, WATCHES + STALLED_WATCHERS);
+            awaitWatches(cluster, WATCHES + STALLED_WATCHERS);
             writePhase(writer, 2, "while their windows fill");
             writePhase(writer, 3, "with " + STALLED_WATCHERS + " stalled watchers");
 
@@ -149,8 +150,13 @@ class WatchResourcesIT {
         }
     }
 
-    private static void awaitWatches(Member member, int count) {
-        Poll.until(count + " watches", TIMEOUT, () -> member.status().filter(status -> status.getWatches() >= count));
+    /** A client spreads its watches over the members that it has discovered. */
+    private static void awaitWatches(LocalCluster cluster, int count) {
+        Poll.until(count + " watches", TIMEOUT, () -> Optional.of(cluster.members().stream()
+                        .flatMap(member -> member.status().stream())
+                        .mapToLong(status -> status.getWatches())
+                        .sum())
+                .filter(open -> open >= count));
     }
 
     private void writePhase(KvClient writer, long phase, String description) {
