@@ -336,6 +336,11 @@ final class CaptureWorker implements TableCopy {
                                 column);
             }
         }
+        if (db.get(Names.receiptKey(capture.name()))
+                .filter(receipt -> !Receipt.decode(receipt).prefix().equals(settings.prefix))
+                .isPresent()) {
+            forms.doubtOtherForms();
+        }
         ReceiptChain chain = chain(installed);
         chain.startIfNew();
         chain.resume(true, false);

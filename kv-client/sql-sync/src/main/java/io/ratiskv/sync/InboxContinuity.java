@@ -6,6 +6,7 @@ import io.ratiskv.sync.sql.Incarnation;
 import io.ratiskv.sync.sql.Session;
 import io.ratiskv.sync.sql.TableName;
 import java.sql.SQLException;
+import java.sql.SQLTransientException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -68,7 +69,7 @@ final class InboxContinuity {
     boolean examine(TableName table, InboxTable inbox) throws SQLException {
         Incarnations found = database.transaction(session -> incarnations(session, table, inbox));
         if (isAccepted(found)) {
-            requireMessages(inbox, false);
+            requireMessages(inbox);
         } else if (!accept(found, table, inbox)) {
             return false;
         }
@@ -91,14 +92,14 @@ final class InboxContinuity {
         Incarnations known = stored.value().orElse(found);
         boolean isInboxNew = !known.own().created().equals(found.own().created());
         boolean isTableNew = !known.table().created().equals(found.table().created());
-        requireMessages(inbox, isInboxNew);
+        requireMessages(inbox);
         boolean isQuiet = quiet.hasPassed(found);
         if (isInboxNew && !isTableNew) {
             if (!isRebuilt(inbox, found.own())) {
                 quiet.reset();
                 throw new SyncException("table " + inbox.name() + " has been replaced, but table " + table
                         + " has not since. If a restore is in progress, the follower continues when that has replaced"
-                        + " it. Otherwise " + InsertedMessages.remedy(job));
+                        + " it. Otherwise, also if the restore has loaded that table first, " + InsertedMessages.remedy(job));
             }
             if (!rebuild.hasPassed(found)) {
                 return false;
@@ -119,9 +120,9 @@ final class InboxContinuity {
         return true;
     }
 
-    private void requireMessages(InboxTable inbox, boolean isInboxNew) throws SQLException {
+    private void requireMessages(InboxTable inbox) throws SQLException {
         List<InsertedMessages.Witness> witnesses = inserted.witnesses();
-        database.update(session -> inserted.requireKept(session, inbox, witnesses, isInboxNew));
+        database.update(session -> inserted.requireKept(session, inbox, witnesses));
     }
 
     private void beat(InboxTable inbox, Incarnation expected) throws SQLException {
@@ -147,6 +148,15 @@ final class InboxContinuity {
             rebuilt = found;
         }
         return found.equals(rebuilt);
+    }
+
+    /** Accepts the tables as they are, also if they lack the rows of acknowledged messages. */
+    void acceptAsFound(TableName table, InboxTable inbox) throws SQLException {
+        inserted.acceptLoss(inbox);
+        Incarnations found = database.transaction(session -> incarnations(session, table, inbox));
+        if (!found.replace(db, job, Incarnations.read(db, job))) {
+            throw new SQLTransientException("a process of follower " + job + " has just examined its tables", "40001");
+        }
     }
 
     /** The result holds until the transaction ends if that has already used both tables. */

@@ -6,6 +6,7 @@ import io.ratiskv.sync.sql.Session;
 import io.ratiskv.sync.sql.TableName;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.UUID;
 
 /** The statements on the inbox of a queue's follower that {@link JdbcInbox} does not have. They need no UPDATE. */
@@ -22,6 +23,15 @@ record InboxTable(TableName name) {
 
     boolean has(Session session, String row) throws SQLException {
         return session.any("SELECT 1 FROM " + session.name(name) + " WHERE id = ?", id(session, row));
+    }
+
+    /** Reads the whole table. */
+    Optional<String> latestMessage(Session session) throws SQLException {
+        // Only the ids of marks have hyphens.
+        return session.first(
+                "SELECT id FROM " + session.name(name) + " WHERE id LIKE '" + MESSAGE + "%' AND id NOT LIKE '%-%'"
+                        + " ORDER BY changed_ms DESC LIMIT 1",
+                row -> Bytes.of(row.getBytes(1)).utf8());
     }
 
     /** Inserts a row that belongs to no message, and returns its id. */

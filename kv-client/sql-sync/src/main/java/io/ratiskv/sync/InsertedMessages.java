@@ -4,38 +4,31 @@ import io.ratiskv.client.Compare;
 import io.ratiskv.client.Delete;
 import io.ratiskv.client.KeyValue;
 import io.ratiskv.client.KvClient;
-import io.ratiskv.client.Op;
 import io.ratiskv.client.Put;
-import io.ratiskv.client.QuotaExceededException;
 import io.ratiskv.client.Range;
+import io.ratiskv.client.Transaction;
 import io.ratiskv.client.Txn;
 import io.ratiskv.sync.sql.Database;
 import io.ratiskv.sync.sql.Session;
-import io.ratiskv.sync.sql.TableName;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.time.temporal.ChronoUnit;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicReference;
-import org.jspecify.annotations.Nullable;
+import java.util.Optional;
 
 /**
  * Notices that the database has lost rows whose messages the follower of a queue has acknowledged, through a restore or a
- * failover. After each transaction, the store gets a <em>witness</em>: the id of a row that the transaction has inserted
- * into the inbox. It replaces the witnesses that existed before the transaction began, because a database that has the
+ * failover. Each acknowledgement stores a <em>witness</em>: the id of a row that its transaction has inserted into
+ * the inbox. It replaces the witnesses that existed before the transaction began, because a database that has the
  * later commit also has the earlier ones. Thread-safe.
  */
 final class InsertedMessages {
-    /** There is about one for each process. With their deletion, a commit stays below the store's limit. */
-    private static final int WITNESSES_MAX = 100;
+    /** There is about one for each process. A commit has room for their deletion beside its acknowledgements. */
+    private static final int WITNESSES_MAX = 20;
 
     private static final Duration RENEWAL_AGE = Duration.ofDays(1);
-
-    /** From this age, a cleanup may have deleted the row. */
-    private static final Duration EXPIRY_AGE = InboxTable.RETENTION.minusDays(1);
 
     /** @param written when the row was inserted or renewed */
     record Witness(String row, Instant written) {
@@ -48,9 +41,6 @@ final class InsertedMessages {
     private final Database database;
     private final String job;
     private final String prefix;
-
-    /** A witness for which the store had no space. */
-    private final AtomicReference<@Nullable Txn> postponed = new AtomicReference<>();
 
     InsertedMessages(KvClient db, Database database, String job) {
         this.db = db;
@@ -75,17 +65,18 @@ final class InsertedMessages {
 
     /**
      * @param witnesses read before the session's transaction began
-     * @param isInboxNew whether a restore explains a missing row better than a cleanup does
      * @throws SyncException if the inbox lacks one
      */
-    void requireKept(Session session, InboxTable inbox, List<Witness> witnesses, boolean isInboxNew)
-            throws SQLException {
+    void requireKept(Session session, InboxTable inbox, List<Witness> witnesses) throws SQLException {
         for (Witness witness : witnesses) {
-            if ((isInboxNew || !witness.isOlderThan(EXPIRY_AGE)) && !inbox.has(session, witness.row())) {
-                throw new SyncException("the database has lost rows whose messages were acknowledged: table "
-                        + inbox.name() + " lacks a row that it had at " + witness.written() + ". After a restore or a"
-                        + " failover, the queue no longer has the messages since the backup, so have their senders"
-                        + " repeat them. To continue without them, " + remedy(job));
+            if (!inbox.has(session, witness.row())) {
+                throw new SyncException("the database has lost rows whose messages were acknowledged, as in a restore"
+                        + " or a failover: table " + inbox.name() + " lacks a row that it had at " + witness.written()
+                        + (witness.isOlderThan(InboxTable.RETENTION)
+                                ? " (if the follower was stopped since then, another job's cleanup can be the only cause)"
+                                : "")
+                        + ". The queue no longer has these messages. Their senders can repeat those whose rows the"
+                        + " follower's table lacks; repeating any other inserts it twice. To continue, " + remedy(job));
             }
         }
     }
@@ -94,38 +85,33 @@ final class InsertedMessages {
         return "run 'kvctl sync resume FILE " + job + " --discard', but not during a restore";
     }
 
-    /** Call this between the commit of the row and the acknowledgement. */
-    void record(String row, List<Witness> earlier) {
-        List<Op> operations = new ArrayList<>(List.of(put(row)));
-        earlier.stream()
-                .filter(witness -> !witness.row().equals(row))
-                .forEach(witness -> operations.add(Delete.key(prefix + witness.row())));
-        commit(Txn.of(operations.toArray(Op[]::new)));
+    /** Call this after the commit of the row, with the transaction that acknowledges its messages. */
+    void record(Transaction acknowledgement, String row, List<Witness> earlier) {
+        earlier.forEach(witness -> acknowledgement.delete(prefix + witness.row()));
+        acknowledgement.put(prefix + row, now());
     }
 
-    private void commit(Txn txn) {
-        try {
-            Store.commit(db, txn);
-        } catch (QuotaExceededException e) {
-            // The follower must keep draining its queue, which may be what fills the store.
-            postponed.set(txn);
-        }
-    }
-
-    void recordPostponed() {
-        Txn txn = postponed.getAndSet(null);
-        if (txn != null) {
-            commit(txn);
+    /** Where there is no witness, makes the latest message of the inbox one. It can be another follower's. */
+    void adopt(InboxTable inbox) throws SQLException {
+        if (witnesses().isEmpty()) {
+            database.transaction(session -> {
+                        Optional<String> row = inbox.latestMessage(session);
+                        return row.isPresent() && inbox.renew(session, row.get()) ? row : Optional.<String>empty();
+                    })
+                    .ifPresent(row -> Store.commit(db, Txn.of(put(row))));
         }
     }
 
     private Put put(String row) {
-        return Put.of(prefix + row, Instant.now().truncatedTo(ChronoUnit.SECONDS).toString());
+        return Put.of(prefix + row, now());
+    }
+
+    private static String now() {
+        return Instant.now().truncatedTo(ChronoUnit.SECONDS).toString();
     }
 
     /** Keeps the cleanup of the inbox from deleting the rows of the witnesses while no message arrives. */
-    void renew(TableName table) throws SQLException {
-        InboxTable inbox = new InboxTable(table);
+    void renew(InboxTable inbox) throws SQLException {
         for (Witness witness : witnesses()) {
             if (witness.isOlderThan(RENEWAL_AGE)
                     && database.transaction(session -> inbox.renew(session, witness.row()))) {
@@ -138,12 +124,12 @@ final class InsertedMessages {
     }
 
     /** Forgets the witnesses that the inbox lacks. */
-    void acceptLoss(TableName table) throws SQLException {
-        InboxTable inbox = new InboxTable(table);
+    void acceptLoss(InboxTable inbox) throws SQLException {
         for (Witness witness : witnesses()) {
-            if (!database.transaction(session -> OwnTables.exists(session, table) && inbox.has(session, witness.row()))) {
+            if (!database.transaction(session -> inbox.has(session, witness.row()))) {
                 Store.commit(db, Txn.of(Delete.key(prefix + witness.row())));
             }
         }
+        adopt(inbox);
     }
 }

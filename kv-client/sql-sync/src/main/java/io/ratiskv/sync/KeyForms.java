@@ -20,7 +20,7 @@ import java.util.stream.Stream;
  * Tells which keys under its prefix a capture can have written. The <em>form</em> of a primary key is the kinds of its
  * columns, and the store keeps each form that the capture has seen. A key of no such form belongs to somebody else, such
  * as a capture with a longer prefix. If the prefix had keys before the first form was recorded, as after an upgrade from
- * release 0.3, the key is <em>in doubt</em> instead, and an operator decides. One thread calls {@link #include} and
+ * release 0.3 or a takeover, the key is <em>in doubt</em> instead, and an operator decides. One thread calls {@link #include} and
  * {@link #own}.
  */
 final class KeyForms {
@@ -74,6 +74,11 @@ final class KeyForms {
             return true;
         }
         return isRepairDue;
+    }
+
+    /** Call this before the capture takes over another prefix. */
+    void doubtOtherForms() {
+        Store.commit(db, Txn.of(Put.of(Names.earlierKeysKey(job), "")));
     }
 
     private static List<Kind> form(KeyValue entry, String root) {

@@ -2,7 +2,6 @@ package io.ratiskv.sync;
 
 import io.ratiskv.client.Consume;
 import io.ratiskv.client.ConsumeHandle;
-import io.ratiskv.client.Delete;
 import io.ratiskv.client.KvClient;
 import io.ratiskv.client.KvException;
 import io.ratiskv.client.PermissionDeniedException;
@@ -10,7 +9,7 @@ import io.ratiskv.client.QueueInfo;
 import io.ratiskv.client.QueuedMessage;
 import io.ratiskv.client.ReceivedMessage;
 import io.ratiskv.client.RetryLaterException;
-import io.ratiskv.client.Txn;
+import io.ratiskv.client.Transaction;
 import io.ratiskv.client.recipes.JdbcInbox;
 import io.ratiskv.sync.sql.Column;
 import io.ratiskv.sync.sql.Database;
@@ -102,11 +101,14 @@ final class QueueFollower implements Worker {
                     creation(),
                     createInbox(target.values().dialect(), inboxTable));
             isReplaced = false;
-            inserted.recordPostponed();
             if (!continuity.examine(target.name(), new InboxTable(inboxTable))) {
                 close();
                 condition = Condition.LOADING;
                 return QuietPeriod.POLL_PAUSE;
+            }
+            if (!isStrict) {
+                // Release 0.3 records no witnesses.
+                inserted.adopt(new InboxTable(inboxTable));
             }
             if (failure != null
                     && queue().map(info -> info.ready() + info.delayed() + info.held() == 0)
@@ -117,7 +119,7 @@ final class QueueFollower implements Worker {
         }
         if (consumer == null) {
             idMask = readIdMask();
-            consumer = db.queues().consumeBatches(consume(), (messages, tx) -> handle(messages));
+            consumer = db.queues().consumeBatches(consume(), this::handle);
         }
         if (cleanup.isDue()) {
             forgetOldMessages();
@@ -166,7 +168,7 @@ final class QueueFollower implements Worker {
 
     private void forgetOldMessages() {
         try {
-            inserted.renew(database.autoCommit(INBOX::resolve));
+            inserted.renew(new InboxTable(database.autoCommit(INBOX::resolve)));
             database.autoCommit(session -> inbox.forget(session.connection(), InboxTable.RETENTION));
         } catch (SQLException e) {
             LOG.log(
@@ -183,10 +185,10 @@ final class QueueFollower implements Worker {
     }
 
     /** The consumer splits a batch that fails, until the rejected message is alone. */
-    private void handle(List<ReceivedMessage> messages) throws RejectedRowException {
+    private void handle(List<ReceivedMessage> messages, Transaction acknowledgement) throws RejectedRowException {
         Optional<String> rejection;
         try {
-            rejection = insert(messages);
+            rejection = insert(messages, acknowledgement);
             failure = null;
         } catch (SQLException | RuntimeException e) {
             failure = e;
@@ -200,7 +202,7 @@ final class QueueFollower implements Worker {
     }
 
     /** Returns the reason if the table rejects a message; nothing is inserted then. */
-    private Optional<String> insert(List<ReceivedMessage> messages) throws SQLException {
+    private Optional<String> insert(List<ReceivedMessage> messages, Transaction acknowledgement) throws SQLException {
         // Read for each batch, because the field for a column that has just been added would otherwise be lost.
         InboxTable inboxTable = new InboxTable(database.autoCommit(INBOX::resolve));
         MessageTable target = database.transaction(session -> {
@@ -221,7 +223,7 @@ final class QueueFollower implements Worker {
         AtomicBoolean isReceiving = new AtomicBoolean();
         try {
             String witness = database.transaction(session -> {
-                inserted.requireKept(session, inboxTable, earlier, false);
+                inserted.requireKept(session, inboxTable, earlier);
                 String newRow = "";
                 for (int i = 0; i < messages.size(); i++) {
                     // A duplicate key in the inbox means that another process has the message, not that it is bad.
@@ -235,10 +237,10 @@ final class QueueFollower implements Worker {
                     }
                 }
                 requireIntact(session, target.name(), inboxTable);
-                // The process that inserted the duplicates may have died before it recorded its witness.
+                // The process that inserted the duplicates may have died before it acknowledged them.
                 return newRow.isEmpty() ? inboxTable.mark(session) : newRow;
             });
-            inserted.record(witness, earlier);
+            inserted.record(acknowledgement, witness, earlier);
             return Optional.empty();
         } catch (IllegalArgumentException e) {
             if (isReceiving.get()) {
@@ -275,10 +277,9 @@ final class QueueFollower implements Worker {
         return db.queues().find(settings.queue);
     }
 
-    /** Accepts the tables as they are, also if they lack the rows of acknowledged messages. */
     void resume() throws SQLException {
-        inserted.acceptLoss(database.autoCommit(INBOX::resolve));
-        Store.commit(db, Txn.of(Delete.key(Names.incarnationsKey(follow.name()))));
+        continuity.acceptAsFound(
+                database.autoCommit(settings.table::resolve), new InboxTable(database.autoCommit(INBOX::resolve)));
     }
 
     @Override
@@ -331,7 +332,7 @@ final class QueueFollower implements Worker {
                 creation.refusal("table " + inboxTable).problems().forEach(checks::add);
             } else if (creation.isKnown()) {
                 List<InsertedMessages.Witness> witnesses = inserted.witnesses();
-                database.update(session -> inserted.requireKept(session, new InboxTable(inboxTable), witnesses, false));
+                database.update(session -> inserted.requireKept(session, new InboxTable(inboxTable), witnesses));
             }
         }
         MessageTable target = database.transaction(this::target);

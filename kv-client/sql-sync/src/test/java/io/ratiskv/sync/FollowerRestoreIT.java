@@ -4,9 +4,12 @@ import static io.ratiskv.sync.SyncedTables.assertEqual;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import io.ratiskv.client.Delete;
+import io.ratiskv.client.KeyRange;
 import io.ratiskv.client.Message;
 import io.ratiskv.client.QueueSpec;
 import io.ratiskv.client.Range;
+import io.ratiskv.client.Txn;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -297,7 +300,7 @@ final class FollowerRestoreIT {
     }
 
     @OnEachServer
-    void the_cleanup_keeps_the_row_of_the_last_message_and_one_that_has_expired_is_no_loss(Engine engine)
+    void the_cleanup_keeps_the_row_of_the_last_message_and_time_does_not_hide_its_loss(Engine engine)
             throws Exception {
         Follow follow = ledger(engine);
         follower.close();
@@ -316,7 +319,30 @@ final class FollowerRestoreIT {
         assertThat(follower.inspect().blocked()).contains("has lost rows");
 
         fixture.db().put(witness, lastWeek.toString());
+        assertThat(follower.blocked()).contains("has lost rows");
+    }
+
+    @OnEachServer
+    void an_idle_follower_of_release_0_3_notices_a_loss_and_so_does_one_that_was_resumed(Engine engine)
+            throws Exception {
+        Follow follow = ledger(engine);
+        send(2);
+        awaitEmptyQueue();
+        follower.close();
+        fixture.db().delete(Names.strictKey(follow.name()));
+        fixture.db().txn(Txn.of(Delete.of(KeyRange.prefix(Names.witnessesPrefix(follow.name())))));
+        start(follow).load();
+
+        tables.execute("DELETE FROM kv_sync_inbox");
+        fill("kv_sync_inbox");
+        assertThat(follower.inspect().blocked()).contains("has lost rows");
+        resume(follow);
         follower.load();
+
+        createAgain("kv_sync_inbox");
+        assertThat(follower.inspect().blocked()).contains("has lost rows");
+        fill("kv_sync_inbox");
+        assertThat(follower.blocked()).contains("has been replaced, but table");
     }
 
     @Test
