@@ -75,8 +75,8 @@ final class InsertedMessages {
                         + (witness.isOlderThan(InboxTable.RETENTION)
                                 ? " (if the follower was stopped since then, another job's cleanup can be the only cause)"
                                 : "")
-                        + ". The queue no longer has these messages. Their senders can repeat those whose rows the"
-                        + " follower's table lacks; repeating any other inserts it twice. To continue, " + remedy(job));
+                        + ". The queue no longer has these messages. To continue, " + remedy(job) + ". Once no message"
+                        + " is waiting, senders can repeat those whose rows are missing; any other would be inserted twice");
             }
         }
     }

@@ -275,7 +275,7 @@ public final class SyncCommand extends CommandGroup {
                     session.output(Format.SIMPLE)
                             .one(
                                     new Row().text("job", name).number("discarded", discarded),
-                                    "job " + name + " needs no further decision; rows discarded: " + discarded);
+                                    "job " + name + " needs no further decision; " + (type == Job.Type.FOLLOW ? "rows that its database has lost stay missing" : "rows discarded: " + discarded));
                     return ExitCode.OK;
                 });
             }
