@@ -10,6 +10,13 @@ import static org.jooq.impl.DSL.groupConcat;
 import static org.jooq.impl.DSL.table;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import org.springframework.transaction.support.TransactionTemplate;
+import org.springframework.transaction.interceptor.TransactionAspectSupport;
+import org.springframework.orm.jpa.JpaTransactionManager;
+import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
+import org.apache.ibatis.annotations.CacheNamespace;
+import java.util.function.BiConsumer;
+import com.zaxxer.hikari.HikariDataSource;
 import io.ratiskv.client.Message;
 import io.ratiskv.junit.KvCluster;
 import io.ratiskv.spring.KvOutbox;
@@ -208,11 +215,28 @@ class FrameworksIT {
         String label(long id);
     }
 
+    @CacheNamespace
+    interface CachedMapper {
+        @Insert("INSERT INTO note (label) VALUES (#{label})")
+        void insert(String label);
+
+        @Select("SELECT count(*) FROM note")
+        int count();
+    }
+
     /** Runs work in each kind of transaction. Those that do not name a manager use Boot's, which is JPA's. */
     static class Boundaries {
         @KvTransactional(timeout = "2m")
         public void global(Runnable work) {
             work.run();
+        }
+
+        @KvTransactional(timeout = "2m")
+        @Transactional
+        public String declined(Runnable work) {
+            work.run();
+            TransactionAspectSupport.currentTransactionStatus().setRollbackOnly();
+            return "declined";
         }
 
         @Transactional
@@ -271,6 +295,7 @@ class FrameworksIT {
             factory.setDataSource(pool);
             SqlSessionFactory sessions = factory.getObject();
             sessions.getConfiguration().addMapper(NoteMapper.class);
+            sessions.getConfiguration().addMapper(CachedMapper.class);
             return sessions;
         }
     }
@@ -461,6 +486,114 @@ class FrameworksIT {
     }
 
     @Test
+    void a_method_that_rolls_itself_back_takes_its_global_transaction_with_it() {
+        KvTemplate kv = shop.getBean(KvTemplate.class);
+
+        assertThat(in.declined(() -> {
+                    add("lost");
+                    kv.put("declined", "1");
+                }))
+                .isEqualTo("declined");
+        assertThatThrownBy(() -> in.global(() -> {
+                    add("lost");
+                    in.declined(() -> {});
+                }))
+                .hasMessageContaining("Boundaries.declined was rolled back");
+
+        assertThat(labels(NOTES)).isEmpty();
+        assertThat(cluster.client().get("declined")).isEmpty();
+    }
+
+    @Test
+    void a_failed_method_that_has_written_to_the_store_is_not_undone_alone() {
+        JdbcTransactionManager lazy = new JdbcTransactionManager(new LazyConnectionDataSourceProxy(sql.getDataSource()));
+        shop.getAutowireCapableBeanFactory().initializeBean(lazy, "lazy");
+        Consumer<Runnable> withoutConnection = work -> new TransactionTemplate(lazy).executeWithoutResult(s -> work.run());
+
+        for (Consumer<Runnable> method : List.<Consumer<Runnable>>of(in::local, withoutConnection)) {
+            assertThatThrownBy(() -> in.global(() -> cancel(
+                            method, () -> shop.getBean(KvTemplate.class).put("half", "1"))))
+                    .hasMessageContaining("contained a write to the store");
+        }
+
+        assertThat(cluster.client().get("half")).isEmpty();
+    }
+
+    @Test
+    void a_mapper_with_a_cache_can_read_but_not_write() {
+        CachedMapper cached = new SqlSessionTemplate(shop.getBean(SqlSessionFactory.class)).getMapper(CachedMapper.class);
+        cached.insert("outside");
+
+        in.global(() -> assertThat(cached.count()).isOne());
+        assertThatThrownBy(() -> in.global(() -> in.jdbc(() -> cached.insert("lost"))))
+                .hasStackTraceContaining("would change the MyBatis cache");
+
+        assertThat(cached.count()).isOne();
+        assertThat(labels(NOTES)).containsExactly("outside");
+    }
+
+    /** Runs the work with entities and a transaction manager of its own. */
+    private void withEntities(
+            DataSource source,
+            Class<?> entity,
+            Map<String, ?> settings,
+            BiConsumer<EntityManager, Consumer<Runnable>> work) {
+        LocalContainerEntityManagerFactoryBean factory = new LocalContainerEntityManagerFactoryBean();
+        factory.setDataSource(source);
+        factory.setManagedTypes(PersistenceManagedTypes.of(Labeled.class.getName(), entity.getName()));
+        factory.setJpaVendorAdapter(new HibernateJpaVendorAdapter());
+        factory.setJpaPropertyMap(settings);
+        factory.afterPropertiesSet();
+        try (EntityManagerFactory own = requireNonNull(factory.getObject())) {
+            JpaTransactionManager manager = new JpaTransactionManager(own);
+            shop.getAutowireCapableBeanFactory().initializeBean(manager, "own");
+            work.accept(
+                    SharedEntityManagerCreator.createSharedEntityManager(own),
+                    local -> new TransactionTemplate(manager).executeWithoutResult(status -> local.run()));
+        }
+    }
+
+    @Test
+    void an_entity_in_the_second_level_cache_can_be_read_but_not_written() {
+        Map<String, ?> caching = Map.of(
+                "hibernate.cache.region.factory_class", new MapRegions(), "jakarta.persistence.sharedCache.mode", "ALL");
+        add("stored");
+        long id = requireNonNull(outside.queryForObject("SELECT id FROM note", Long.class));
+
+        withEntities(shop.getBean(DataSource.class), Note.class, caching, (cached, local) -> {
+            commitInTwoPhases(() -> local.accept(() -> add(cached.find(Note.class, id).label + " again")));
+            assertThatThrownBy(() -> in.global(() -> local.accept(() -> cached.find(Note.class, id).label = "lost")))
+                    .hasMessageContaining("would change Hibernate's second-level");
+            assertThat(cached.find(Note.class, id).label).isEqualTo("stored");
+        });
+
+        assertThat(labels(NOTES)).containsExactlyInAnyOrder("stored", "stored again");
+    }
+
+    @Test
+    void a_generator_keeps_its_ids_after_a_rollback_also_if_hibernate_connects_late() {
+        Map<String, ?> late = Map.of("hibernate.connection.provider_disables_autocommit", "true");
+        try (HikariDataSource pool = new HikariDataSource()) {
+            pool.setJdbcUrl(url);
+            pool.setAutoCommit(false);
+            pool.setMaximumPoolSize(4);
+            try (Transactions tx = Transactions.of(cluster.client(), "test")) {
+                List<Long> ids = new ArrayList<>();
+                withEntities(tx.database(engine.name().toLowerCase(Locale.ROOT), pool), TableNote.class, late, (own, local) -> {
+                    for (int i = 0; i < 2; i++) {
+                        cancel(work -> tx.run(t -> work.run()), () -> local.accept(() -> {
+                            TableNote note = new TableNote();
+                            own.persist(note);
+                            ids.add(note.id());
+                        }));
+                    }
+                });
+                assertThat(ids).hasSize(2).doesNotHaveDuplicates();
+            }
+        }
+    }
+
+    @Test
     void read_only_methods_see_earlier_writes_and_do_not_prevent_later_ones() {
         assertFollowsOutcome(NOTES, label -> {
             in.readOnly(() -> assertThat(count("draft")).isZero());
@@ -519,7 +652,7 @@ class FrameworksIT {
     }
 
     @Test
-    void a_stricter_isolation_level_is_possible_only_at_first() {
+    void another_isolation_level_is_possible_only_at_first() {
         assertFollowsOutcome(NOTES, label -> {
             in.serializable(() -> assertThat(sql.queryForObject("SELECT count(*) FROM truck", Long.class))
                     .isNotNull());
@@ -531,6 +664,12 @@ class FrameworksIT {
                 }))
                 .rootCause()
                 .hasMessageContaining("ask for it at first");
+        assertThatThrownBy(() -> in.global(() -> {
+                    in.serializable(() -> add("lost"));
+                    in.readCommitted(() -> add("lost"));
+                }))
+                .rootCause()
+                .hasMessageContaining("READ COMMITTED is not possible");
     }
 
     @Test

@@ -163,9 +163,16 @@ final class BranchRecovery {
         return branch -> branch.toString().equals(name);
     }
 
-    /** Finishes branches that this process has just prepared. The record stays if it names other branches, too. */
+    /** Finishes branches that this process has just prepared. The record stays while another one that it names is prepared. */
     void finish(KeyValue pendingRecord, Collection<BranchName> branches) throws SQLException {
-        conclude(finishPrepared(pendingRecord, branches));
+        Decided decided = finishPrepared(pendingRecord, branches);
+        // The caller waits for the deletion. Each process looks after its own commit, so the last one sees all of them.
+        for (String name : decided.committing) {
+            if (branches.stream().noneMatch(isNamed(name)) && database.find(session, name) == Database.Found.COMMITTED) {
+                decided.finished.add(name);
+            }
+        }
+        conclude(decided);
     }
 
     /** Reports what {@link #recover} would act on, and changes nothing. */

@@ -82,16 +82,24 @@ final class Coordinator implements AutoCloseable {
         parts.forEach(part -> branches.add(part.name()));
         long revision = decide(t, parts, branches);
         commit(t, parts, revision);
-        if (t.awaitsAll()) {
-            awaitOthers(t);
-        }
+        awaitOthers(t, parts, branches, revision);
     }
 
     /** Only logs a failure, because the transaction has already committed. */
-    private void awaitOthers(OpenTransaction t) {
+    private void awaitOthers(OpenTransaction t, List<Part> parts, List<BranchName> branches, long revision) {
         try {
-            maintenance.awaitBranches(t, t.calls().branches());
-        } catch (KvException e) {
+            for (Part part : parts) {
+                if (isShared(t, part)) {
+                    part.recoveryWorker().concludeIfCommitted(t.context().id(), branches, revision);
+                }
+            }
+            if (!maintenance.awaitBranches(t, t.calls().branches(), revision)) {
+                Transactions.LOG.log(
+                        Level.WARNING,
+                        "transaction " + t.id() + " has committed, but another service has not yet committed its part,"
+                                + " which readers there do not see until it has");
+            }
+        } catch (KvException | SQLException e) {
             Transactions.LOG.log(
                     Level.WARNING,
                     "transaction " + t.id() + " has committed, but waiting for the other services to commit failed: "
@@ -374,11 +382,9 @@ final class Coordinator implements AutoCloseable {
         List<String> damaged = new ArrayList<>();
         for (int i = 0; i < parts.size(); i++) {
             String database = parts.get(i).recoveryWorker().database().name();
-            boolean isShared = t.calls().branches().stream()
-                    .anyMatch(other -> other.database().equals(database));
             if (ended.get(i) == FinishResult.AGAINST_DECISION) {
                 damaged.add(database);
-            } else if (ended.get(i) == FinishResult.AS_DECIDED && !isShared) {
+            } else if (ended.get(i) == FinishResult.AS_DECIDED && !isShared(t, parts.get(i))) {
                 done.done(keys.branches(database, t.context().id()), revision);
             }
         }
@@ -387,6 +393,12 @@ final class Coordinator implements AutoCloseable {
                     "transaction " + t.id() + " has committed, but its branch was rolled back manually in " + damaged,
                     t.id());
         }
+    }
+
+    /** Whether a called service has a branch in the same database. */
+    private static boolean isShared(OpenTransaction t, Part part) {
+        return t.calls().branches().stream()
+                .anyMatch(other -> other.database().equals(part.name().database()));
     }
 
     /** Finishes the branches as decided, each on the session that prepared it. */

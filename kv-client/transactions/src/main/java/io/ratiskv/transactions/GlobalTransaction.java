@@ -44,8 +44,8 @@ public interface GlobalTransaction extends Transaction {
     void rollBack(String reason);
 
     /**
-     * Makes the call that runs the block wait until the databases of all services have committed, not only those of
-     * this process. It waits no longer than until the transaction's deadline.
+     * Has no effect. The call that runs the block always waits until the databases of all services have committed, at most
+     * until the transaction's deadline.
      */
     void awaitAll();
 

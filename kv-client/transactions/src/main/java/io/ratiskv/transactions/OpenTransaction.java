@@ -1,5 +1,8 @@
 package io.ratiskv.transactions;
 
+import java.lang.System.Logger.Level;
+import java.util.HashMap;
+import io.ratiskv.transactions.jdbc.LocalScopes;
 import io.ratiskv.client.Bytes;
 import io.ratiskv.client.KeyValue;
 import io.ratiskv.client.KvException;
@@ -24,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * Holds the state of the transaction that a thread is running: its branches in this process, its calls to other
  * services, and its work in the store.
  */
-final class OpenTransaction implements GlobalTransaction {
+final class OpenTransaction implements GlobalTransaction, LocalScopes {
     private final Context context;
     private final @Nullable StoreWork store;
     private final RemoteCalls calls;
@@ -33,7 +36,6 @@ final class OpenTransaction implements GlobalTransaction {
     private final Map<RecoveryWorker, BranchName> branchNames = new ConcurrentHashMap<>();
     private final Supplier<TransactionId> numbers;
     private volatile @Nullable String refusal;
-    private boolean awaitsAll;
     private boolean decided;
 
     /**
@@ -71,8 +73,46 @@ final class OpenTransaction implements GlobalTransaction {
         synchronized (branches) {
             return branches.computeIfAbsent(
                     recoveryWorker,
-                    used -> new Branch(used.database(), () -> nameForServer(used), context.deadlineMillis()));
+                    used -> new Branch(used.database(), () -> nameForServer(used), context.deadlineMillis(), this));
         }
+    }
+
+    @Override
+    public Scope open() {
+        int remote = calls.branches().size();
+        long stored = storeChanges();
+        Map<Branch, Branch.Activity> before = new HashMap<>();
+        branches.values().forEach(branch -> before.put(branch, branch.activity()));
+        return own -> {
+            if (calls.branches().size() > remote) {
+                refuseRollback("a call that has changed the database of another service");
+            } else if (storeChanges() > stored) {
+                refuseRollback("a write to the store");
+            } else {
+                branches.forEach((database, branch) -> {
+                    if (!branch.equals(own) && hasWritten(branch, before.getOrDefault(branch, Branch.Activity.NONE))) {
+                        refuseRollback("a write to database '" + database.database() + "'");
+                    }
+                });
+            }
+        };
+    }
+
+    private long storeChanges() {
+        return store == null ? 0 : store.changes();
+    }
+
+    private static boolean hasWritten(Branch branch, Branch.Activity since) {
+        try {
+            return branch.hasWrittenSince(since);
+        } catch (SQLException e) {
+            Transactions.LOG.log(Level.DEBUG, "a database that cannot tell whether it has written counts as changed", e);
+            return true;
+        }
+    }
+
+    private void refuseRollback(String content) {
+        refuse("a local transaction was rolled back, but contained " + content + ", which cannot be undone alone");
     }
 
     /** The first call assigns the name, and may wait for the store. */
@@ -103,10 +143,6 @@ final class OpenTransaction implements GlobalTransaction {
 
     boolean isDecided() {
         return decided;
-    }
-
-    boolean awaitsAll() {
-        return awaitsAll;
     }
 
     /** Returns why the transaction can only roll back, or null if it can still commit. */
@@ -160,7 +196,7 @@ final class OpenTransaction implements GlobalTransaction {
 
     @Override
     public void awaitAll() {
-        awaitsAll = true;
+        // Every commit waits.
     }
 
     @Override

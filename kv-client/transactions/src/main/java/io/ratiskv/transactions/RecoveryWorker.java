@@ -1,5 +1,7 @@
 package io.ratiskv.transactions;
 
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.SynchronousQueue;
 import io.ratiskv.client.Event;
 import io.ratiskv.client.KeyValue;
 import io.ratiskv.client.KvClient;
@@ -17,7 +19,6 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -35,11 +36,14 @@ import org.jspecify.annotations.Nullable;
  * has one for each database.
  *
  * <p>It has its own thread, so that a database that hangs delays no other. It reserves one connection of the pool,
- * because all others may be waiting for a lock that a prepared branch holds.
+ * because all others may be waiting for a lock that a prepared branch holds. While decisions queue up, further threads
+ * finish them on the connections that the pool can spare.
  */
 final class RecoveryWorker implements AutoCloseable {
     /** The limit on queued decisions; the next sweep finds those beyond it. */
     private static final int WAITING_MAX = 10_000;
+
+    private static final int ASSISTANTS_MAX = 4;
 
     /** How long inbox rows are kept: longer than a branch may wait for the store or for its database. */
     private static final Duration ROWS_RETENTION = Duration.ofDays(7);
@@ -70,14 +74,15 @@ final class RecoveryWorker implements AutoCloseable {
      */
     private Set<Long> seen = Set.of();
     /** Problems of branches that have been logged, and those that the current sweep has found. */
-    private Set<String> reported = new HashSet<>();
+    private volatile Set<String> reported = ConcurrentHashMap.newKeySet();
 
-    private Set<String> reportedNow = new HashSet<>();
+    private volatile Set<String> reportedNow = ConcurrentHashMap.newKeySet();
 
     /** When old rows are deleted next. */
     private long nextCleanupNanos = System.nanoTime();
 
     private final Thread thread;
+    private final ThreadPoolExecutor assistants;
     private volatile @Nullable WatchHandle watch;
     private @Nullable Connection connection;
     /** The kind of failure that has been logged since the last successful sweep. */
@@ -97,6 +102,18 @@ final class RecoveryWorker implements AutoCloseable {
         this.sweepNanos = sweep.toNanos();
         this.thread = new Thread(this::run, "kv-transactions-" + database.name());
         thread.setDaemon(true);
+        this.assistants = new ThreadPoolExecutor(
+                0,
+                ASSISTANTS_MAX,
+                sweepNanos,
+                TimeUnit.NANOSECONDS,
+                new SynchronousQueue<>(),
+                task -> {
+                    Thread assistant = new Thread(task, thread.getName() + "-assistant");
+                    assistant.setDaemon(true);
+                    return assistant;
+                },
+                new ThreadPoolExecutor.DiscardPolicy());
     }
 
     Database database() {
@@ -165,7 +182,7 @@ final class RecoveryWorker implements AutoCloseable {
                     guarded(this::sweep);
                     next = System.nanoTime() + sweepNanos;
                 } else {
-                    guarded(() -> finishOwn(pendingRecord));
+                    guarded(() -> finishOwn(pendingRecord, connection()));
                 }
             }
         } catch (InterruptedException e) {
@@ -223,6 +240,9 @@ final class RecoveryWorker implements AutoCloseable {
                                         .map(Event::keyValue)
                                         .filter(pendingRecord -> own.containsKey(Keys.idOf(pendingRecord.keyText())))
                                         .forEach(decided::offer);
+                                if (decided.size() > 1) {
+                                    assistants.execute(RecoveryWorker.this::assist);
+                                }
                             }
                         }
 
@@ -253,8 +273,8 @@ final class RecoveryWorker implements AutoCloseable {
         return current;
     }
 
-    private BranchRecovery newPass() throws SQLException {
-        return new BranchRecovery(store, keys, database, connection(), this::report, this::cleanUp);
+    private BranchRecovery newPass(Connection session) {
+        return new BranchRecovery(store, keys, database, session, this::report, this::cleanUp);
     }
 
     private void cleanUp(Txn deletion) {
@@ -264,10 +284,40 @@ final class RecoveryWorker implements AutoCloseable {
         });
     }
 
-    private void finishOwn(KeyValue pendingRecord) throws SQLException {
+    private void finishOwn(KeyValue pendingRecord, Connection session) throws SQLException {
         Set<BranchName> branches = own.remove(Keys.idOf(pendingRecord.keyText()));
         if (branches != null) {
-            newPass().finish(pendingRecord, branches);
+            newPass(session).finish(pendingRecord, branches);
+        }
+    }
+
+    /** Takes a decision only once it has a connection, so that an exhausted pool delays none. */
+    private void assist() {
+        try {
+            database.sessions().onBorrowed(session -> {
+                for (KeyValue next = decided.poll(); next != null; next = decided.poll()) {
+                    finishOwn(next, session);
+                }
+                return true;
+            });
+        } catch (SQLException | KvException | TransactionException e) {
+            Transactions.LOG.log(Level.DEBUG, "branches of database '" + database.name() + "' are left to its recovery", e);
+        }
+    }
+
+    /** Deletes a transaction's record of pending work if all its branches in this database have committed. */
+    void concludeIfCommitted(TransactionId id, List<BranchName> branches, long revision) throws SQLException {
+        boolean isOver = database.sessions().onBorrowed(session -> {
+            for (BranchName branch : branches) {
+                if (branch.database().equals(database.name())
+                        && database.find(session, branch.toString()) != Database.Found.COMMITTED) {
+                    return false;
+                }
+            }
+            return true;
+        });
+        if (isOver) {
+            cleanUp(Decisions.done(keys.branches(database.name(), id), revision));
         }
     }
 
@@ -294,7 +344,7 @@ final class RecoveryWorker implements AutoCloseable {
 
     private void recover() throws SQLException {
         String ownGroup = group.name();
-        BranchRecovery pass = newPass();
+        BranchRecovery pass = newPass(connection());
         List<BranchName> all = pass.prepared();
         metrics.prepared(database.name(), all.size(), pass.oldest());
         List<KeyValue> pendingRecords = pass.pendingRecords();
@@ -311,7 +361,7 @@ final class RecoveryWorker implements AutoCloseable {
 
         Set<Long> due = seen;
         seen = pendingRecords.stream().map(KeyValue::modRevision).collect(Collectors.toSet());
-        reportedNow = new HashSet<>();
+        reportedNow = ConcurrentHashMap.newKeySet();
         pass.recover(ours, pendingRecords, pendingRecord -> due.contains(pendingRecord.modRevision()));
         reported = reportedNow;
     }
@@ -386,6 +436,7 @@ final class RecoveryWorker implements AutoCloseable {
         if (open != null) {
             open.close();
         }
+        assistants.shutdownNow();
         thread.interrupt();
     }
 

@@ -38,6 +38,7 @@ final class StoreWork implements Transaction {
     private final Map<Bytes, Op> writes = new TreeMap<>();
     private final List<Op> messages = new ArrayList<>();
     private long snapshot;
+    private long changes;
 
     StoreWork(Kv store) {
         this.store = store;
@@ -45,6 +46,11 @@ final class StoreWork implements Transaction {
 
     boolean isEmpty() {
         return reads.isEmpty() && writes.isEmpty() && messages.isEmpty();
+    }
+
+    /** Counts all writes, messages and settlements, including those that a later one has replaced. */
+    long changes() {
+        return changes + messages.size();
     }
 
     /** Returns the comparisons that must hold when the transaction commits. */
@@ -127,6 +133,7 @@ final class StoreWork implements Transaction {
             count();
         }
         writes.put(key, write);
+        changes++;
     }
 
     @Override

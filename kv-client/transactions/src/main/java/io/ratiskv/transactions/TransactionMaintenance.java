@@ -207,26 +207,35 @@ final class TransactionMaintenance implements AutoCloseable {
         return id.process() == mark.process() && id.number() < mark.number();
     }
 
-    /** Waits until other services have committed, at most until the transaction's deadline. */
-    void awaitBranches(OpenTransaction t, List<BranchName> branches) {
+    /**
+     * Waits until other services have committed.
+     *
+     * @param revision that of the decision; a member that has not applied it lacks the records too
+     * @return false if the transaction's deadline or an interrupt came first
+     */
+    boolean awaitBranches(OpenTransaction t, List<BranchName> branches, long revision) {
         try {
-            for (BranchName branch : branches) {
-                String key = keys.branches(branch.database(), branch.transaction());
-                try (WatchStream watch = store.watch(Watch.key(key).fromSnapshot())) {
-                    awaitDeletion(t, watch);
+            for (String database : branches.stream().map(BranchName::database).distinct().toList()) {
+                String key = keys.branches(database, t.context().id());
+                try (WatchStream watch = store.watch(Watch.key(key).fromSnapshot().minRevision(revision))) {
+                    if (!awaitDeletion(t, watch)) {
+                        return false;
+                    }
                 }
             }
+            return true;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
+            return false;
         }
     }
 
-    private static void awaitDeletion(OpenTransaction t, WatchStream watch) throws InterruptedException {
+    private static boolean awaitDeletion(OpenTransaction t, WatchStream watch) throws InterruptedException {
         while (true) {
             long left = t.context().deadlineMillis() - System.currentTimeMillis();
             Optional<WatchItem> item = left <= 0 ? Optional.empty() : watch.poll(Duration.ofMillis(left));
             if (item.isEmpty() || isGone(item.get())) {
-                return;
+                return item.isPresent();
             }
         }
     }

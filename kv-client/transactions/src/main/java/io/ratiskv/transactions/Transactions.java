@@ -200,8 +200,8 @@ public final class Transactions implements AutoCloseable {
     }
 
     /**
-     * Runs the block once, on the calling thread, and commits its work. The databases of this process commit before
-     * this method returns, and those of other services shortly afterwards. If the block throws an exception, the
+     * Runs the block once, on the calling thread, and commits its work. All databases commit before
+     * this method returns, unless one of another service has not done so by the timeout. If the block throws an exception, the
      * transaction is rolled back and the exception propagates unchanged.
      *
      * <p>If a transaction is already running on this thread, the block becomes part of it, and an exception from the

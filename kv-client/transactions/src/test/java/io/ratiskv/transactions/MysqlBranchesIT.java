@@ -70,6 +70,8 @@ final class MysqlBranchesIT extends DatabaseFixture {
                 "CREATE PROCEDURE commits() BEGIN UPDATE account SET amount = 1; COMMIT; END",
                 "CREATE PROCEDURE ignores_errors() BEGIN DECLARE CONTINUE HANDLER FOR SQLEXCEPTION BEGIN END;"
                         + " UPDATE item SET id = id WHERE id = 1; END",
+                "CREATE PROCEDURE hides_rollback() BEGIN DECLARE CONTINUE HANDLER FOR SQLEXCEPTION BEGIN END;"
+                        + " UPDATE account SET amount = 1; ROLLBACK; END",
                 "CREATE TRIGGER logs AFTER DELETE ON item FOR EACH ROW INSERT INTO log SELECT 7 FROM DUAL WHERE OLD.id = 7",
                 "GRANT EXECUTE, CREATE, DROP, CREATE TEMPORARY TABLES, LOCK TABLES ON orders.* TO shop");
         pool = closeLater(hikari(databases.pool("orders"), 2));
@@ -108,6 +110,32 @@ final class MysqlBranchesIT extends DatabaseFixture {
     private void transfer() throws SQLException {
         add(orders, -10);
         add(stock, 10);
+    }
+
+    @Test
+    void a_procedure_that_hides_the_refusal_of_its_rollback_fails_the_transaction() throws SQLException {
+        assertThatThrownBy(() -> tx.run(t -> {
+                    add(stock, 10);
+                    execute(orders, "CALL hides_rollback()");
+                }))
+                .isInstanceOf(NotPreparableException.class)
+                .hasMessageContaining("a stored procedure has tried");
+        assertThat(databases.amounts()).isEqualTo("100 100");
+
+        tx.run(t -> {
+            execute(orders, "CALL ignores_errors()");
+            transfer();
+        });
+        assertThat(databases.amounts()).isEqualTo("90 110");
+    }
+
+    @Test
+    void a_driver_that_replays_transactions_is_refused() {
+        String url = ((DriverManagerDataSource) root).getUrl().replaceFirst("^jdbc:\\w+:", "jdbc:mariadb:sequential:");
+
+        assertThatThrownBy(() -> tx.database("replayed", new DriverManagerDataSource(url + "&transactionReplay=true")))
+                .isInstanceOf(NotPreparableException.class)
+                .hasMessageContaining("remove the option transactionReplay");
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.ratiskv.transactions.jdbc;
 
+import javax.sql.DataSource;
 import io.ratiskv.transactions.jdbc.LocalTransaction.Work;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -27,7 +28,17 @@ public final class Branch {
         String get() throws SQLException;
     }
 
+    /** How many statements of a branch have taken effect and have not been rolled back. */
+    public record Activity(long writes, long queries) {
+        public static final Activity NONE = new Activity(0, 0);
+
+        Activity plus(Activity other) {
+            return new Activity(writes + other.writes, queries + other.queries);
+        }
+    }
+
     private final Database database;
+    private final LocalScopes scopes;
     private final Name name;
     private final long deadlineMillis;
     /** Set if this serves a connection with a session of its own: see {@link #connect}. */
@@ -42,6 +53,10 @@ public final class Branch {
 
     /** What local transactions have committed. */
     private Work work = Work.NONE;
+
+    private Activity committed = Activity.NONE;
+    /** Where a routing pool has connected the session. */
+    private @Nullable DataSource route;
     /** The level that the first work asked for; {@link Connection#TRANSACTION_NONE} for the pool's. */
     private int isolation = Connection.TRANSACTION_NONE;
     /** {@link Connection#TRANSACTION_NONE} until it is needed. */
@@ -52,12 +67,19 @@ public final class Branch {
     private @Nullable SQLException failure;
 
     /** @param name is asked for only when the server needs it */
-    public Branch(Database database, Name name, long deadlineMillis) {
-        this(database, name, deadlineMillis, null, false);
+    public Branch(Database database, Name name, long deadlineMillis, LocalScopes scopes) {
+        this(database, name, deadlineMillis, scopes, null, false);
     }
 
-    private Branch(Database database, Name name, long deadlineMillis, @Nullable Branch parent, boolean isIndependent) {
+    private Branch(
+            Database database,
+            Name name,
+            long deadlineMillis,
+            LocalScopes scopes,
+            @Nullable Branch parent,
+            boolean isIndependent) {
         this.database = database;
+        this.scopes = scopes;
         this.name = name;
         this.deadlineMillis = deadlineMillis;
         this.parent = parent;
@@ -82,6 +104,7 @@ public final class Branch {
                 return connectSeparately(independent);
             }
         }
+        checkRoute(false);
         if (session == null) {
             session = BranchSession.borrow(database, parent == null ? name : null);
         }
@@ -90,8 +113,40 @@ public final class Branch {
         return connection.proxy();
     }
 
+    /** Call this when a connection is opened, and again before its first statement. */
+    void checkRoute(boolean isFirstStatement) throws SQLException {
+        Routes routes = database.routes().orElse(null);
+        if (routes == null || routes.isLazy() != isFirstStatement) {
+            return;
+        }
+        DataSource wanted = routes.current();
+        if (route == null) {
+            route = wanted;
+        } else if (!routes.areSameDatabase(route, wanted)) {
+            throw refuse("its DataSource routes this connection to another database than the previous one, but a"
+                    + " transaction has one session for each registered DataSource: register each target under a name"
+                    + " of its own, and route between the registered ones");
+        }
+    }
+
+    LocalScopes scopes() {
+        return scopes;
+    }
+
+    /** Includes the local transaction that is open. */
+    public Activity activity() {
+        return open.stream().map(BranchConnection::activity).reduce(committed, Activity::plus);
+    }
+
+    /** In doubt, it has: a query counts if the branch has written at any time. */
+    public boolean hasWrittenSince(Activity before) throws SQLException {
+        Activity now = activity();
+        return now.writes() > before.writes()
+                || (now.queries() > before.queries() && session().sql().needsDecision());
+    }
+
     private Connection connectSeparately(boolean independent) throws SQLException {
-        Branch own = new Branch(database, name, deadlineMillis, this, independent);
+        Branch own = new Branch(database, name, deadlineMillis, scopes, this, independent);
         Connection connection = own.connect();
         separate.add(own);
         return connection;
@@ -135,15 +190,17 @@ public final class Branch {
     }
 
     /**
-     * The first work fixes the level. Later work may run at a stricter level than it asks for, never at a weaker one.
+     * The first work fixes the level. Later work that asks for none may run at a stricter level than the pool's. Work that
+     * asks for one gets exactly that: at a stricter level, it would read an older snapshot than it expects.
      */
     private void checkIsolation(int wanted) throws SQLException {
         if (wanted == isolation) {
             return;
         }
-        int needed = wanted == Connection.TRANSACTION_NONE ? defaultIsolation() : wanted;
+        boolean isRequested = wanted != Connection.TRANSACTION_NONE;
+        int needed = isRequested ? wanted : defaultIsolation();
         int present = session().sql().isolation();
-        if (needed > present) {
+        if (needed > present || (isRequested && session().sql().effective(needed) != present)) {
             throw new SQLException(
                     "isolation level " + SharedSession.isolationName(needed) + " is not possible, because the"
                             + " transaction has already worked in this database at "
@@ -153,7 +210,12 @@ public final class Branch {
         }
     }
 
-    int defaultIsolation() throws SQLException {
+    /** The level that a connection gets unless it asks for one. Frameworks ask only for a level that differs from it. */
+    int offeredIsolation() throws SQLException {
+        return work == Work.NONE ? defaultIsolation() : Math.max(isolation, defaultIsolation());
+    }
+
+    private int defaultIsolation() throws SQLException {
         if (defaultIsolation == Connection.TRANSACTION_NONE) {
             defaultIsolation = session().sql().defaultIsolation();
         }
@@ -175,7 +237,8 @@ public final class Branch {
         }
     }
 
-    void committed(Work local) throws SQLException {
+    void committed(LocalTransaction transaction) throws SQLException {
+        Work local = transaction.work();
         if (parent != null) {
             if (!isIndependent) {
                 refuseWrites(local);
@@ -185,6 +248,7 @@ public final class Branch {
             return;
         }
         work = work.and(local);
+        committed = committed.plus(transaction.activity());
         if (work == Work.NONE) {
             // The next local transaction can still choose its isolation level.
             session().settings().invalidate();

@@ -32,6 +32,10 @@ final class BranchConnection implements InvocationHandler, JdbcProxy.Owner {
     private Map<String, @Nullable String> settings = new HashMap<>();
 
     private @Nullable LocalTransaction local;
+    /** Begins before the first statement of the local transaction. */
+    private LocalScopes.Scope scope;
+
+    private boolean hasExecuted;
     private boolean autoCommit;
     private boolean readOnly;
     /** {@link Connection#TRANSACTION_NONE} for the pool's level. */
@@ -44,6 +48,7 @@ final class BranchConnection implements InvocationHandler, JdbcProxy.Owner {
     BranchConnection(Branch branch, BranchSession session) {
         this.branch = branch;
         this.session = session;
+        this.scope = branch.scopes().open();
         this.autoCommit = session.poolAutoCommit();
         this.readOnly = session.poolReadOnly();
         this.proxy = (Connection) Proxy.newProxyInstance(
@@ -62,6 +67,10 @@ final class BranchConnection implements InvocationHandler, JdbcProxy.Owner {
 
     boolean isAutoCommit() {
         return autoCommit;
+    }
+
+    Branch.Activity activity() {
+        return local == null ? Branch.Activity.NONE : local.activity();
     }
 
     boolean hasLocalTransaction() {
@@ -100,7 +109,7 @@ final class BranchConnection implements InvocationHandler, JdbcProxy.Owner {
                 return readOnly;
             }
             case "getTransactionIsolation" -> {
-                return isolation == Connection.TRANSACTION_NONE ? branch.defaultIsolation() : isolation;
+                return isolation == Connection.TRANSACTION_NONE ? branch.offeredIsolation() : isolation;
             }
             case "getSchema" -> {
                 return session.sql().hasTransactionalSettings() ? execute(null, List::of, call) : withSettings(call);
@@ -134,7 +143,7 @@ final class BranchConnection implements InvocationHandler, JdbcProxy.Owner {
             case "rollback" -> {
                 checkManualCommit("roll back");
                 if (args.length == 0) {
-                    rollBack();
+                    rollBackExplicitly();
                 } else {
                     useSavepoint(args[0], call).rolledBackTo(args[0]);
                 }
@@ -275,11 +284,15 @@ final class BranchConnection implements InvocationHandler, JdbcProxy.Owner {
 
     private LocalTransaction begin(boolean becomesReadOnly) throws SQLException {
         branch.checkTime();
+        if (!hasExecuted) {
+            branch.checkRoute(true);
+            hasExecuted = true;
+        }
         if (local == null) {
             boolean hasEarlierWork = branch.beforeLocalTransaction(isolation);
             boolean needsSavepoint = hasEarlierWork && !(autoCommit && branch.keepsPartialWork());
             // Like the driver, this ignores the read-only mode while auto-commit is on.
-            local = new LocalTransaction(session, needsSavepoint || becomesReadOnly, readOnly && !autoCommit, settings);
+            local = new LocalTransaction(branch, session, needsSavepoint || becomesReadOnly, readOnly && !autoCommit, settings);
         }
         return local;
     }
@@ -293,7 +306,7 @@ final class BranchConnection implements InvocationHandler, JdbcProxy.Owner {
         try {
             branch.checkTime();
             transaction.commit();
-            branch.committed(transaction.work());
+            branch.committed(transaction);
         } catch (SQLException e) {
             rollBackAfter(e);
             throw e;
@@ -306,7 +319,21 @@ final class BranchConnection implements InvocationHandler, JdbcProxy.Owner {
     private void commitAndContinue() throws SQLException {
         try (Restore next = this::beginIfUnwrapped) {
             commit();
+        } catch (SQLException e) {
+            scope.rolledBack(branch);
+            throw e;
+        } finally {
+            scope = branch.scopes().open();
         }
+    }
+
+    /** On a read-only connection, a rollback is merely a way to end the transaction. */
+    private void rollBackExplicitly() throws SQLException {
+        if (!readOnly) {
+            scope.rolledBack(branch);
+        }
+        scope = branch.scopes().open();
+        rollBack();
     }
 
     private void rollBack() throws SQLException {
@@ -337,6 +364,9 @@ final class BranchConnection implements InvocationHandler, JdbcProxy.Owner {
 
     private void setAutoCommit(boolean on) throws SQLException {
         boolean commits = on && !autoCommit;
+        if (autoCommit && !on) {
+            scope = branch.scopes().open();
+        }
         autoCommit = on;
         if (commits) {
             commit();

@@ -166,8 +166,8 @@ final class BranchSession {
         try (Restore network = Sessions.limit(connection, ROLLBACK_WAIT_MAX)) {
             sql.reset(settings);
             Sessions.setAutoCommit(connection, poolAutoCommit);
-        } catch (SQLException e) {
-            // The server rolls back when the session ends.
+        } catch (SQLException | RuntimeException e) {
+            // The server rolls back when the session ends. Druid throws NullPointerException for one that it took back.
             LOG.log(Level.DEBUG, "the connection of a branch is broken", e);
             Sessions.discard(connection);
             return;

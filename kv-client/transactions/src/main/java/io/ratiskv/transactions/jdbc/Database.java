@@ -31,6 +31,8 @@ public final class Database {
     private final Sessions sessions;
     private volatile @Nullable Dialect dialect;
     private volatile @Nullable Identity accepted;
+    private volatile @Nullable Routes routes;
+    private volatile boolean areRoutesKnown;
 
     /**
      * @param inbox name of the inbox table, which must be valid in SQL as it is
@@ -55,6 +57,18 @@ public final class Database {
 
     public Sessions sessions() {
         return sessions;
+    }
+
+    Sessions sessionsOf(DataSource target) {
+        return new Sessions(name, target, timeout);
+    }
+
+    Optional<Routes> routes() throws SQLException {
+        if (!areRoutesKnown) {
+            routes = Routes.of(this).orElse(null);
+            areRoutesKnown = true;
+        }
+        return Optional.ofNullable(routes);
     }
 
     /** The configured name of the inbox table. */

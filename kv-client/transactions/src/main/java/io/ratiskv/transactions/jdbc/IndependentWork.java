@@ -29,15 +29,15 @@ final class IndependentWork {
     private IndependentWork() {}
 
     /**
-     * Whether Spring's generator is opening a connection of its own on this thread. Unlike the others, it does that also
-     * when no local transaction is open, so this looks at the nearest callers only.
+     * Whether a generator is opening a connection of its own on this thread. It can do that also when no local transaction
+     * is open, so this is asked for every connection, and looks at the nearest callers only.
      */
     static boolean isGenerator() {
         return StackWalker.getInstance()
                 .walk(stack -> stack.limit(GENERATOR_DEPTH_MAX)
                         .map(StackWalker.StackFrame::getClassName)
                         .takeWhile(caller -> !caller.equals(SPRING_CONNECTIONS))
-                        .anyMatch(SPRING_GENERATOR::equals));
+                        .anyMatch(caller -> caller.equals(SPRING_GENERATOR) || caller.equals(HIBERNATE_ISOLATION)));
     }
 
     /** Whether one of the others is opening a connection on this thread, while a local transaction is open. */

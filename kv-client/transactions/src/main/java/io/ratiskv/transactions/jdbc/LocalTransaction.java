@@ -1,5 +1,6 @@
 package io.ratiskv.transactions.jdbc;
 
+import io.ratiskv.transactions.jdbc.Branch.Activity;
 import java.sql.SQLException;
 import java.sql.Savepoint;
 import java.util.ArrayList;
@@ -28,8 +29,9 @@ final class LocalTransaction {
 
     /** The state at one of the application's savepoints. */
     private record Mark(
-            @Nullable Savepoint savepoint, @Nullable String name, Work work, Map<String, @Nullable String> settings) {}
+            @Nullable Savepoint savepoint, @Nullable String name, Work work, Activity activity, LocalScopes.Scope scope, Map<String, @Nullable String> settings) {}
 
+    private final Branch branch;
     private final BranchSession session;
     /**
      * False for the first work of a branch, which is undone by rolling back the server's transaction, and for a single
@@ -42,12 +44,14 @@ final class LocalTransaction {
     private Map<String, @Nullable String> settings;
 
     private Work work = Work.NONE;
+    private Activity activity = Activity.NONE;
     private boolean isReadOnly;
     private boolean mayBeAborted;
 
     LocalTransaction(
-            BranchSession session, boolean usesSavepoint, boolean readOnly, Map<String, @Nullable String> settings)
+            Branch branch, BranchSession session, boolean usesSavepoint, boolean readOnly, Map<String, @Nullable String> settings)
             throws SQLException {
+        this.branch = branch;
         this.session = session;
         this.hasSavepoint = usesSavepoint || readOnly;
         this.isReadOnly = readOnly;
@@ -59,6 +63,15 @@ final class LocalTransaction {
 
     Work work() {
         return work;
+    }
+
+    Activity activity() {
+        return activity;
+    }
+
+    private void record(Work done) {
+        work = work.and(done);
+        activity = activity.plus(done == Work.WRITES ? new Activity(1, 0) : new Activity(0, 1));
     }
 
     Map<String, @Nullable String> settings() {
@@ -73,7 +86,7 @@ final class LocalTransaction {
     /** The application may work through the driver's own API, where neither writes nor errors are visible. */
     void exposed() {
         session.sql().exposed();
-        work = work.and(Work.QUERIES);
+        record(Work.QUERIES);
         mayBeAborted = true;
     }
 
@@ -107,8 +120,8 @@ final class LocalTransaction {
         for (SqlCommand command : commands) {
             String name = command.name();
             switch (command.kind()) {
-                case READ, QUERY -> work = work.and(Work.QUERIES);
-                case WRITE -> work = Work.WRITES;
+                case READ, QUERY -> record(Work.QUERIES);
+                case WRITE -> record(Work.WRITES);
                 case SET -> settings.put(name, session.settings().localize(name));
                 case READ_ONLY -> isReadOnly = true;
                 case SAVEPOINT -> savepointSet(null, name);
@@ -143,7 +156,7 @@ final class LocalTransaction {
     }
 
     void savepointSet(@Nullable Savepoint savepoint, @Nullable String name) {
-        marks.add(new Mark(savepoint, name, work, new HashMap<>(settings)));
+        marks.add(new Mark(savepoint, name, work, activity, branch.scopes().open(), new HashMap<>(settings)));
     }
 
     /**
@@ -163,6 +176,8 @@ final class LocalTransaction {
         Mark mark = marks.get(index);
         marks.subList(index + 1, marks.size()).clear();
         work = mark.work();
+        activity = mark.activity();
+        mark.scope().rolledBack(branch);
         if (session.sql().hasTransactionalSettings()) {
             settings = new HashMap<>(mark.settings());
             session.settings().invalidate();

@@ -88,7 +88,7 @@ final class MysqlCommands {
     private static void add(List<Token> tokens, List<SqlCommand> commands) {
         String last = at(tokens, tokens.size() - 1).text().toLowerCase(Locale.ROOT);
         switch (at(tokens, 0).text()) {
-            case "begin" -> commands.add(at(tokens, 1).is("not") ? SqlCommand.QUERY : SqlCommand.TRANSACTION_CONTROL);
+            case "begin" -> commands.add(at(tokens, 1).is("not") ? SqlCommand.PROGRAM : SqlCommand.TRANSACTION_CONTROL);
             case "start", "commit" -> commands.add(SqlCommand.TRANSACTION_CONTROL);
             case "xa" ->
                 commands.add(at(tokens, 1).is("recover") ? SqlCommand.NEUTRAL : SqlCommand.TRANSACTION_CONTROL);
@@ -106,7 +106,7 @@ final class MysqlCommands {
             case "insert", "update", "delete", "replace", "load" -> commands.add(SqlCommand.WRITE);
             case "create", "drop" ->
                 commands.add(indexOf(tokens, "temporary", "table") > 0 ? TEMPORARY_TABLE : SqlCommand.WRITE);
-            default -> commands.add(SqlCommand.QUERY);
+            default -> commands.add(SqlCommand.PROGRAM);
         }
     }
 

@@ -43,6 +43,8 @@ final class MysqlDialect implements Dialect {
     private static final Pattern MULTI_HOST_URL =
             Pattern.compile("jdbc:mysql(\\+srv|:loadbalance|:replication|://[^/?]*,)");
 
+    private static final Pattern REPLAYING_URL = Pattern.compile("(?i)[?&]transactionReplay(=(true|1|yes)?)?(&|$)");
+
     private final Database database;
     private final Sessions sessions;
     private final MysqlInbox inbox;
@@ -80,6 +82,7 @@ final class MysqlDialect implements Dialect {
     public Optional<Identity> identify(Connection session, boolean creates) throws SQLException {
         try {
             return sessions.autoCommitted(session, same -> {
+                checkDriver(session);
                 checkServer(session);
                 listed(session);
                 return inbox.identify(session, creates, isMariadb ? "MariaDB" : "MySQL");
@@ -105,6 +108,16 @@ final class MysqlDialect implements Dialect {
         return e.getErrorCode() == MysqlErrors.UNKNOWN_COLUMN
                 ? database.cannotTakePart("the table " + database.inbox() + " is not JdbcInbox's: " + e.getMessage(), e)
                 : e;
+    }
+
+    /** Closing a session must end its transaction. A driver that replays it would return it to the pool still open. */
+    private void checkDriver(Connection session) throws SQLException {
+        if (REPLAYING_URL.matcher(String.valueOf(session.getMetaData().getURL())).find()) {
+            throw database.cannotTakePart(
+                    "its driver replays transactions on a new connection, also those that have timed out: remove the"
+                            + " option transactionReplay",
+                    null);
+        }
     }
 
     private void checkServer(Connection session) throws SQLException {

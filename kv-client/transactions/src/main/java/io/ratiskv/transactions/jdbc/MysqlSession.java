@@ -1,5 +1,6 @@
 package io.ratiskv.transactions.jdbc;
 
+import java.util.HashMap;
 import io.ratiskv.transactions.jdbc.SqlCommand.Kind;
 import java.lang.System.Logger.Level;
 import java.nio.charset.StandardCharsets;
@@ -47,6 +48,15 @@ final class MysqlSession implements SharedSession {
                     + " that table are permanent, and all others are undone: convert the table with ALTER TABLE ..."
                     + " ENGINE=InnoDB, or use it through the pool directly";
 
+    /** The server counts these statements also if it refuses them, and a handler hides that from the client. */
+    private static final String TRANSACTION_CONTROL_COUNTS = "SHOW SESSION STATUS WHERE variable_name IN ('Com_begin',"
+            + " 'Com_commit', 'Com_rollback', 'Com_truncate', 'Com_lock_tables', 'Com_create_table', 'Com_alter_table',"
+            + " 'Com_drop_table', 'Com_rename_table', 'Com_create_index', 'Com_drop_index')";
+
+    private static final String HIDDEN_REFUSAL = "a stored procedure has tried START TRANSACTION, COMMIT, ROLLBACK, LOCK"
+            + " TABLES or DDL, which cannot take effect here, and has continued: remove that from the procedure, or call it"
+            + " outside the distributed transaction";
+
     private final String database;
     private final Connection connection;
     private final String xid;
@@ -59,6 +69,9 @@ final class MysqlSession implements SharedSession {
 
     private Effects ofTransaction = new Effects();
     private Effects ofLocal = new Effects();
+    /** The counts before the XA transaction's first stored program; null if it has run none. */
+    private @Nullable Map<String, String> controlCounts;
+
     private boolean isReadOnly;
     private boolean hasReachedReplica;
     private boolean hasChangedRole;
@@ -164,6 +177,9 @@ final class MysqlSession implements SharedSession {
         if (isReadOnly && commands.contains(SqlCommand.WRITE)) {
             throw new SQLException("cannot execute the statement in a read-only transaction", READ_ONLY_TRANSACTION);
         }
+        if (controlCounts == null && commands.contains(SqlCommand.PROGRAM)) {
+            controlCounts = readControlCounts();
+        }
         // A statement that the driver reports as failed may have succeeded, for example just before its timeout.
         commands.forEach(ofTransaction::add);
         Object result;
@@ -177,6 +193,17 @@ final class MysqlSession implements SharedSession {
         }
         commands.forEach(ofLocal::add);
         return result;
+    }
+
+    private Map<String, String> readControlCounts() throws SQLException {
+        Map<String, String> counts = new HashMap<>();
+        try (Statement statement = connection.createStatement();
+                ResultSet rows = statement.executeQuery(TRANSACTION_CONTROL_COUNTS)) {
+            while (rows.next()) {
+                counts.put(rows.getString(1), rows.getString(2));
+            }
+        }
+        return counts;
     }
 
     private SQLException explained(SQLException e) {
@@ -294,6 +321,7 @@ final class MysqlSession implements SharedSession {
     private void ended() {
         isActive = false;
         loss = null;
+        controlCounts = null;
         ofTransaction = new Effects();
     }
 
@@ -349,10 +377,13 @@ final class MysqlSession implements SharedSession {
         try (Statement statement = connection.createStatement()) {
             setSavepoint();
             statement.executeUpdate("ROLLBACK TO " + SAVEPOINT);
-            return isComplete(statement) ? null : NOT_TRANSACTIONAL;
+            if (!isComplete(statement)) {
+                return NOT_TRANSACTIONAL;
+            }
         } catch (UnpreparableException e) {
             return e.getMessage();
         }
+        return controlCounts == null || controlCounts.equals(readControlCounts()) ? null : HIDDEN_REFUSAL;
     }
 
     @Override

@@ -157,6 +157,11 @@ final class PostgresSession implements SharedSession {
         return showIsolation("default_transaction_isolation");
     }
 
+    @Override
+    public int effective(int isolation) {
+        return Math.max(isolation, Connection.TRANSACTION_READ_COMMITTED);
+    }
+
     /** Uses SHOW, which takes no snapshot, so that the level can still be changed. */
     private int showIsolation(String setting) throws SQLException {
         try (Statement statement = connection.createStatement();

@@ -159,7 +159,7 @@ public final class Sessions {
     public static void release(Connection session) {
         try {
             session.close();
-        } catch (SQLException e) {
+        } catch (SQLException | RuntimeException e) {
             LOG.log(Level.DEBUG, "a connection was broken", e);
         }
     }

@@ -117,6 +117,11 @@ interface SharedSession {
 
     int defaultIsolation() throws SQLException;
 
+    /** Returns the level that the server uses if it is asked for this one. */
+    default int effective(int isolation) {
+        return isolation;
+    }
+
     /** Returns the value of {@link #SCHEMA} that {@link Connection#setSchema} means. */
     @Nullable
     String schemaValue(@Nullable String schema);

@@ -8,6 +8,9 @@ package io.ratiskv.transactions.jdbc;
 record SqlCommand(Kind kind, String name) {
     static final SqlCommand NEUTRAL = new SqlCommand(Kind.NEUTRAL, "");
     static final SqlCommand QUERY = new SqlCommand(Kind.QUERY, "");
+    /** May run a stored program or a compound statement. */
+    static final SqlCommand PROGRAM = new SqlCommand(Kind.QUERY, "program");
+
     static final SqlCommand WRITE = new SqlCommand(Kind.WRITE, "");
 
     static final SqlCommand TRANSACTION_CONTROL = new SqlCommand(

@@ -1,5 +1,6 @@
 package io.ratiskv.spring.internal.support;
 
+import java.util.Collection;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,6 +40,22 @@ public final class TransactionManagers {
                 .flatMap(resource -> call(resource, "getEntityManager").stream())
                 .flatMap(session -> call(session, "getHibernateFlushMode").stream())
                 .anyMatch(mode -> mode.toString().equals("MANUAL"));
+    }
+
+    /** Whether this thread has a Hibernate session with a cache, and has flushed work that continues after the commit. */
+    public static boolean changesSecondLevelCache() {
+        return TransactionSynchronizationManager.getResourceMap().values().stream()
+                .flatMap(resource -> call(resource, "getEntityManager").stream())
+                .filter(session -> call(session, "getFactory")
+                        .flatMap(factory -> call(factory, "getCache"))
+                        .flatMap(cache -> call(cache, "getCacheRegionNames"))
+                        .filter(regions -> !((Collection<?>) regions).isEmpty())
+                        .isPresent())
+                .anyMatch(session -> call(session, "getActionQueue")
+                        .flatMap(actions -> call(actions, "hasAfterTransactionActions"))
+                        // A version that does not tell may have.
+                        .map(Boolean.TRUE::equals)
+                        .orElse(true));
     }
 
     private static Optional<Object> call(Object target, String getter) {

@@ -35,8 +35,11 @@ final class SynchronizationDeferral implements BeanPostProcessor, PriorityOrdere
 
     @Override
     public Object postProcessBeforeInitialization(Object bean, String name) {
-        if (bean instanceof AbstractPlatformTransactionManager manager && TransactionManagers.usesJdbc(manager)) {
-            TransactionManagers.addListener(manager, new Listener(manager));
+        if (bean instanceof AbstractPlatformTransactionManager manager) {
+            TransactionManagers.addListener(manager, new LocalRollbacks(current));
+            if (TransactionManagers.usesJdbc(manager)) {
+                TransactionManagers.addListener(manager, new Listener(manager));
+            }
         }
         return bean;
     }
@@ -67,6 +70,14 @@ final class SynchronizationDeferral implements BeanPostProcessor, PriorityOrdere
                             && !TransactionManagers.flushesManually()
                             && local instanceof TransactionStatus status) {
                         status.flush();
+                    }
+                    if (TransactionManagers.changesSecondLevelCache() && takesPart()) {
+                        throw SharedCaches.refuse(
+                                current.get().orElseThrow(),
+                                "Hibernate's second-level or query cache",
+                                "do not cache the entities that global transactions write, and use neither the query"
+                                        + " cache nor bulk statements in them; or set"
+                                        + " hibernate.cache.use_second_level_cache=false");
                     }
                     deferred.takeOver(this::takesPart);
                 });

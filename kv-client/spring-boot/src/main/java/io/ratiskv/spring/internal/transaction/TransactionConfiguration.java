@@ -1,5 +1,6 @@
 package io.ratiskv.spring.internal.transaction;
 
+import org.apache.ibatis.session.SqlSessionFactory;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.ratiskv.client.InvalidArgumentException;
 import io.ratiskv.client.KvClient;
@@ -97,6 +98,15 @@ public class TransactionConfiguration {
         @Bean
         static SynchronizationDeferral kvSynchronizationDeferral(ObjectProvider<Transactions> transactions) {
             return new SynchronizationDeferral(new CurrentGlobalTransaction(transactions));
+        }
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass({Transactions.class, SqlSessionFactory.class})
+    static class Mybatis {
+        @Bean
+        static MybatisCacheGuard kvMybatisCacheGuard(ObjectProvider<Transactions> transactions) {
+            return new MybatisCacheGuard(new CurrentGlobalTransaction(transactions));
         }
     }
 

@@ -1,5 +1,8 @@
 package io.ratiskv.spring.internal.transaction;
 
+import org.springframework.util.ClassUtils;
+import org.slf4j.LoggerFactory;
+import org.slf4j.Logger;
 import io.ratiskv.spring.KvTransactional;
 import io.ratiskv.spring.internal.support.AsyncResults;
 import io.ratiskv.transactions.Transactions;
@@ -28,6 +31,8 @@ final class TransactionalAdvisor implements PointcutAdvisor, Ordered {
     static final String BEAN_NAME = "kvTransactionalAdvisor";
     static final String LOCAL_ADVISOR = "org.springframework.transaction.config.internalTransactionAdvisor";
 
+    private static final Logger LOG = LoggerFactory.getLogger(KvTransactional.class);
+
     private final ConfigurableBeanFactory beans;
     private final Supplier<Transactions> transactions;
     private final MethodInterceptor interceptor = this::invoke;
@@ -46,6 +51,11 @@ final class TransactionalAdvisor implements PointcutAdvisor, Ordered {
 
     /** How a method has ended without causing a rollback. */
     private record Result(@Nullable Object value, @Nullable Exception thrown) {}
+
+    /** Ends a block whose method has chosen to roll back. As with {@code @Transactional} alone, its result stands. */
+    private static final class Withdrawn extends RuntimeException {
+        private static final long serialVersionUID = 1;
+    }
 
     TransactionalAdvisor(ConfigurableBeanFactory beans) {
         this.beans = beans;
@@ -78,8 +88,19 @@ final class TransactionalAdvisor implements PointcutAdvisor, Ordered {
                 TransactionalMethod.find(call.getMethod(), beanClass).orElseThrow();
         Duration timeout = method.timeout(beans).orElse(Transactions.TIMEOUT);
         Result[] result = {new Result(null, null)};
-        try {
-            transactions.get().run(timeout, t -> result[0] = proceed(call, method));
+        boolean isOutermost = transactions.get().current().isEmpty();
+        try (RunningMethod running = RunningMethod.enter(ClassUtils.getQualifiedMethodName(call.getMethod(), beanClass))) {
+            transactions.get().run(timeout, t -> {
+                result[0] = proceed(call, method);
+                if (running.isRolledBack()) {
+                    t.rollBack("the local transaction of " + method.name() + " was rolled back");
+                    if (isOutermost) {
+                        throw new Withdrawn();
+                    }
+                }
+            });
+        } catch (Withdrawn asked) {
+            LOG.debug("{} has rolled back its own transaction", method.name(), asked);
         } catch (RuntimeException notCommitted) {
             if (result[0].thrown() != null) {
                 notCommitted.addSuppressed(result[0].thrown());
