@@ -208,18 +208,30 @@ public record KvProperties(
      * @param join whether an incoming HTTP request may join the caller's transaction
      * @param inboxTable the name of the inbox table in each of these databases
      * @param namespace the namespace of transactions and sagas, or empty for the default namespace
+     * @param jta whether all transactions of the application use the starter's JTA manager
      */
     public record Transactions(
             @Nullable String group,
             @DefaultValue Map<String, String> databases,
             @DefaultValue("false") boolean join,
             @DefaultValue(INBOX) String inboxTable,
-            @DefaultValue("") String namespace) {
+            @DefaultValue("") String namespace,
+            @DefaultValue("false") boolean jta) {
         private static final String INBOX = "inbox";
 
         /** The constructor that Spring uses to bind the properties. */
         @ConstructorBinding
         public Transactions {}
+
+        /** Does not use JTA. */
+        public Transactions(
+                @Nullable String group,
+                Map<String, String> databases,
+                boolean join,
+                String inboxTable,
+                String namespace) {
+            this(group, databases, join, inboxTable, namespace, false);
+        }
 
         /** Uses the default namespace. */
         public Transactions(@Nullable String group, Map<String, String> databases, boolean join, String inboxTable) {

@@ -12,6 +12,16 @@ import org.springframework.context.annotation.Import;
  * {@link Transactions} bean in which the application's {@code DataSource} beans take part, enables
  * {@link KvTransactional}, and creates a {@link Sagas} bean that runs the beans of type {@link Saga}.
  */
-@AutoConfiguration(after = KvAutoConfiguration.class)
+@AutoConfiguration(
+        after = KvAutoConfiguration.class,
+        // These define a transaction manager unless there is one.
+        beforeName = {
+            "org.springframework.boot.autoconfigure.jdbc.DataSourceTransactionManagerAutoConfiguration",
+            "org.springframework.boot.autoconfigure.orm.jpa.HibernateJpaAutoConfiguration",
+            "org.springframework.boot.autoconfigure.transaction.TransactionAutoConfiguration",
+            "org.springframework.boot.jdbc.autoconfigure.DataSourceTransactionManagerAutoConfiguration",
+            "org.springframework.boot.hibernate.autoconfigure.HibernateJpaAutoConfiguration",
+            "org.springframework.boot.transaction.autoconfigure.TransactionAutoConfiguration"
+        })
 @Import(TransactionConfiguration.class)
 public class KvTransactionsAutoConfiguration {}

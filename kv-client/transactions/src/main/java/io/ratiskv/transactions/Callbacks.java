@@ -23,6 +23,11 @@ final class Callbacks {
         registered.add(callback);
     }
 
+    /** For a synchronization of JTA, which a called service adds when it has voted. */
+    synchronized void addFirst(Consumer<TransactionOutcome> callback) {
+        registered.add(0, callback);
+    }
+
     /** Rejects further callbacks, and returns whether there are any. */
     synchronized boolean seal() {
         sealed = true;

@@ -7,7 +7,7 @@ import io.ratiskv.client.OutOfSpaceException;
 import io.ratiskv.client.Outcome;
 import io.ratiskv.client.TxnResult;
 import io.ratiskv.transactions.BranchFinisher.FinishResult;
-import io.ratiskv.transactions.jdbc.Branch;
+import io.ratiskv.transactions.jdbc.Participant;
 import io.ratiskv.transactions.jdbc.UnpreparableException;
 import io.ratiskv.transactions.records.Decision;
 import java.lang.System.Logger.Level;
@@ -36,7 +36,7 @@ final class Coordinator implements AutoCloseable {
     private final Parallel databases = new Parallel();
 
     /** This process's part in one database. */
-    private record Part(RecoveryWorker recoveryWorker, Branch branch, BranchName name) {
+    private record Part(RecoveryWorker recoveryWorker, Participant branch, BranchName name) {
         Duration timeLeft() {
             return Duration.ofMillis(name.deadlineMillis() - System.currentTimeMillis());
         }
@@ -126,7 +126,7 @@ final class Coordinator implements AutoCloseable {
 
     /** Rolls back what is not prepared, and records an abort so that other services need not wait for the timeout. */
     void abort(OpenTransaction t, String reason) {
-        t.branches().values().forEach(Branch::release);
+        t.branches().values().forEach(Participant::release);
         List<BranchName> others = t.calls().branches();
         if (!others.isEmpty() && !t.isDecided()) {
             store.async()
@@ -146,11 +146,17 @@ final class Coordinator implements AutoCloseable {
     private List<Part> sealed(OpenTransaction t) {
         String refusal = t.isExpired(System.currentTimeMillis()) ? "it has timed out" : t.refusal();
         if (refusal != null) {
+            // A retry would be refused again.
+            t.branches().forEach((recoveryWorker, branch) -> {
+                if (refusal.equals(branch.refusal())) {
+                    closeConnections(t, recoveryWorker, branch);
+                }
+            });
             throw new RolledBackException("transaction " + t.id() + " is rolled back: " + refusal, null);
         }
         t.branches().forEach((recoveryWorker, branch) -> closeConnections(t, recoveryWorker, branch));
         List<Part> parts = new ArrayList<>();
-        for (Map.Entry<RecoveryWorker, Branch> used : t.branches().entrySet()) {
+        for (Map.Entry<RecoveryWorker, Participant> used : t.branches().entrySet()) {
             try {
                 if (used.getValue().seal()) {
                     parts.add(new Part(used.getKey(), used.getValue(), t.branchName(used.getKey())));
@@ -170,7 +176,7 @@ final class Coordinator implements AutoCloseable {
         return parts;
     }
 
-    private static void closeConnections(OpenTransaction t, RecoveryWorker recoveryWorker, Branch branch) {
+    private static void closeConnections(OpenTransaction t, RecoveryWorker recoveryWorker, Participant branch) {
         String refusal;
         try {
             refusal = branch.closeConnections();

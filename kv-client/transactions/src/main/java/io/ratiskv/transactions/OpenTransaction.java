@@ -1,5 +1,7 @@
 package io.ratiskv.transactions;
 
+import java.util.function.Function;
+import io.ratiskv.transactions.jdbc.Participant;
 import java.lang.System.Logger.Level;
 import java.util.HashMap;
 import io.ratiskv.transactions.jdbc.LocalScopes;
@@ -32,9 +34,10 @@ final class OpenTransaction implements GlobalTransaction, LocalScopes {
     private final @Nullable StoreWork store;
     private final RemoteCalls calls;
     private final Callbacks callbacks;
-    private final Map<RecoveryWorker, Branch> branches = new LinkedHashMap<>();
+    private final Map<RecoveryWorker, Participant> branches = new LinkedHashMap<>();
     private final Map<RecoveryWorker, BranchName> branchNames = new ConcurrentHashMap<>();
     private final Supplier<TransactionId> numbers;
+    private final long begunNanos = System.nanoTime();
     private volatile @Nullable String refusal;
     private boolean decided;
 
@@ -63,17 +66,16 @@ final class OpenTransaction implements GlobalTransaction, LocalScopes {
     }
 
     /** Returns the branches in the order in which their databases were first used. */
-    Map<RecoveryWorker, Branch> branches() {
+    Map<RecoveryWorker, Participant> branches() {
         return branches;
     }
 
     /** Returns the database's branch, and starts it if necessary. */
-    Branch branch(RecoveryWorker recoveryWorker) throws SQLException {
+    Participant participant(RecoveryWorker recoveryWorker, Function<Participant.Name, Participant> start)
+            throws SQLException {
         recoveryWorker.open();
         synchronized (branches) {
-            return branches.computeIfAbsent(
-                    recoveryWorker,
-                    used -> new Branch(used.database(), () -> nameForServer(used), context.deadlineMillis(), this));
+            return branches.computeIfAbsent(recoveryWorker, used -> start.apply(() -> nameForServer(used)));
         }
     }
 
@@ -82,15 +84,19 @@ final class OpenTransaction implements GlobalTransaction, LocalScopes {
         int remote = calls.branches().size();
         long stored = storeChanges();
         Map<Branch, Branch.Activity> before = new HashMap<>();
-        branches.values().forEach(branch -> before.put(branch, branch.activity()));
+        branches.values().forEach(participant -> {
+            if (participant instanceof Branch branch) {
+                before.put(branch, branch.activity());
+            }
+        });
         return own -> {
             if (calls.branches().size() > remote) {
                 refuseRollback("a call that has changed the database of another service");
             } else if (storeChanges() > stored) {
                 refuseRollback("a write to the store");
             } else {
-                branches.forEach((database, branch) -> {
-                    if (!branch.equals(own) && hasWritten(branch, before.getOrDefault(branch, Branch.Activity.NONE))) {
+                branches.forEach((database, participant) -> {
+                    if (participant instanceof Branch branch && !branch.equals(own) && hasWritten(branch, before.getOrDefault(branch, Branch.Activity.NONE))) {
                         refuseRollback("a write to database '" + database.database() + "'");
                     }
                 });
@@ -152,6 +158,16 @@ final class OpenTransaction implements GlobalTransaction, LocalScopes {
         return known == null && calls.isOpen() ? "a call to another service returned no vote" : known;
     }
 
+    /** Like {@link #refusal}, while calls may still be running. */
+    @Nullable
+    String doom() {
+        return refusal;
+    }
+
+    long begunNanos() {
+        return begunNanos;
+    }
+
     boolean isExpired(long nowMillis) {
         return nowMillis >= context.deadlineMillis();
     }
@@ -160,7 +176,7 @@ final class OpenTransaction implements GlobalTransaction, LocalScopes {
     void expire() {
         refuse("it has timed out");
         synchronized (branches) {
-            branches.values().forEach(Branch::expire);
+            branches.values().forEach(Participant::expire);
         }
     }
 

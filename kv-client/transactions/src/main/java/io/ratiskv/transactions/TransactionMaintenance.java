@@ -122,6 +122,10 @@ final class TransactionMaintenance implements AutoCloseable {
         open.add(t);
     }
 
+    boolean hasOpen() {
+        return !open.isEmpty();
+    }
+
     void ended(OpenTransaction t) {
         open.remove(t);
     }

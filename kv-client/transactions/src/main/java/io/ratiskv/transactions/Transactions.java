@@ -1,5 +1,10 @@
 package io.ratiskv.transactions;
 
+import java.util.function.Supplier;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.ForkJoinWorkerThread;
+import java.util.concurrent.ForkJoinPool;
+import io.ratiskv.transactions.jdbc.Branch;
 import io.ratiskv.client.InvalidArgumentException;
 import io.ratiskv.client.KvClient;
 import io.ratiskv.client.KvException;
@@ -22,10 +27,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>{@code
  * Transactions tx = Transactions.of(db, "shop");
- * DataSource orders = tx.database("orders", pool);
+ * DataSource orders = JtaTransactions.of(tx).database("orders", pool);
  *
  * tx.run(t -> {
- *     insertOrder(orders, order);                  // plain JDBC, or @Transactional on this DataSource
+ *     insertOrder(orders, order);                  // JDBC, or a framework that supports JTA
  *     t.vote(stock.take(order, t.header()));       // another service, with its own database
  *     t.put("orders/last", order.id());
  * });
@@ -51,6 +56,8 @@ public final class Transactions implements AutoCloseable {
     /** Default name of the inbox table. */
     static final String INBOX = "inbox";
 
+    private static final String NOT_SUPPORTED = "0A000";
+
     private static final Pattern TABLE_NAME = Pattern.compile("([A-Za-z_]\\w{0,62}\\.)?[A-Za-z_]\\w{0,62}");
 
     private final KvClient store;
@@ -66,6 +73,11 @@ public final class Transactions implements AutoCloseable {
 
     @SuppressWarnings("ThreadLocalUsage") // Each instance tracks its own transactions.
     private final ThreadLocal<@Nullable OpenTransaction> current = new ThreadLocal<>();
+
+    /** Set if the databases take part through JTA. */
+    private volatile Demarcation.@Nullable Blocks blocks;
+
+    private final AtomicBoolean hasWarnedOfOtherThread = new AtomicBoolean();
 
     /**
      * The intervals and timeouts, which tests shorten.
@@ -154,6 +166,50 @@ public final class Transactions implements AutoCloseable {
      *     of the service
      */
     public DataSource database(String name, DataSource pool, String inboxTable) {
+        if (blocks != null) {
+            throw new IllegalStateException("these transactions have a JTA manager, so register the database there");
+        }
+        RecoveryWorker recoveryWorker = register(name, pool, inboxTable, false);
+        return new BranchDataSource(pool, () -> {
+            OpenTransaction t = current.get();
+            if (t == null) {
+                warnOfOtherThread();
+                return null;
+            }
+            return t.participant(
+                    recoveryWorker,
+                    branch -> new Branch(recoveryWorker.database(), branch, t.context().deadlineMillis(), t));
+        });
+    }
+
+    synchronized Demarcation.Blocks blocks(Supplier<Demarcation.Blocks> manager) {
+        Demarcation.Blocks known = blocks;
+        if (known == null) {
+            if (!recoveryWorkers.isEmpty()) {
+                throw new IllegalStateException("databases " + recoveryWorkers.keySet() + " are registered with"
+                        + " Transactions.database; register all of them with the JTA manager instead");
+            }
+            known = manager.get();
+            blocks = known;
+        }
+        return known;
+    }
+
+    /** The common pool runs parallel streams, whose callers rarely expect another thread. */
+    void warnOfOtherThread() {
+        if (Thread.currentThread() instanceof ForkJoinWorkerThread worker
+                && worker.getPool().equals(ForkJoinPool.commonPool())
+                && maintenance.hasOpen()
+                && hasWarnedOfOtherThread.compareAndSet(false, true)) {
+            LOG.log(
+                    System.Logger.Level.WARNING,
+                    "a parallel stream or an asynchronous task uses a database while another thread is in a global"
+                            + " transaction. Its work does not take part in that transaction, and commits on its own",
+                    new Exception("called from here; this is logged once"));
+        }
+    }
+
+    RecoveryWorker register(String name, DataSource pool, String inboxTable, boolean isForJta) {
         BranchName.checkName("database", name);
         if (!TABLE_NAME.matcher(inboxTable).matches()) {
             throw new InvalidArgumentException(
@@ -167,6 +223,12 @@ public final class Transactions implements AutoCloseable {
             throw new InvalidArgumentException("database", "'" + name + "' is already registered");
         }
         try {
+            if (isForJta && database.isRouted()) {
+                throw new NotPreparableException(
+                        "database '" + name + "' cannot take part: its DataSource routes between others. Register each"
+                                + " target under a name of its own, and route between the registered ones",
+                        null);
+            }
             if (!recoveryWorker.openIfUsed()) {
                 LOG.log(
                         System.Logger.Level.DEBUG,
@@ -176,14 +238,15 @@ public final class Transactions implements AutoCloseable {
             // A service can start while the database or the store is unavailable; its first transaction retries.
             LOG.log(System.Logger.Level.WARNING, "database '" + name + "' cannot be verified yet: " + e.getMessage());
         } catch (RuntimeException e) {
-            recoveryWorkers.remove(name);
-            throw e;
+            boolean lacksSetting = e.getCause() instanceof SQLException cause && NOT_SUPPORTED.equals(cause.getSQLState());
+            if (!isForJta || !lacksSetting) {
+                recoveryWorkers.remove(name);
+                throw e;
+            }
+            LOG.log(System.Logger.Level.WARNING, "only local transactions will work, because " + e.getMessage());
         }
         recoveryWorker.start();
-        return new BranchDataSource(pool, () -> {
-            OpenTransaction t = current.get();
-            return t == null ? null : t.branch(recoveryWorker);
-        });
+        return recoveryWorker;
     }
 
     /** Like {@link #call(TransactionWork)}, for a block that returns no result. */
@@ -226,17 +289,46 @@ public final class Transactions implements AutoCloseable {
             throw new InvalidArgumentException(
                     "timeout", "must be above 0 and at most " + TIMEOUT_MAX + ", is " + timeout);
         }
-        OpenTransaction outer = current.get();
+        OpenTransaction outer = running();
         if (outer != null) {
             return nested(outer, work);
         }
+        checkNoLocalTransaction();
+        OpenTransaction t = open(timeout);
+        return commit(t, enter(t), work);
+    }
+
+    private void checkNoLocalTransaction() {
+        Demarcation.Blocks jta = blocks;
+        if (jta != null) {
+            jta.checkNone();
+        }
         SpringTransactions.checkNone();
         BranchDataSource.checkNoLocalTransaction();
-        long begun = System.nanoTime();
+    }
+
+    private Demarcation enter(OpenTransaction t) {
+        Demarcation.Blocks jta = blocks;
+        return jta == null ? Demarcation.NONE : jta.enter(t);
+    }
+
+    /** Starts a transaction, which {@link #commit} or {@link #rollBack} must end. */
+    OpenTransaction open(Duration timeout) {
         OpenTransaction t = new OpenTransaction(begin(timeout), new StoreWork(store), names::next);
+        maintenance.begun(t);
+        return t;
+    }
+
+    void associate(@Nullable OpenTransaction t) {
+        current.set(t);
+    }
+
+    /** Runs the last work of a transaction, and commits. */
+    <T extends @Nullable Object, E extends Exception> T commit(
+            OpenTransaction t, Demarcation demarcation, TransactionWork<T, E> work) throws E {
         TransactionOutcome[] outcome = {TransactionOutcome.ROLLED_BACK};
         try {
-            return within(t, work, ending -> {
+            return within(t, demarcation, work, ending -> {
                 outcome[0] = TransactionOutcome.UNDECIDED;
                 try {
                     coordinator.commit(ending);
@@ -247,9 +339,25 @@ public final class Transactions implements AutoCloseable {
                 }
             });
         } finally {
-            metrics.ended(outcome[0], Duration.ofNanos(System.nanoTime() - begun));
-            t.callbacks().run(outcome[0]);
+            ended(t, demarcation, outcome[0]);
         }
+    }
+
+    void rollBack(OpenTransaction t, Demarcation demarcation) {
+        demarcation.leave();
+        t.calls().seal();
+        maintenance.ended(t);
+        try {
+            coordinator.abort(t, "it was rolled back");
+        } finally {
+            ended(t, demarcation, TransactionOutcome.ROLLED_BACK);
+        }
+    }
+
+    private void ended(OpenTransaction t, Demarcation demarcation, TransactionOutcome outcome) {
+        metrics.ended(outcome, Duration.ofNanos(System.nanoTime() - t.begunNanos()));
+        demarcation.ended(outcome);
+        t.callbacks().run(outcome);
     }
 
     private static TransactionOutcome outcomeOf(TransactionException failure) {
@@ -311,25 +419,28 @@ public final class Transactions implements AutoCloseable {
                     "the transaction's deadline is in " + Duration.ofMillis(left) + ", but the maximum timeout is "
                             + TIMEOUT_MAX + ": the header is forged, or the clocks differ");
         }
-        if (current.get() != null) {
+        if (running() != null) {
             throw new IllegalStateException("this thread is already in a transaction");
         }
-        SpringTransactions.checkNone();
-        BranchDataSource.checkNoLocalTransaction();
+        checkNoLocalTransaction();
         String[] vote = new String[1];
         OpenTransaction t = new OpenTransaction(context, null, names::next);
+        maintenance.begun(t);
+        Demarcation demarcation = enter(t);
         try {
-            T result = within(t, work, ending -> vote[0] = prepare(ending));
+            T result = within(t, demarcation, work, ending -> vote[0] = prepare(ending, demarcation));
             return new Joined<>(result, vote[0]);
         } catch (Throwable e) {
             // Without a vote, nothing of this block can commit.
+            demarcation.ended(TransactionOutcome.ROLLED_BACK);
             t.callbacks().run(TransactionOutcome.ROLLED_BACK);
             throw e;
         }
     }
 
-    private String prepare(OpenTransaction t) {
+    private String prepare(OpenTransaction t, Demarcation demarcation) {
         List<BranchName> branches = coordinator.prepare(t);
+        demarcation.voted(!branches.isEmpty());
         if (t.callbacks().seal()) {
             outcomes.await(t.context(), t.callbacks(), branches);
         }
@@ -341,12 +452,13 @@ public final class Transactions implements AutoCloseable {
     }
 
     private <T extends @Nullable Object, E extends Exception> T within(
-            OpenTransaction t, TransactionWork<T, E> work, End end) throws E {
+            OpenTransaction t, Demarcation demarcation, TransactionWork<T, E> work, End end) throws E {
         boolean ended = false;
-        maintenance.begun(t);
         current.set(t);
         try {
             T result = work.call(t);
+            demarcation.beforeCompletion();
+            demarcation.leave();
             current.remove();
             t.calls().seal();
             end.end(t);
@@ -361,6 +473,7 @@ public final class Transactions implements AutoCloseable {
             }
             throw e;
         } finally {
+            demarcation.leave();
             current.remove();
             t.calls().seal();
             maintenance.ended(t);
@@ -383,7 +496,15 @@ public final class Transactions implements AutoCloseable {
 
     /** Returns the transaction that is running on the calling thread, if any. */
     public Optional<GlobalTransaction> current() {
-        return Optional.ofNullable(current.get());
+        return Optional.ofNullable(running());
+    }
+
+    private @Nullable OpenTransaction running() {
+        Demarcation.Blocks jta = blocks;
+        if (jta != null) {
+            jta.forgetEnded();
+        }
+        return current.get();
     }
 
     /**

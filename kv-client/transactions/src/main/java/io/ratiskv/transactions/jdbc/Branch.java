@@ -18,15 +18,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Used by one thread at a time, except for {@link #expire}.
  */
-public final class Branch {
+public final class Branch implements Participant {
     private static final String ACTIVE_TRANSACTION = "25001";
     private static final String QUERY_CANCELED = "57014";
-
-    /** Supplies the name under which a branch is prepared; always the same one. */
-    @FunctionalInterface
-    public interface Name {
-        String get() throws SQLException;
-    }
 
     /** How many statements of a branch have taken effect and have not been rolled back. */
     public record Activity(long writes, long queries) {
@@ -93,6 +87,7 @@ public final class Branch {
      * therefore gets a session of its own, on which it can only read. The exception is {@link IndependentWork}, whose
      * explicit commit takes effect immediately.
      */
+    @Override
     public Connection connect() throws SQLException {
         checkTime();
         if (parent == null && IndependentWork.isGenerator()) {
@@ -185,7 +180,7 @@ public final class Branch {
             return true;
         }
         isolation = wantedIsolation;
-        session().sql().begin(isolation);
+        session().sql().begin(isolation, false);
         return false;
     }
 
@@ -299,13 +294,13 @@ public final class Branch {
         }
     }
 
-    /** Fails the whole transaction, even if the application catches the exception that this returns. */
-    SQLException refuse(String reason) {
+    @Override
+    public SQLException refuse(String reason) {
         recordRefusal(reason);
         return new SQLException(reason, ACTIVE_TRANSACTION);
     }
 
-    /** What the application must change before the transaction can commit, as far as that is known; null if nothing. */
+    @Override
     public @Nullable String refusal() {
         return refusal;
     }
@@ -318,7 +313,7 @@ public final class Branch {
         }
     }
 
-    /** The transaction has timed out: stops its statements and releases its locks, unless it is sealed. Never waits. */
+    @Override
     public void expire() {
         expired = true;
         BranchSession current = session;
@@ -343,11 +338,7 @@ public final class Branch {
         return new SQLTimeoutException("the transaction has timed out", QUERY_CANCELED);
     }
 
-    /**
-     * Closes the connections that the block has left open.
-     *
-     * @return what the application must change before the transaction can commit; null if nothing
-     */
+    @Override
     public @Nullable String closeConnections() throws SQLException {
         for (Branch own : separate) {
             own.closeConnections();
@@ -364,12 +355,7 @@ public final class Branch {
         return refusal;
     }
 
-    /**
-     * Ends the work, after {@link #closeConnections}. A branch that has only read is committed immediately, which
-     * validates its reads at isolation level SERIALIZABLE.
-     *
-     * @return whether {@link #prepare} or {@link #commit} must follow
-     */
+    @Override
     public boolean seal() throws SQLException {
         if (work == Work.NONE) {
             return false;
@@ -385,36 +371,24 @@ public final class Branch {
         return true;
     }
 
-    /**
-     * Prepares the work, with the branch's row in the inbox table.
-     *
-     * @param timeLeft until the transaction's deadline
-     * @throws UnpreparableException if the work can never be prepared, and is rolled back
-     * @throws SQLException otherwise; unless it {@linkplain Database#isRejection is a rejection}, the branch may be
-     *     prepared nevertheless
-     */
+    @Override
     public void prepare(Duration timeLeft) throws SQLException {
         session().sql().handOver();
         database.dialect(sealed()).prepare(sealed(), name.get(), timeLeft);
     }
 
-    /**
-     * Commits the work in one phase, with the branch's row in the inbox table.
-     *
-     * @throws SQLException unless it {@linkplain Database#isRejection is a rejection}, {@link Database#resolve} finds
-     *     out whether the commit has happened
-     */
+    @Override
     public void commit(Duration timeLeft) throws SQLException {
         session().sql().handOver();
         database.dialect(sealed()).commit(sealed(), name.get(), timeLeft);
     }
 
-    /** The session that holds the work; after {@link #seal}. */
+    @Override
     public Connection sealed() {
         return session().connection();
     }
 
-    /** Returns the sessions to the pool, and rolls back what is neither committed nor prepared. Idempotent. */
+    @Override
     public void release() {
         separate.forEach(Branch::release);
         // A connection that the application still holds must not reach the session's next user.

@@ -405,7 +405,7 @@ final class BranchConnection implements InvocationHandler, JdbcProxy.Owner {
     }
 
     private boolean isWrapperFor(Object self, Class<?> type) throws SQLException {
-        if (type == BranchConnection.class) { // BranchDataSource.takesPart asks through the wrappers of frameworks.
+        if (type == Participant.class) { // BranchDataSource.takesPart asks through the wrappers of frameworks.
             return !branch.isIndependent();
         }
         return type.isInstance(self)

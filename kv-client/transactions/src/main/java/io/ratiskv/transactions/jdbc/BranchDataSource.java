@@ -13,12 +13,26 @@ public final class BranchDataSource implements DataSource {
     private final DataSource pool;
     private final Current current;
 
-    /** Finds the database's branch of the thread's transaction. */
+    /** The database's part of a transaction, as the application's connections see it. */
+    public interface Source {
+        /** Returns a connection whose work is part of the transaction. */
+        Connection connect() throws SQLException;
+
+        /** Fails the whole transaction, even if the application catches the exception that this returns. */
+        SQLException refuse(String reason);
+
+        /** False for an ordinary transaction in this database alone. */
+        default boolean isGlobal() {
+            return true;
+        }
+    }
+
+    /** Finds the database's part of the thread's transaction. */
     @FunctionalInterface
     public interface Current {
         /** Null if there is no transaction. */
         @Nullable
-        Branch branch() throws SQLException;
+        Source source() throws SQLException;
     }
 
     public BranchDataSource(DataSource pool, Current current) {
@@ -43,20 +57,20 @@ public final class BranchDataSource implements DataSource {
 
     /** Whether a commit on this connection takes effect only with a transaction across databases. */
     public static boolean takesPart(Connection connection) throws SQLException {
-        return connection.isWrapperFor(BranchConnection.class);
+        return connection.isWrapperFor(Participant.class);
     }
 
     @Override
     public Connection getConnection() throws SQLException {
-        Branch branch = current.branch();
-        return branch == null ? OutsideConnection.wrap(pool.getConnection(), current) : branch.connect();
+        Source source = current.source();
+        return source == null ? OutsideConnection.wrap(pool.getConnection(), current) : source.connect();
     }
 
     @Override
     public Connection getConnection(String username, String password) throws SQLException {
-        if (current.branch() != null) {
+        if (current.source() != null) {
             throw new SQLFeatureNotSupportedException(
-                    "inside a distributed transaction, connections can be opened only as the pool's user");
+                    "inside a transaction, connections can be opened only as the pool's user");
         }
         return OutsideConnection.wrap(pool.getConnection(username, password), current);
     }

@@ -55,7 +55,7 @@ final class BranchSession {
     }
 
     /** @param name null for a session that is never prepared */
-    static BranchSession borrow(Database database, Branch.@Nullable Name name) throws SQLException {
+    static BranchSession borrow(Database database, Participant.@Nullable Name name) throws SQLException {
         Connection connection = database.pool().getConnection();
         try {
             return new BranchSession(connection, database.dialect(connection).share(connection, name));

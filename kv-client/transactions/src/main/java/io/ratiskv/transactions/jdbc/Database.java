@@ -63,6 +63,11 @@ public final class Database {
         return new Sessions(name, target, timeout);
     }
 
+    /** Whether the pool chooses between several others. */
+    public boolean isRouted() throws SQLException {
+        return routes().isPresent();
+    }
+
     Optional<Routes> routes() throws SQLException {
         if (!areRoutesKnown) {
             routes = Routes.of(this).orElse(null);
@@ -148,7 +153,7 @@ public final class Database {
         return known != null && known.isLockTimeout(e);
     }
 
-    /** Whether this failure of {@link Branch#prepare} or {@link Branch#commit} proves that the branch is rolled back. */
+    /** Whether this failure of {@link Participant#prepare} or {@link Participant#commit} proves that the branch is rolled back. */
     public boolean isRejection(SQLException e) {
         Dialect known = dialect;
         return e instanceof WrongServerException

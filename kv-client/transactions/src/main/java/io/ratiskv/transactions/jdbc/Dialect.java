@@ -27,7 +27,7 @@ interface Dialect {
     String OF_TRANSACTIONS = "id LIKE 'kv:%'";
 
     /** @param name null for a session that is never prepared */
-    SharedSession share(Connection session, Branch.@Nullable Name name) throws SQLException;
+    SharedSession share(Connection session, Participant.@Nullable Name name) throws SQLException;
 
     Optional<Identity> identify(Connection session, boolean creates) throws SQLException;
 

@@ -66,7 +66,7 @@ final class MysqlDialect implements Dialect {
     }
 
     @Override
-    public SharedSession share(Connection session, Branch.@Nullable Name name) throws SQLException {
+    public SharedSession share(Connection session, Participant.@Nullable Name name) throws SQLException {
         return new MysqlSession(
                 database.name(),
                 session,

@@ -73,6 +73,9 @@ final class MysqlSession implements SharedSession {
     private @Nullable Map<String, String> controlCounts;
 
     private boolean isReadOnly;
+    /** The session's next transaction would be read-only. */
+    private boolean isReadOnlyPending;
+
     private boolean hasReachedReplica;
     private boolean hasChangedRole;
 
@@ -118,13 +121,19 @@ final class MysqlSession implements SharedSession {
     }
 
     @Override
-    public void begin(int isolation) throws SQLException {
+    public void begin(int isolation, boolean readOnly) throws SQLException {
         rollBack();
         setIsolation(isolation);
+        if (readOnly) {
+            // This applies to the next transaction only, so none may be open.
+            connection.rollback();
+            update("SET TRANSACTION READ ONLY");
+            isReadOnlyPending = true;
+        }
         try {
             update("XA START " + xid);
         } catch (SQLException e) {
-            if (e.getErrorCode() != MysqlErrors.XA_OUTSIDE) {
+            if (e.getErrorCode() != MysqlErrors.XA_OUTSIDE || readOnly) {
                 throw e;
             }
             // The driver or the pool has begun a transaction for a query of its own.
@@ -132,6 +141,7 @@ final class MysqlSession implements SharedSession {
             update("XA START " + xid);
         }
         isActive = true;
+        isReadOnlyPending = false;
     }
 
     /** For the whole session: preparing a transaction does not reliably end a level that was set for it alone. */
@@ -401,6 +411,11 @@ final class MysqlSession implements SharedSession {
         return mayHaveWritten(ofLocal);
     }
 
+    @Override
+    public boolean reportsWrites() {
+        return false;
+    }
+
     /** At level SERIALIZABLE, reads take locks. */
     @Override
     public boolean needsDecision() throws SQLException {
@@ -517,6 +532,9 @@ final class MysqlSession implements SharedSession {
             // After a failover, a new connection may reach the new primary.
             throw new WrongServerException(
                     "a connection for database '" + database + "' reaches a read-only server", null);
+        }
+        if (isReadOnlyPending) {
+            throw new SQLException("the session is left with the mode of a transaction that did not begin");
         }
         rollBack();
         settings.apply(Map.of());

@@ -81,9 +81,9 @@ final class OutsideConnection implements InvocationHandler, JdbcProxy.Owner {
     }
 
     private void checkOutside() throws SQLException {
-        Branch branch = current.branch();
-        if (branch != null) {
-            throw branch.refuse("a connection that was opened before the transaction began was used inside it, where"
+        BranchDataSource.Source source = current.source();
+        if (source != null && source.isGlobal()) {
+            throw source.refuse("a connection that was opened before the transaction began was used inside it, where"
                     + " its work would commit on its own: get the connection inside the block");
         }
     }

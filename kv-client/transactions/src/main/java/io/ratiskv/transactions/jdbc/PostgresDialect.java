@@ -52,7 +52,7 @@ final class PostgresDialect implements Dialect {
     }
 
     @Override
-    public SharedSession share(Connection session, Branch.@Nullable Name branch) {
+    public SharedSession share(Connection session, Participant.@Nullable Name branch) {
         return new PostgresSession(session);
     }
 

@@ -45,11 +45,14 @@ final class PostgresSession implements SharedSession {
     }
 
     @Override
-    public void begin(int isolation) throws SQLException {
+    public void begin(int isolation, boolean readOnly) throws SQLException {
         if (isolation != Connection.TRANSACTION_NONE) {
             // The driver may have begun a transaction for a query of its own.
             rollBack();
             execute("SET TRANSACTION ISOLATION LEVEL " + SharedSession.isolationName(isolation));
+        }
+        if (readOnly) {
+            execute("SET TRANSACTION READ ONLY");
         }
     }
 
@@ -139,6 +142,11 @@ final class PostgresSession implements SharedSession {
             row.next();
             return row.getLong(1);
         }
+    }
+
+    @Override
+    public boolean reportsWrites() {
+        return true;
     }
 
     @Override

@@ -50,8 +50,9 @@ interface SharedSession {
      * Called before the first work of the server's transaction.
      *
      * @param isolation {@link Connection#TRANSACTION_NONE} for the pool's level
+     * @param readOnly whether the server rejects all writes
      */
-    void begin(int isolation) throws SQLException;
+    void begin(int isolation, boolean readOnly) throws SQLException;
 
     /** @param readOnly requires the savepoint, and ends with it */
     void beginLocal(boolean setsSavepoint, boolean readOnly) throws SQLException;
@@ -109,6 +110,9 @@ interface SharedSession {
 
     /** Whether the local transaction has written or locked rows since its savepoint. May roll back to it. */
     boolean hasWrittenSinceSavepoint() throws SQLException;
+
+    /** Whether {@link #needsDecision} is the server's answer, instead of one that is inferred from the statements. */
+    boolean reportsWrites();
 
     /** Whether the transaction has written, or holds a lock that must last until the decision. */
     boolean needsDecision() throws SQLException;

@@ -1,6 +1,6 @@
 /**
- * Implements one database's part of a transaction (a branch): a single session whose local commits are deferred, and
- * which is prepared at the end. Start with {@link io.ratiskv.transactions.jdbc.Branch}. {@code Dialect} and
+ * Implements one database's part of a transaction (a branch). Start with {@link io.ratiskv.transactions.jdbc.Enlistment}, for
+ * JTA. {@code Branch} is its frozen counterpart for {@code Transactions.database}, which defers local commits. {@code Dialect} and
  * {@code SharedSession} contain what differs between PostgreSQL and MySQL or MariaDB. This package is internal;
  * applications see only a {@code javax.sql.DataSource}.
  *

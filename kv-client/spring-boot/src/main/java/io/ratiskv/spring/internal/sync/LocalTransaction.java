@@ -21,7 +21,7 @@ import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /** A physical transaction of a Spring transaction manager. Only its own thread uses it. */
-final class LocalTransaction {
+final class LocalTransaction implements SendingTransaction {
     private static final String FROM_CALLBACK = "send from the transactional method itself, from a BEFORE_COMMIT"
             + " listener, or in a new transaction (REQUIRES_NEW)";
 
@@ -50,6 +50,15 @@ final class LocalTransaction {
                 "use a bean of type JdbcTransactionManager or JpaTransactionManager");
     }
 
+    static IllegalTransactionStateException ended() {
+        return refusal(
+                "after the commit or rollback has begun, as in an after-commit or JPA entity callback", FROM_CALLBACK);
+    }
+
+    static IllegalTransactionStateException readOnly() {
+        return refusal("in a read-only transaction", "remove readOnly from the method that starts it");
+    }
+
     private static @Nullable ConnectionHolder boundHolder(@Nullable DataSource source) {
         return source != null && TransactionSynchronizationManager.getResource(source) instanceof ConnectionHolder bound
                 ? bound
@@ -73,9 +82,7 @@ final class LocalTransaction {
     /** Checks that a row that is inserted now would commit with this transaction, to the database of the pool. */
     void requireWritable(DataSource pool) {
         if (isEnding || !TransactionSynchronizationManager.isSynchronizationActive()) {
-            throw refusal(
-                    "after the commit or rollback has begun, as in an after-commit or JPA entity callback",
-                    FROM_CALLBACK);
+            throw ended();
         }
         if (dataSource == null || holder == null || !holder.equals(boundHolder(dataSource))) {
             throw unknownManager();
@@ -86,12 +93,12 @@ final class LocalTransaction {
                     "use the transaction manager of the outbox's DataSource, or set ratis-kv.outbox.data-source");
         }
         if (status.isReadOnly()) {
-            throw refusal("in a read-only transaction", "remove readOnly from the method that starts it");
+            throw readOnly();
         }
     }
 
-    /** Returns the transaction's connection, which the caller must not close. */
-    Connection connection() {
+    @Override
+    public Connection connection() {
         return requireNonNull(holder).getConnection();
     }
 
@@ -104,34 +111,33 @@ final class LocalTransaction {
         return inner == null ? source : target(inner);
     }
 
-    /** Writes the pending changes of JPA entities, unless the application has chosen to flush them itself. */
-    void flush() {
-        if (!hasEntities) {
-            return;
+    @Override
+    public void flush() {
+        if (hasEntities) {
+            flushEntities(status::flush);
         }
+    }
+
+    static void flushEntities(Runnable flush) {
         // Hibernate is not reentrant: a flush within a flush or a persist repeats or skips statements.
         if (StackWalker.getInstance()
                 .walk(frames -> frames.anyMatch(frame -> frame.getClassName().startsWith("org.hibernate.event.")))) {
             throw refusal("from a JPA entity callback, where the EntityManager cannot be flushed", FROM_CALLBACK);
         }
         if (!TransactionManagers.flushesManually()) {
-            status.flush();
+            flush.run();
         }
     }
 
-    /**
-     * Returns the time until the transaction's timeout, if it has one.
-     *
-     * @throws org.springframework.transaction.TransactionTimedOutException if it has expired
-     */
-    Optional<Duration> timeLeft() {
+    @Override
+    public Optional<Duration> timeLeft() {
         return Optional.ofNullable(holder)
                 .filter(ConnectionHolder::hasTimeout)
                 .map(bound -> Duration.ofMillis(bound.getTimeToLiveInMillis()));
     }
 
-    /** Registers the first callback only. Inside a global transaction, it runs after the global commit. */
-    void afterCommitOnce(Runnable callback) {
+    @Override
+    public void afterCommitOnce(Runnable callback) {
         if (!hasCallback) {
             hasCallback = true;
             TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {

@@ -1,5 +1,8 @@
 package io.ratiskv.spring.internal.sync;
 
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.List;
+import io.ratiskv.spring.internal.support.EnlistingManager;
 import io.ratiskv.spring.internal.support.TransactionManagers;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -24,6 +27,8 @@ final class LocalTransactions implements BeanPostProcessor, PriorityOrdered {
     @SuppressWarnings("ThreadLocalUsage") // each application context tracks its own managers
     private final ThreadLocal<Deque<LocalTransaction>> stacks = ThreadLocal.withInitial(ArrayDeque::new);
 
+    private final List<EnlistingManager> jtaManagers = new CopyOnWriteArrayList<>();
+
     /** Registered before the other post-processors, which can cause a manager to be created. */
     @Override
     public int getOrder() {
@@ -32,6 +37,9 @@ final class LocalTransactions implements BeanPostProcessor, PriorityOrdered {
 
     @Override
     public Object postProcessBeforeInitialization(Object bean, String name) {
+        if (bean instanceof EnlistingManager jta) {
+            jtaManagers.add(jta);
+        }
         if (bean instanceof AbstractPlatformTransactionManager manager) {
             TransactionManagers.addListener(manager, new Listener(manager));
         }
@@ -39,11 +47,16 @@ final class LocalTransactions implements BeanPostProcessor, PriorityOrdered {
     }
 
     /** Returns the thread's transaction, if a row that is inserted now would commit with it to the given pool. */
-    LocalTransaction requireWritable(DataSource pool) {
+    SendingTransaction requireWritable(DataSource pool) {
         if (!TransactionSynchronizationManager.isActualTransactionActive()) {
             throw LocalTransaction.refusal(
                     "outside a transaction",
                     "call it from a @Transactional method, also inside @KvTransactional, or use KvTemplate");
+        }
+        for (EnlistingManager jta : jtaManagers) {
+            if (jta.hasTransaction()) {
+                return EnlistedTransaction.requireWritable(jta, pool);
+            }
         }
         LocalTransaction transaction = innermost().orElseThrow(LocalTransaction::unknownManager);
         transaction.requireWritable(pool);

@@ -32,7 +32,7 @@ final class TransactionalOutbox implements KvOutbox {
     private static final String TRACE_PARENT = "traceparent";
 
     private final Outbox outbox;
-    private final Supplier<LocalTransaction> current;
+    private final Supplier<SendingTransaction> current;
     private final Runnable wakeRelay;
     private final Supplier<KvJson> json;
     private final Supplier<ObservationRegistry> observations;
@@ -40,7 +40,7 @@ final class TransactionalOutbox implements KvOutbox {
     /** @param current returns the thread's transaction, and throws if it cannot commit a message */
     TransactionalOutbox(
             Outbox outbox,
-            Supplier<LocalTransaction> current,
+            Supplier<SendingTransaction> current,
             Runnable wakeRelay,
             Supplier<KvJson> json,
             Supplier<ObservationRegistry> observations) {
@@ -62,7 +62,7 @@ final class TransactionalOutbox implements KvOutbox {
     }
 
     private void flushAndSend(Supplier<Message> encode) {
-        LocalTransaction transaction = current.get();
+        SendingTransaction transaction = current.get();
         transaction.flush();
         Message message = encode.get();
         Map<String, String> trace = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
@@ -95,7 +95,7 @@ final class TransactionalOutbox implements KvOutbox {
         }
     }
 
-    private void insert(LocalTransaction transaction, Message message) {
+    private void insert(SendingTransaction transaction, Message message) {
         Optional<Duration> timeLeft = transaction.timeLeft();
         try {
             if (timeLeft.isPresent()) {

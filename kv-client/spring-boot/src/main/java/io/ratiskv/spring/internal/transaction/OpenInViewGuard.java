@@ -12,7 +12,8 @@ import org.springframework.core.env.MapPropertySource;
 /**
  * Disables {@code spring.jpa.open-in-view}, which Boot enables by default, if databases take part in global
  * transactions. With it, a request would keep the connection of its first query, and its later work would not be part
- * of any transaction.
+ * of any transaction. With JTA, it also lets Hibernate complete a transaction on another thread, where a called service
+ * learns the decision.
  */
 final class OpenInViewGuard implements ApplicationContextInitializer<ConfigurableApplicationContext> {
     private static final String OPEN_IN_VIEW = "spring.jpa.open-in-view";
@@ -33,8 +34,9 @@ final class OpenInViewGuard implements ApplicationContextInitializer<Configurabl
                     "Remove " + OPEN_IN_VIEW + ", or " + DataSourceEnlister.DATABASES + ".*.",
                     null);
         }
-        environment
-                .getPropertySources()
-                .addLast(new MapPropertySource("ratis-kv.transactions", Map.of(OPEN_IN_VIEW, "false")));
+        Map<String, Object> defaults = environment.getProperty(TransactionConfiguration.JTA, Boolean.class, false)
+                ? Map.of(OPEN_IN_VIEW, "false", "spring.jpa.properties.hibernate.jta.track_by_thread", "false")
+                : Map.of(OPEN_IN_VIEW, "false");
+        environment.getPropertySources().addLast(new MapPropertySource("ratis-kv.transactions", defaults));
     }
 }

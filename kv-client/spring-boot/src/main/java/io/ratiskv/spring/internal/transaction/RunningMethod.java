@@ -29,6 +29,10 @@ final class RunningMethod implements AutoCloseable {
         }
     }
 
+    String name() {
+        return name;
+    }
+
     /** Whether the method's own local transaction has been rolled back. */
     boolean isRolledBack() {
         return isRolledBack;

@@ -1,5 +1,6 @@
 package io.ratiskv.spring.internal.transaction;
 
+import io.ratiskv.spring.internal.support.EnlistingManager;
 import io.ratiskv.spring.internal.support.TransactionManagers;
 import io.ratiskv.transactions.jdbc.BranchDataSource;
 import java.sql.SQLException;
@@ -35,7 +36,7 @@ final class SynchronizationDeferral implements BeanPostProcessor, PriorityOrdere
 
     @Override
     public Object postProcessBeforeInitialization(Object bean, String name) {
-        if (bean instanceof AbstractPlatformTransactionManager manager) {
+        if (bean instanceof AbstractPlatformTransactionManager manager && !(bean instanceof EnlistingManager)) {
             TransactionManagers.addListener(manager, new LocalRollbacks(current));
             if (TransactionManagers.usesJdbc(manager)) {
                 TransactionManagers.addListener(manager, new Listener(manager));

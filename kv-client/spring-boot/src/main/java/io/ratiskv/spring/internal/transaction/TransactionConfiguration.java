@@ -1,5 +1,10 @@
 package io.ratiskv.spring.internal.transaction;
 
+import java.time.temporal.ChronoUnit;
+import org.springframework.boot.convert.DurationStyle;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.transaction.jta.JtaTransactionManager;
+import io.ratiskv.transactions.JtaTransactions;
 import org.apache.ibatis.session.SqlSessionFactory;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.ratiskv.client.InvalidArgumentException;
@@ -49,6 +54,8 @@ import org.springframework.web.reactive.function.client.WebClient;
 @Configuration(proxyBeanMethods = false)
 public class TransactionConfiguration {
     private static final String GROUP = "ratis-kv.transactions.group";
+    static final String JTA = "ratis-kv.transactions.jta";
+
     private static final String JOIN = "ratis-kv.transactions.join";
 
     @Bean
@@ -145,6 +152,37 @@ public class TransactionConfiguration {
         @Bean
         static DataSourceEnlister kvDataSources(Environment environment) {
             return new DataSourceEnlister(environment);
+        }
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass({Transactions.class, JtaTransactionManager.class})
+    @ConditionalOnProperty({GROUP, JTA})
+    static class Jta {
+        @Bean
+        JtaTransactions kvJtaTransactions(Transactions transactions) {
+            return JtaTransactions.of(transactions);
+        }
+
+        /** Spring Data looks the manager up by this name. */
+        @Bean
+        KvJtaTransactionManager transactionManager(Transactions transactions, Environment environment) {
+            KvJtaTransactionManager manager = new KvJtaTransactionManager(transactions);
+            Binder.get(environment)
+                    .bind("spring.transaction.default-timeout", String.class)
+                    .map(text -> DurationStyle.detectAndParse(text, ChronoUnit.SECONDS))
+                    .ifBound(timeout -> manager.setDefaultTimeout(Math.toIntExact(timeout.toSeconds())));
+            return manager;
+        }
+
+        @Bean
+        JtaMethods kvJtaMethods(KvJtaTransactionManager manager) {
+            return new JtaMethods(manager);
+        }
+
+        @Bean
+        static RouterGuard kvRouterGuard(ObjectProvider<Transactions> transactions) {
+            return new RouterGuard(new CurrentGlobalTransaction(transactions));
         }
     }
 

@@ -1,5 +1,7 @@
 package io.ratiskv.spring.internal.transaction;
 
+import java.util.concurrent.Callable;
+import java.util.Optional;
 import org.springframework.util.ClassUtils;
 import org.slf4j.LoggerFactory;
 import org.slf4j.Logger;
@@ -31,10 +33,13 @@ final class TransactionalAdvisor implements PointcutAdvisor, Ordered {
     static final String BEAN_NAME = "kvTransactionalAdvisor";
     static final String LOCAL_ADVISOR = "org.springframework.transaction.config.internalTransactionAdvisor";
 
+    static final String JTA_METHODS = "kvJtaMethods";
+
     private static final Logger LOG = LoggerFactory.getLogger(KvTransactional.class);
 
     private final ConfigurableBeanFactory beans;
     private final Supplier<Transactions> transactions;
+    private final Supplier<Optional<JtaMethods>> jta;
     private final MethodInterceptor interceptor = this::invoke;
     private final Pointcut pointcut = new AnnotatedMethods();
 
@@ -61,6 +66,7 @@ final class TransactionalAdvisor implements PointcutAdvisor, Ordered {
         this.beans = beans;
         // Advisors are created before all ordinary beans.
         this.transactions = SingletonSupplier.of(() -> beans.getBean(Transactions.class));
+        this.jta = SingletonSupplier.of(() -> beans.containsBean(JTA_METHODS) ? Optional.of(beans.getBean(JTA_METHODS, JtaMethods.class)) : Optional.empty());
     }
 
     @Override
@@ -86,21 +92,15 @@ final class TransactionalAdvisor implements PointcutAdvisor, Ordered {
         Class<?> beanClass = AopUtils.getTargetClass(Objects.requireNonNull(call.getThis()));
         TransactionalMethod method =
                 TransactionalMethod.find(call.getMethod(), beanClass).orElseThrow();
-        Duration timeout = method.timeout(beans).orElse(Transactions.TIMEOUT);
+        Optional<Duration> timeout = method.timeout(beans);
         Result[] result = {new Result(null, null)};
-        boolean isOutermost = transactions.get().current().isEmpty();
+        Callable<Result> body = () -> result[0] = proceed(call, method);
         try (RunningMethod running = RunningMethod.enter(ClassUtils.getQualifiedMethodName(call.getMethod(), beanClass))) {
-            transactions.get().run(timeout, t -> {
-                result[0] = proceed(call, method);
-                if (running.isRolledBack()) {
-                    t.rollBack("the local transaction of " + method.name() + " was rolled back");
-                    if (isOutermost) {
-                        throw new Withdrawn();
-                    }
-                }
-            });
-        } catch (Withdrawn asked) {
-            LOG.debug("{} has rolled back its own transaction", method.name(), asked);
+            if (jta.get().isPresent()) {
+                jta.get().get().run(method, beanClass, running, timeout.orElse(Duration.ZERO), body);
+            } else {
+                runBlock(method, running, timeout.orElse(Transactions.TIMEOUT), body);
+            }
         } catch (RuntimeException notCommitted) {
             if (result[0].thrown() != null) {
                 notCommitted.addSuppressed(result[0].thrown());
@@ -112,6 +112,24 @@ final class TransactionalAdvisor implements PointcutAdvisor, Ordered {
             throw thrown;
         }
         return result[0].value();
+    }
+
+    private void runBlock(TransactionalMethod method, RunningMethod running, Duration timeout, Callable<?> body)
+            throws Exception {
+        boolean isOutermost = transactions.get().current().isEmpty();
+        try {
+            transactions.get().run(timeout, t -> {
+                body.call();
+                if (running.isRolledBack()) {
+                    t.rollBack("the local transaction of " + method.name() + " was rolled back");
+                    if (isOutermost) {
+                        throw new Withdrawn();
+                    }
+                }
+            });
+        } catch (Withdrawn asked) {
+            LOG.debug("{} has rolled back its own transaction", method.name(), asked);
+        }
     }
 
     private static Result proceed(MethodInvocation call, TransactionalMethod method) throws Exception {

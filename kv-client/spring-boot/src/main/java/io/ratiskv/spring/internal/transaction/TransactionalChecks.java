@@ -102,6 +102,9 @@ final class TransactionalChecks implements BeanPostProcessor, PriorityOrdered, S
                     "needs global transactions, which are not set up.",
                     "Add the dependency io.ratiskv:kv-transactions, and set ratis-kv.transactions.group.");
         }
+        if (beans.containsBean(TransactionalAdvisor.JTA_METHODS)) {
+            requireJoining(transactional);
+        }
         Duration timeout = transactional.timeout(beans).orElse(Transactions.TIMEOUT);
         if (timeout.isNegative() || timeout.isZero() || timeout.compareTo(Transactions.TIMEOUT_MAX) > 0) {
             throw transactional.refusal("has the timeout " + timeout + ".", "Set a timeout above 0 and up to 10m.");
@@ -113,6 +116,22 @@ final class TransactionalChecks implements BeanPostProcessor, PriorityOrdered, S
                     "must start before @Transactional, which has the highest precedence.",
                     "Give @EnableTransactionManagement a greater order.");
         }
+    }
+
+    private static void requireJoining(TransactionalMethod transactional) {
+        Stream.of(LOCAL_ANNOTATION, "jakarta.transaction.Transactional")
+                .map(name -> annotation(transactional.method(), name))
+                .filter(MergedAnnotation::isPresent)
+                .flatMap(local -> local.getValue("propagation").or(() -> local.getValue("value")).stream())
+                .map(Object::toString)
+                .filter(propagation -> !List.of("REQUIRED", "SUPPORTS", "MANDATORY").contains(propagation))
+                .findFirst()
+                .ifPresent(propagation -> {
+                    throw transactional.refusal(
+                            "has @Transactional with " + propagation + ", which would leave the global transaction.",
+                            "Remove it. For an independent global transaction, call the method from one with"
+                                    + " NOT_SUPPORTED.");
+                });
     }
 
     private boolean hasTransactions() {

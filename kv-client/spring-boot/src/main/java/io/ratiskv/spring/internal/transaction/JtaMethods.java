@@ -1,0 +1,70 @@
+package io.ratiskv.spring.internal.transaction;
+
+import io.ratiskv.transactions.TransactionException;
+import java.time.Duration;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import org.springframework.transaction.TransactionStatus;
+import org.springframework.transaction.annotation.AnnotationTransactionAttributeSource;
+import org.springframework.transaction.interceptor.TransactionAttribute;
+import org.springframework.transaction.interceptor.TransactionAttributeSource;
+
+/** Runs a {@code @KvTransactional} method as a transaction of Spring, which a {@code @Transactional} on it then joins. */
+final class JtaMethods {
+    private final KvJtaTransactionManager manager;
+    private final TransactionAttributeSource annotations = new AnnotationTransactionAttributeSource(false);
+
+    JtaMethods(KvJtaTransactionManager manager) {
+        this.manager = manager;
+    }
+
+    /**
+     * @param timeout zero unless {@code @KvTransactional} has one
+     * @throws TransactionException as {@code Transactions.run} does
+     */
+    void run(TransactionalMethod method, Class<?> beanClass, RunningMethod running, Duration timeout, Callable<?> body)
+            throws Exception {
+        KvJtaTransactionManager.Global definition = new KvJtaTransactionManager.Global(timeout);
+        definition.setName(running.name());
+        TransactionAttribute local = annotations.getTransactionAttribute(method.method(), beanClass);
+        if (local != null) {
+            definition.setIsolationLevel(local.getIsolationLevel());
+            definition.setReadOnly(local.isReadOnly());
+            definition.setTimeout(local.getTimeout());
+        }
+        TransactionStatus status;
+        try {
+            status = manager.getTransaction(definition);
+        } catch (org.springframework.transaction.TransactionException e) {
+            throw unwrapped(e);
+        }
+        try {
+            body.call();
+        } catch (Exception | Error failure) {
+            rollBackAfter(failure, status);
+            throw failure;
+        }
+        if (running.isRolledBack()) {
+            status.setRollbackOnly();
+        }
+        try {
+            manager.commit(status);
+        } catch (org.springframework.transaction.TransactionException e) {
+            throw unwrapped(e);
+        }
+    }
+
+    private void rollBackAfter(Throwable failure, TransactionStatus status) {
+        try {
+            manager.rollback(status);
+        } catch (RuntimeException e) {
+            failure.addSuppressed(e);
+        }
+    }
+
+    /** Spring wraps the exception of JTA, which wraps the one that states the outcome. */
+    private static RuntimeException unwrapped(RuntimeException e) {
+        @Nullable Throwable ofJta = e.getCause();
+        return ofJta != null && ofJta.getCause() instanceof TransactionException outcome ? outcome : e;
+    }
+}

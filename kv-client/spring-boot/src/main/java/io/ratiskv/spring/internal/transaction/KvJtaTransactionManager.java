@@ -1,0 +1,183 @@
+package io.ratiskv.spring.internal.transaction;
+
+import io.ratiskv.spring.internal.support.EnlistingManager;
+import io.ratiskv.transactions.GlobalTransaction;
+import io.ratiskv.transactions.JtaTransactions;
+import io.ratiskv.transactions.NotPreparableException;
+import io.ratiskv.transactions.Transactions;
+import io.ratiskv.transactions.jdbc.BranchDataSource;
+import jakarta.transaction.NotSupportedException;
+import jakarta.transaction.Status;
+import jakarta.transaction.SystemException;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import javax.sql.DataSource;
+import org.springframework.transaction.CannotCreateTransactionException;
+import org.springframework.transaction.IllegalTransactionStateException;
+import org.springframework.transaction.InvalidIsolationLevelException;
+import org.springframework.transaction.NestedTransactionNotSupportedException;
+import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.jta.JtaTransactionManager;
+import org.springframework.transaction.jta.JtaTransactionObject;
+import org.springframework.transaction.support.DefaultTransactionDefinition;
+import org.springframework.transaction.support.DefaultTransactionStatus;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.transaction.support.TransactionSynchronizationUtils;
+
+/**
+ * Spring's manager for {@link JtaTransactions}. The stock class passes neither the isolation level nor the read-only mode
+ * to {@code begin}, nor whether a transaction is global.
+ *
+ * <p>A <em>guest</em> is the outermost Spring scope inside a transaction that Spring has not begun, such as a
+ * {@code @Transactional} method in a called service. Its persistence context ends with it, and its callbacks wait for the
+ * decision.
+ */
+final class KvJtaTransactionManager extends JtaTransactionManager implements EnlistingManager {
+    private static final long serialVersionUID = 1;
+
+    private final transient Transactions transactions;
+    private final transient JtaTransactions jta;
+
+    /** Asks for a global transaction. Any other definition begins a local one. */
+    static final class Global extends DefaultTransactionDefinition {
+        private static final long serialVersionUID = 1;
+
+        private final Duration duration;
+
+        /** @param duration the timeout; zero for that of the definition */
+        Global(Duration duration) {
+            this.duration = duration;
+        }
+    }
+
+    KvJtaTransactionManager(Transactions transactions) {
+        this.transactions = transactions;
+        this.jta = JtaTransactions.of(transactions);
+        setUserTransaction(jta);
+        setTransactionManager(new LocalBeginnings(jta));
+        setTransactionSynchronizationRegistry(jta);
+    }
+
+    @Override
+    public boolean hasTransaction() {
+        return jta.getStatus() != Status.STATUS_NO_TRANSACTION;
+    }
+
+    @Override
+    public boolean enlists(DataSource source) {
+        try {
+            return source.isWrapperFor(BranchDataSource.class);
+        } catch (SQLException e) {
+            throw new IllegalStateException("cannot determine what a DataSource wraps: " + source, e);
+        }
+    }
+
+    @Override
+    protected void doJtaBegin(JtaTransactionObject transaction, TransactionDefinition definition)
+            throws NotSupportedException, SystemException {
+        if (hasTransaction()) {
+            throw new NestedTransactionNotSupportedException("JTA has no NESTED transactions: use REQUIRED to join the"
+                    + " running one, or REQUIRES_NEW to commit independently");
+        }
+        Duration timeout = definition instanceof Global global && !global.duration.isZero()
+                ? global.duration
+                : Duration.ofSeconds(Math.max(0, determineTimeout(definition)));
+        jta.begin(new JtaTransactions.Options(
+                definition instanceof Global, isolation(definition), definition.isReadOnly(), timeout));
+    }
+
+    private static int isolation(TransactionDefinition definition) {
+        int level = definition.getIsolationLevel();
+        return level == TransactionDefinition.ISOLATION_DEFAULT ? Connection.TRANSACTION_NONE : level;
+    }
+
+    /** This is the only call in which a manager sees the definition of a scope that joins a transaction. */
+    @Override
+    protected void prepareSynchronization(DefaultTransactionStatus status, TransactionDefinition definition) {
+        if (status.hasTransaction() && !status.isNewTransaction()) {
+            checkJoin(status, definition);
+        }
+        super.prepareSynchronization(status, definition);
+        if (isGuest(status)) {
+            TransactionSynchronizationManager.registerSynchronization(new DeferredSynchronizations(global(), status));
+        }
+    }
+
+    private void checkJoin(DefaultTransactionStatus status, TransactionDefinition definition) {
+        if (definition instanceof Global && transactions.current().isEmpty()) {
+            throw new IllegalStateException("a global transaction cannot start within a @Transactional method, whose work"
+                    + " would commit independently: put @KvTransactional on the outer method");
+        }
+        if (!status.isNewSynchronization() && !TransactionSynchronizationManager.isActualTransactionActive()) {
+            throw new IllegalTransactionStateException("a transaction was begun inside a method with the propagation"
+                    + " SUPPORTS, NOT_SUPPORTED or NEVER, whose connections and callbacks would not take part in it: begin"
+                    + " it with @KvTransactional");
+        }
+        try {
+            if (isolation(definition) != Connection.TRANSACTION_NONE) {
+                jta.requireIsolation(isolation(definition));
+            }
+        } catch (NotPreparableException e) {
+            throw (InvalidIsolationLevelException)
+                    new InvalidIsolationLevelException(definition.getName() + ": " + e.getMessage()).initCause(e);
+        } catch (SQLException e) {
+            throw new CannotCreateTransactionException("Cannot read the isolation level of the transaction", e);
+        }
+    }
+
+    private boolean isGuest(DefaultTransactionStatus status) {
+        return status.hasTransaction()
+                && !status.isNewTransaction()
+                && status.isNewSynchronization()
+                && transactions.current().isPresent();
+    }
+
+    private GlobalTransaction global() {
+        return transactions.current().orElseThrow();
+    }
+
+    /** Spring would run a guest's after-commit callbacks at once, and leave its entities unflushed for the next guest. */
+    @Override
+    protected void prepareForCommit(DefaultTransactionStatus status) {
+        if (!isGuest(status)) {
+            return;
+        }
+        TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+            @Override
+            public void beforeCommit(boolean readOnly) {
+                if (!readOnly && !jta.getRollbackOnly()) {
+                    status.flush();
+                }
+            }
+
+            @Override
+            public void beforeCompletion() {
+                DeferredSynchronizations.of(status).ifPresent(deferred -> deferred.takeOver(() -> true));
+            }
+        });
+    }
+
+    /** What is left of a guest's synchronizations releases its resources, and hands the others to the transaction. */
+    @Override
+    protected void registerAfterCompletionWithExistingTransaction(
+            Object transaction, List<TransactionSynchronization> synchronizations) {
+        if (transactions.current().isEmpty()) {
+            super.registerAfterCompletionWithExistingTransaction(transaction, synchronizations);
+            return;
+        }
+        TransactionSynchronizationUtils.invokeAfterCompletion(
+                synchronizations,
+                jta.getRollbackOnly()
+                        ? TransactionSynchronization.STATUS_ROLLED_BACK
+                        : TransactionSynchronization.STATUS_COMMITTED);
+    }
+
+    @Override
+    protected void doSetRollbackOnly(DefaultTransactionStatus status) {
+        super.doSetRollbackOnly(status);
+        RunningMethod.rolledBack(status.getTransactionName());
+    }
+}

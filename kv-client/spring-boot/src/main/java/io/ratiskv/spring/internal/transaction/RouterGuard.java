@@ -1,0 +1,67 @@
+package io.ratiskv.spring.internal.transaction;
+
+import io.ratiskv.transactions.GlobalTransaction;
+import io.ratiskv.transactions.NotPreparableException;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.Objects;
+import java.util.Optional;
+import javax.sql.DataSource;
+import org.aopalliance.intercept.MethodInterceptor;
+import org.jspecify.annotations.Nullable;
+import org.springframework.aop.framework.ProxyFactory;
+import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.util.ReflectionUtils;
+
+/**
+ * Spring keeps the first connection of a {@code DataSource} until its transaction ends. In a global transaction, a bean that
+ * routes between registered databases would therefore send the statements for a second database to the first.
+ */
+final class RouterGuard implements BeanPostProcessor {
+    private final CurrentGlobalTransaction current;
+
+    RouterGuard(CurrentGlobalTransaction current) {
+        this.current = current;
+    }
+
+    @Override
+    public Object postProcessAfterInitialization(Object bean, String name) {
+        Method route = bean instanceof DataSource
+                ? ReflectionUtils.findMethod(bean.getClass(), "determineTargetDataSource")
+                : null;
+        if (route == null) {
+            return bean;
+        }
+        ReflectionUtils.makeAccessible(route);
+        ProxyFactory proxy = new ProxyFactory(bean);
+        proxy.setProxyTargetClass(!Modifier.isFinal(bean.getClass().getModifiers()));
+        proxy.addAdvice((MethodInterceptor) call -> {
+            Object result = call.proceed();
+            return result instanceof Connection connection && current.get().isPresent()
+                    ? guarded(connection, bean, route, name)
+                    : result;
+        });
+        return proxy.getProxy(bean.getClass().getClassLoader());
+    }
+
+    private Object guarded(Connection connection, Object router, Method route, String name) {
+        @Nullable Object target = ReflectionUtils.invokeMethod(route, router);
+        ProxyFactory proxy = new ProxyFactory(connection);
+        proxy.addAdvice((MethodInterceptor) call -> {
+            Optional<GlobalTransaction> global = current.get();
+            if (global.isPresent()
+                    && Statement.class.isAssignableFrom(call.getMethod().getReturnType())
+                    && !Objects.equals(target, ReflectionUtils.invokeMethod(route, router))) {
+                String reason = "the DataSource '" + name + "' now routes to another database, but Spring keeps its first"
+                        + " connection for the whole transaction: use the DataSource of each database directly";
+                global.get().rollBack(reason);
+                throw new SQLException(reason, "25000", new NotPreparableException(reason, null));
+            }
+            return call.proceed();
+        });
+        return proxy.getProxy(router.getClass().getClassLoader());
+    }
+}

@@ -1,0 +1,156 @@
+package io.ratiskv.transactions.jdbc;
+
+import io.ratiskv.transactions.jdbc.Sessions.Restore;
+import java.lang.System.Logger.Level;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.SQLTransactionRollbackException;
+import java.sql.Statement;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** The database of a JTA transaction that is not global: an ordinary transaction, without the store or an inbox row. */
+public final class LocalEnlistment extends Enlistment {
+    private static final System.Logger LOG = System.getLogger("io.ratiskv.transactions");
+
+    /** The classes of SQL states with which a server rejects a commit. */
+    private static final List<String> REJECTIONS = List.of("22", "23", "25", "40", "P0");
+
+    /** Undoes the changes to the connection, the latest first. */
+    private final Deque<Restore> restores = new ArrayDeque<>();
+
+    private @Nullable Connection connection;
+    private boolean isFinished;
+
+    public LocalEnlistment(Database database, Terms terms) {
+        super(database, terms);
+    }
+
+    public Database database() {
+        return database;
+    }
+
+    @Override
+    public boolean isGlobal() {
+        return false;
+    }
+
+    @Override
+    Connection physical() throws SQLException {
+        if (connection == null) {
+            Connection borrowed = database.pool().getConnection();
+            try {
+                begin(borrowed);
+            } catch (SQLException | RuntimeException e) {
+                restores.clear();
+                Sessions.discard(borrowed);
+                throw e;
+            }
+            connection = borrowed;
+        }
+        return connection;
+    }
+
+    private void begin(Connection borrowed) throws SQLException {
+        if (terms.isReadOnly() && !borrowed.isReadOnly()) {
+            borrowed.setReadOnly(true);
+            restores.push(() -> borrowed.setReadOnly(false));
+        }
+        if (terms.isolation() != Connection.TRANSACTION_NONE) {
+            int before = borrowed.getTransactionIsolation();
+            if (before != terms.isolation()) {
+                borrowed.setTransactionIsolation(terms.isolation());
+                restores.push(() -> borrowed.setTransactionIsolation(before));
+            }
+        }
+        if (borrowed.getAutoCommit()) {
+            borrowed.setAutoCommit(false);
+            restores.push(() -> borrowed.setAutoCommit(true));
+        }
+    }
+
+    @Override
+    public boolean runsAt(int isolation) throws SQLException {
+        return connection == null || isolation == terms.isolation() || isolation == connection.getTransactionIsolation();
+    }
+
+    @Override
+    List<SqlCommand> commands(String sql, Map<Integer, String> parameters) {
+        return List.of();
+    }
+
+    @Override
+    @Nullable
+    Object execute(@Nullable Statement statement, Supplier<List<SqlCommand>> commands, JdbcProxy.Call call)
+            throws Throwable {
+        checkUsable();
+        try (Restore timeout = limit(statement)) {
+            return call.call();
+        } catch (SQLException e) {
+            if (e.getErrorCode() == MysqlErrors.DEADLOCK || e.getErrorCode() == MysqlErrors.RECORD_CHANGED) {
+                // MySQL and MariaDB would run the later statements in a new transaction.
+                terms.markForRollback("database '" + database + "' has rolled back: " + e.getMessage());
+            }
+            throw e;
+        }
+    }
+
+    /**
+     * Commits; {@link #release} must follow.
+     *
+     * @throws SQLTransactionRollbackException if it has not committed; after any other failure, that is unknown
+     */
+    public void commit() throws SQLException {
+        closeHandles();
+        Connection current = connection;
+        if (current == null) {
+            return;
+        }
+        if (mayBeAborted) {
+            // PostgreSQL answers the commit of an aborted transaction with a rollback, and no error.
+            try (Statement statement = current.createStatement()) {
+                statement.execute("SELECT 1");
+            } catch (SQLException e) {
+                throw rolledBack(e);
+            }
+        }
+        try {
+            current.commit();
+        } catch (SQLException e) {
+            throw REJECTIONS.stream().anyMatch(String.valueOf(e.getSQLState())::startsWith) ? rolledBack(e) : e;
+        }
+        isFinished = true;
+    }
+
+    private static SQLException rolledBack(SQLException e) {
+        return new SQLTransactionRollbackException(e.getMessage(), e.getSQLState(), e.getErrorCode(), e);
+    }
+
+    /** Rolls back unless it has committed, and returns the connection as it was borrowed, or not at all. Idempotent. */
+    public void release() {
+        closeHandles();
+        Connection current = connection;
+        connection = null;
+        if (current == null) {
+            return;
+        }
+        try {
+            if (!isFinished) {
+                current.rollback();
+            }
+            for (Restore restore : restores) {
+                restore.close();
+            }
+        } catch (SQLException | RuntimeException e) {
+            // The server rolls back when the session ends.
+            LOG.log(Level.DEBUG, "the connection of a transaction is broken", e);
+            Sessions.discard(current);
+            return;
+        }
+        Sessions.release(current);
+    }
+}
