@@ -4,7 +4,9 @@ import java.util.Collection;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.springframework.transaction.TransactionExecutionListener;
 import org.springframework.transaction.support.AbstractPlatformTransactionManager;
@@ -15,6 +17,8 @@ import org.springframework.util.ReflectionUtils;
 public final class TransactionManagers {
     /** The managers for JDBC, JPA and Hibernate all have this method, but no common type. */
     private static final String DATA_SOURCE = "getDataSource";
+
+    private static final String MANUAL = "MANUAL";
 
     private TransactionManagers() {}
 
@@ -36,16 +40,14 @@ public final class TransactionManagers {
 
     /** Whether this thread has a Hibernate session that a commit does not flush. */
     public static boolean flushesManually() {
-        return TransactionSynchronizationManager.getResourceMap().values().stream()
-                .flatMap(resource -> call(resource, "getEntityManager").stream())
+        return sessions().stream()
                 .flatMap(session -> call(session, "getHibernateFlushMode").stream())
-                .anyMatch(mode -> mode.toString().equals("MANUAL"));
+                .anyMatch(mode -> mode.toString().equals(MANUAL));
     }
 
     /** Whether this thread has a Hibernate session with a cache, and has flushed work that continues after the commit. */
     public static boolean changesSecondLevelCache() {
-        return TransactionSynchronizationManager.getResourceMap().values().stream()
-                .flatMap(resource -> call(resource, "getEntityManager").stream())
+        return sessions().stream()
                 .filter(session -> call(session, "getFactory")
                         .flatMap(factory -> call(factory, "getCache"))
                         .flatMap(cache -> call(cache, "getCacheRegionNames"))
@@ -56,6 +58,35 @@ public final class TransactionManagers {
                         // A version that does not tell may have.
                         .map(Boolean.TRUE::equals)
                         .orElse(true));
+    }
+
+    /** Makes this thread's Hibernate sessions flush only when they are asked to. */
+    public static void stopFlushing() {
+        for (Object session : sessions()) {
+            call(session, "getHibernateFlushMode").ifPresent(mode -> {
+                Method setter = ReflectionUtils.findMethod(session.getClass(), "setHibernateFlushMode", mode.getClass());
+                Object manual = Stream.of(mode.getClass().getEnumConstants())
+                        .filter(each -> each.toString().equals(MANUAL))
+                        .findFirst()
+                        .orElseThrow();
+                ReflectionUtils.invokeMethod(Objects.requireNonNull(setter), session, manual);
+            });
+        }
+    }
+
+    /** Returns an action that empties the second-level caches of this thread's Hibernate sessions, on any thread. */
+    public static Runnable secondLevelCacheEviction() {
+        List<Object> caches = sessions().stream()
+                .flatMap(session -> call(session, "getFactory").stream())
+                .flatMap(factory -> call(factory, "getCache").stream())
+                .toList();
+        return () -> caches.forEach(cache -> call(cache, "evictAllRegions"));
+    }
+
+    private static List<Object> sessions() {
+        return TransactionSynchronizationManager.getResourceMap().values().stream()
+                .flatMap(resource -> call(resource, "getEntityManager").stream())
+                .toList();
     }
 
     private static Optional<Object> call(Object target, String getter) {

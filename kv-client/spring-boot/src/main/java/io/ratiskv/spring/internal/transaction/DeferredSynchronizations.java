@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.transaction.TransactionExecution;
@@ -37,6 +38,9 @@ final class DeferredSynchronizations implements TransactionSynchronization {
             Set.copyOf(TransactionSynchronizationManager.getResourceMap().keySet());
     private List<TransactionSynchronization> deferred = List.of();
 
+    /** Belongs to the end of the local transaction, and is never deferred. */
+    interface Immediate extends TransactionSynchronization {}
+
     DeferredSynchronizations(GlobalTransaction global, TransactionExecution local) {
         this.global = global;
         this.local = local;
@@ -59,7 +63,8 @@ final class DeferredSynchronizations implements TransactionSynchronization {
         if (others.stream().allMatch(DeferredSynchronizations::isDataAccess) || !takesPart.getAsBoolean()) {
             return;
         }
-        deferred = others.stream().filter(each -> !isDataAccess(each)).toList();
+        deferred = Stream.concat(deferred.stream(), others.stream().filter(each -> !isDataAccess(each)))
+                .toList();
         TransactionSynchronizationManager.clearSynchronization();
         TransactionSynchronizationManager.initSynchronization();
         others.stream()
@@ -70,7 +75,8 @@ final class DeferredSynchronizations implements TransactionSynchronization {
     }
 
     private static boolean isDataAccess(TransactionSynchronization synchronization) {
-        return DATA_ACCESS_PACKAGES.stream().anyMatch(synchronization.getClass().getName()::startsWith);
+        return synchronization instanceof Immediate
+                || DATA_ACCESS_PACKAGES.stream().anyMatch(synchronization.getClass().getName()::startsWith);
     }
 
     @Override

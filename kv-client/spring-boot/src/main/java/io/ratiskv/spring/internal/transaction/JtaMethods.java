@@ -3,19 +3,25 @@ package io.ratiskv.spring.internal.transaction;
 import io.ratiskv.transactions.TransactionException;
 import java.time.Duration;
 import java.util.concurrent.Callable;
-import org.jspecify.annotations.Nullable;
+import org.springframework.context.EmbeddedValueResolverAware;
 import org.springframework.transaction.TransactionStatus;
 import org.springframework.transaction.annotation.AnnotationTransactionAttributeSource;
 import org.springframework.transaction.interceptor.TransactionAttribute;
-import org.springframework.transaction.interceptor.TransactionAttributeSource;
+import org.springframework.util.StringValueResolver;
 
 /** Runs a {@code @KvTransactional} method as a transaction of Spring, which a {@code @Transactional} on it then joins. */
-final class JtaMethods {
+final class JtaMethods implements EmbeddedValueResolverAware {
     private final KvJtaTransactionManager manager;
-    private final TransactionAttributeSource annotations = new AnnotationTransactionAttributeSource(false);
+    private final AnnotationTransactionAttributeSource annotations = new AnnotationTransactionAttributeSource(false);
 
     JtaMethods(KvJtaTransactionManager manager) {
         this.manager = manager;
+    }
+
+    /** For placeholders in {@code timeoutString}. */
+    @Override
+    public void setEmbeddedValueResolver(StringValueResolver resolver) {
+        annotations.setEmbeddedValueResolver(resolver);
     }
 
     /**
@@ -64,7 +70,7 @@ final class JtaMethods {
 
     /** Spring wraps the exception of JTA, which wraps the one that states the outcome. */
     private static RuntimeException unwrapped(RuntimeException e) {
-        @Nullable Throwable ofJta = e.getCause();
+        Throwable ofJta = e.getCause();
         return ofJta != null && ofJta.getCause() instanceof TransactionException outcome ? outcome : e;
     }
 }

@@ -1,9 +1,11 @@
 package io.ratiskv.spring.internal.transaction;
 
 import io.ratiskv.spring.internal.support.EnlistingManager;
+import io.ratiskv.spring.internal.support.TransactionManagers;
 import io.ratiskv.transactions.GlobalTransaction;
 import io.ratiskv.transactions.JtaTransactions;
 import io.ratiskv.transactions.NotPreparableException;
+import io.ratiskv.transactions.TransactionOutcome;
 import io.ratiskv.transactions.Transactions;
 import io.ratiskv.transactions.jdbc.BranchDataSource;
 import jakarta.transaction.NotSupportedException;
@@ -37,6 +39,9 @@ import org.springframework.transaction.support.TransactionSynchronizationUtils;
  */
 final class KvJtaTransactionManager extends JtaTransactionManager implements EnlistingManager {
     private static final long serialVersionUID = 1;
+
+    /** The key of a transaction's resource: how to evict the second-level caches that a guest has written to. */
+    private static final Object CHANGED_CACHES = new Object();
 
     private final transient Transactions transactions;
     private final transient JtaTransactions jta;
@@ -103,6 +108,19 @@ final class KvJtaTransactionManager extends JtaTransactionManager implements Enl
         super.prepareSynchronization(status, definition);
         if (isGuest(status)) {
             TransactionSynchronizationManager.registerSynchronization(new DeferredSynchronizations(global(), status));
+            evictCachesUnlessCommitted();
+        }
+    }
+
+    /** A guest's session takes the rows that an earlier guest has inserted for committed ones, and caches them. */
+    private void evictCachesUnlessCommitted() {
+        if (jta.getResource(CHANGED_CACHES) instanceof Runnable eviction) {
+            jta.putResource(CHANGED_CACHES, null);
+            global().afterCompletion(outcome -> {
+                if (outcome != TransactionOutcome.COMMITTED) {
+                    eviction.run();
+                }
+            });
         }
     }
 
@@ -142,22 +160,41 @@ final class KvJtaTransactionManager extends JtaTransactionManager implements Enl
     /** Spring would run a guest's after-commit callbacks at once, and leave its entities unflushed for the next guest. */
     @Override
     protected void prepareForCommit(DefaultTransactionStatus status) {
-        if (!isGuest(status)) {
-            return;
+        if (isGuest(status)) {
+            TransactionSynchronizationManager.registerSynchronization(new GuestCommit(status));
         }
-        TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
-            @Override
-            public void beforeCommit(boolean readOnly) {
-                if (!readOnly && !jta.getRollbackOnly()) {
-                    status.flush();
-                }
-            }
+    }
 
-            @Override
-            public void beforeCompletion() {
-                DeferredSynchronizations.of(status).ifPresent(deferred -> deferred.takeOver(() -> true));
+    /** Registered last, so that it sees what the application's callbacks have done. */
+    private final class GuestCommit implements DeferredSynchronizations.Immediate {
+        private final DefaultTransactionStatus status;
+        private boolean isCompleting;
+
+        GuestCommit(DefaultTransactionStatus status) {
+            this.status = status;
+        }
+
+        @Override
+        public void beforeCommit(boolean readOnly) {
+            if (!readOnly && !jta.getRollbackOnly() && !TransactionManagers.flushesManually()) {
+                status.flush();
             }
-        });
+            // The session stays open until the transaction ends, and would store later changes to its entities.
+            TransactionManagers.stopFlushing();
+            if (TransactionManagers.changesSecondLevelCache()) {
+                jta.putResource(CHANGED_CACHES, TransactionManagers.secondLevelCacheEviction());
+            }
+        }
+
+        @Override
+        public void beforeCompletion() {
+            isCompleting = true;
+            deferCallbacks(status);
+        }
+    }
+
+    private static void deferCallbacks(DefaultTransactionStatus guest) {
+        DeferredSynchronizations.of(guest).ifPresent(deferred -> deferred.takeOver(() -> true));
     }
 
     /** What is left of a guest's synchronizations releases its resources, and hands the others to the transaction. */
@@ -168,16 +205,36 @@ final class KvJtaTransactionManager extends JtaTransactionManager implements Enl
             super.registerAfterCompletionWithExistingTransaction(transaction, synchronizations);
             return;
         }
-        TransactionSynchronizationUtils.invokeAfterCompletion(
-                synchronizations,
-                jta.getRollbackOnly()
-                        ? TransactionSynchronization.STATUS_ROLLED_BACK
-                        : TransactionSynchronization.STATUS_COMMITTED);
+        if (synchronizations.stream().anyMatch(each -> each instanceof GuestCommit end && !end.isCompleting)) {
+            // Spring does not roll back if a beforeCommit callback throws a TransactionException.
+            jta.setRollbackOnly();
+        }
+        for (TransactionSynchronization each : synchronizations) {
+            boolean goesOn = each instanceof DeferredSynchronizations || !jta.getRollbackOnly();
+            TransactionSynchronizationUtils.invokeAfterCompletion(
+                    List.of(each),
+                    goesOn ? TransactionSynchronization.STATUS_COMMITTED : TransactionSynchronization.STATUS_ROLLED_BACK);
+        }
+    }
+
+    /**
+     * If a {@code beforeCommit} callback throws a {@code TransactionException}, Spring neither commits nor rolls back.
+     * The thread's later methods would join that transaction, and never commit.
+     */
+    @Override
+    protected void doCleanupAfterCompletion(Object transaction) {
+        if (hasTransaction()) {
+            jta.rollback();
+        }
+        super.doCleanupAfterCompletion(transaction);
     }
 
     @Override
     protected void doSetRollbackOnly(DefaultTransactionStatus status) {
         super.doSetRollbackOnly(status);
+        if (isGuest(status)) {
+            deferCallbacks(status);
+        }
         RunningMethod.rolledBack(status.getTransactionName());
     }
 }

@@ -11,7 +11,6 @@ import java.util.Objects;
 import java.util.Optional;
 import javax.sql.DataSource;
 import org.aopalliance.intercept.MethodInterceptor;
-import org.jspecify.annotations.Nullable;
 import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.util.ReflectionUtils;
@@ -48,7 +47,7 @@ final class RouterGuard implements BeanPostProcessor {
     }
 
     private Object guarded(Connection connection, Object router, Method route, String name) {
-        @Nullable Object target = ReflectionUtils.invokeMethod(route, router);
+        Object target = ReflectionUtils.invokeMethod(route, router);
         ProxyFactory proxy = new ProxyFactory(connection);
         proxy.addAdvice((MethodInterceptor) call -> {
             Optional<GlobalTransaction> global = current.get();

@@ -46,6 +46,7 @@ import org.springframework.core.env.Environment;
 import org.springframework.core.type.AnnotationMetadata;
 import org.springframework.http.client.ClientHttpRequestInterceptor;
 import org.springframework.jdbc.datasource.ConnectionHolder;
+import org.springframework.transaction.TransactionExecutionListener;
 import org.springframework.transaction.event.TransactionalEventListener;
 import org.springframework.web.filter.OncePerRequestFilter;
 import org.springframework.web.reactive.function.client.WebClient;
@@ -166,8 +167,12 @@ public class TransactionConfiguration {
 
         /** Spring Data looks the manager up by this name. */
         @Bean
-        KvJtaTransactionManager transactionManager(Transactions transactions, Environment environment) {
+        KvJtaTransactionManager transactionManager(
+                Transactions transactions,
+                Environment environment,
+                ObjectProvider<TransactionExecutionListener> listeners) {
             KvJtaTransactionManager manager = new KvJtaTransactionManager(transactions);
+            listeners.orderedStream().forEach(manager::addListener);
             Binder.get(environment)
                     .bind("spring.transaction.default-timeout", String.class)
                     .map(text -> DurationStyle.detectAndParse(text, ChronoUnit.SECONDS))
