@@ -26,6 +26,10 @@ public final class GlobalEnlistment extends Enlistment implements Participant {
     private volatile @Nullable BranchSession session;
     private volatile boolean isExpired;
     private boolean hasWritten;
+    /** The schema of the session as it was borrowed, and now. Both are null until a handle selects one. */
+    private @Nullable String originalSchema;
+
+    private @Nullable String currentSchema;
 
     public GlobalEnlistment(Database database, Name name, Terms terms) {
         super(database, terms);
@@ -91,6 +95,45 @@ public final class GlobalEnlistment extends Enlistment implements Participant {
             throw refusal;
         } finally {
             current.running(null);
+        }
+    }
+
+    /** Selects a schema until the transaction ends, and returns the value for {@link #checkSchema}. */
+    String selectSchema(boolean isCatalog, @Nullable String schema, JdbcProxy.Call call) throws Throwable {
+        SharedSession sql = session().sql();
+        SessionSettings settings = session().settings();
+        if (originalSchema == null) {
+            originalSchema = readSchema();
+            currentSchema = originalSchema;
+        }
+        if (!sql.hasTransactionalSettings()) {
+            for (String setting : List.of(SharedSession.DRIVER_SCHEMA, SharedSession.SCHEMA)) {
+                settings.changed(setting, settings.original(setting));
+            }
+            call.call();
+        } else if (isCatalog) {
+            call.call();
+        } else {
+            settings.set(SharedSession.SCHEMA, sql.schemaValue(schema));
+        }
+        String selected = readSchema();
+        currentSchema = selected;
+        return selected;
+    }
+
+    private String readSchema() throws SQLException {
+        return session().connection().getCatalog() + "." + session().connection().getSchema();
+    }
+
+    /**
+     * Separate connections would not share a schema, so a statement would otherwise run in another one than intended.
+     *
+     * @param selected null if the handle has selected none
+     */
+    void checkSchema(@Nullable String selected) throws SQLException {
+        if (!Objects.equals(currentSchema, selected == null ? originalSchema : selected)) {
+            throw refuse("another connection of this transaction has selected another schema on the session that they"
+                    + " share: select the schema on each connection, or restore it after use");
         }
     }
 

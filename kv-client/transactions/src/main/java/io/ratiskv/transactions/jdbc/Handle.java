@@ -8,6 +8,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -15,10 +16,14 @@ import org.jspecify.annotations.Nullable;
 final class Handle implements InvocationHandler, JdbcProxy.Owner {
     static final String CONNECTION_CLOSED = "08003";
 
+    private static final Set<String> SCHEMA_SETTERS = Set.of("setSchema", "setCatalog");
+
     private final Enlistment enlistment;
     private final Connection physical;
     private final Connection proxy;
     private boolean isClosed;
+    /** Null unless this handle has selected one in a global transaction. */
+    private @Nullable String schema;
 
     Handle(Enlistment enlistment, Connection physical) {
         this.enlistment = enlistment;
@@ -90,6 +95,13 @@ final class Handle implements InvocationHandler, JdbcProxy.Owner {
             default -> {}
         }
         try {
+            if (enlistment instanceof GlobalEnlistment global && SCHEMA_SETTERS.contains(method.getName())) {
+                schema = global.selectSchema(
+                        method.getName().equals("setCatalog"),
+                        (String) args[0],
+                        () -> JdbcProxy.callConnection(this, physical, method, args));
+                return null;
+            }
             return JdbcProxy.callConnection(this, physical, method, args);
         } catch (SQLException e) {
             failed();
@@ -148,6 +160,9 @@ final class Handle implements InvocationHandler, JdbcProxy.Owner {
     public @Nullable Object execute(
             @Nullable Statement statement, Supplier<List<SqlCommand>> commands, JdbcProxy.Call call) throws Throwable {
         checkOpen();
+        if (enlistment instanceof GlobalEnlistment global) {
+            global.checkSchema(schema);
+        }
         try {
             return enlistment.execute(statement, commands, call);
         } catch (SQLException | RuntimeException e) {
