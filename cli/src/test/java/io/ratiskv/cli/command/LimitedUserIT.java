@@ -35,6 +35,7 @@ import io.ratiskv.server.config.ServerConfig;
 import io.ratiskv.server.fakes.FreePorts;
 import io.ratiskv.sync.Job;
 import io.ratiskv.sync.JobStatus;
+import io.ratiskv.transactions.JtaTransactions;
 import io.ratiskv.transactions.Namespace;
 import io.ratiskv.transactions.RolledBackException;
 import io.ratiskv.transactions.TransactionOutcome;
@@ -339,12 +340,12 @@ final class LimitedUserIT {
                 Transactions shop = Transactions.of(shopClient, "group")) {
             DataSource shared = server.dataSource();
             server.execute("CREATE TABLE item (id int)");
-            shop.database("shared", shared);
+            JtaTransactions.of(shop).database("shared", shared);
 
             shop.run(TIMEOUT, ofShop -> {
                 ofShop.vote(prepareElsewhere(shopClient, Namespace.DEFAULT, ofShop.header(), shared, 1));
                 try (Transactions first = Transactions.of(db, BILLING, "group")) {
-                    DataSource bills = first.database("shared", shared);
+                    DataSource bills = JtaTransactions.of(first).database("shared", shared);
                     assertThatThrownBy(() -> first.run(TIMEOUT, t -> {
                                 insert(bills, 2);
                                 t.put(BILLING.keyPrefix() + "bill", "2");
@@ -362,7 +363,7 @@ final class LimitedUserIT {
                             succeed("admin", "quota set user billing --bytes 1");
                         }))
                         .isInstanceOf(RolledBackException.class);
-                billing.database("shared", shared);
+                JtaTransactions.of(billing).database("shared", shared);
                 await().atMost(TIMEOUT).until(() -> count(shared, "pg_prepared_xacts") < 2);
             });
 
@@ -378,7 +379,7 @@ final class LimitedUserIT {
     private static String prepareElsewhere(KvClient db, Namespace namespace, String header, DataSource pool, int id)
             throws SQLException {
         try (Transactions service = Transactions.of(db, namespace, "group")) {
-            DataSource source = service.database("shared", pool);
+            DataSource source = JtaTransactions.of(service).database("shared", pool);
             return service.join(header, joined -> insert(source, id)).vote();
         }
     }

@@ -3,6 +3,7 @@ package io.ratiskv.transactions;
 import static io.ratiskv.transactions.TransactionOutcome.COMMITTED;
 import static io.ratiskv.transactions.TransactionOutcome.ROLLED_BACK;
 import static io.ratiskv.transactions.TransactionOutcome.UNDECIDED;
+import static io.ratiskv.transactions.testing.Callers.withoutWaiting;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -36,7 +37,7 @@ final class CallbacksTest {
     static void start() throws Exception {
         member = new StoreMember(directory);
         db = member.client();
-        shop = Transactions.of(db, "shop");
+        shop = Transactions.of(withoutWaiting(db), "shop");
         stock = Transactions.of(db, "shop");
     }
 

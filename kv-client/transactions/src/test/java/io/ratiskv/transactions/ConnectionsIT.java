@@ -33,6 +33,51 @@ class ConnectionsIT extends ConnectionsFixture {
     }
 
     @Test
+    void under_jta_the_writes_of_closed_and_of_open_connections_commit_with_the_transaction() throws Exception {
+        select(FrontEnd.JTA);
+        tx.run(t -> {
+            Databases.add(orders, 10);
+            new JdbcTemplate(stock).execute(TAKE);
+            execute(stock.getConnection(), TAKE);
+        });
+        assertThat(databases.amounts()).isEqualTo("110 80");
+    }
+
+    @OnEachFrontEnd
+    void the_schema_of_a_tenant_applies_to_no_other_connection(FrontEnd frontEnd) throws Exception {
+        select(frontEnd);
+        String tenant = "tenant" + frontEnd.ordinal();
+        admin.createSchema("stock", tenant);
+        databases.createTable("stock", tenant + ".account", "(amount int)");
+        TransactionBlock<SQLException> sell = t -> {
+            try (Connection connection = stock.getConnection()) {
+                admin.useSchema(connection, tenant);
+                execute(connection, "INSERT INTO account VALUES (7)");
+                commit(connection);
+            }
+        };
+        tx.run(t -> {
+            commit(stock, TAKE);
+            sell.run(t);
+            sell.run(t);
+            t.put(tenant, "");
+        });
+        TransactionBlock<SQLException> sellAndTake = t -> {
+            sell.run(t);
+            commit(stock, TAKE);
+        };
+        if (frontEnd == FrontEnd.JTA) {
+            assertThatThrownBy(() -> tx.run(sellAndTake)).hasMessageContaining("has selected another schema");
+        } else {
+            tx.run(sellAndTake);
+        }
+        tx.run(t -> commit(stock, TAKE));
+        assertThat(databases.amounts()).isEqualTo(frontEnd == FrontEnd.JTA ? "100 80" : "100 70");
+        assertThat(Databases.one(databases.pool("stock"), "SELECT sum(amount) FROM " + tenant + ".account"))
+                .isEqualTo(frontEnd == FrontEnd.JTA ? "14" : "21");
+    }
+
+    @Test
     void writes_that_are_neither_committed_nor_rolled_back_fail_the_whole_transaction() throws Exception {
         for (String write : List.of(TAKE, takeInQuery)) {
             assertRefused(UNCOMMITTED, t -> {
@@ -97,8 +142,9 @@ class ConnectionsIT extends ConnectionsFixture {
         assertThat(databases.amounts()).isEqualTo("110 90");
     }
 
-    @Test
-    void every_route_back_to_the_connection_commits_only_with_the_whole() throws Exception {
+    @OnEachFrontEnd
+    void every_route_back_to_the_connection_commits_only_with_the_whole(FrontEnd frontEnd) throws Exception {
+        select(frontEnd);
         assertCommitsOnlyWithTheWhole(List.of(
                 c -> c.getMetaData().getConnection(),
                 c -> c.prepareStatement("SELECT 1")
@@ -110,8 +156,9 @@ class ConnectionsIT extends ConnectionsFixture {
                 c -> c.unwrap(Connection.class)));
     }
 
-    @Test
-    void transaction_control_as_sql_text_fails_the_transaction_even_if_its_error_is_caught() throws Exception {
+    @OnEachFrontEnd
+    void transaction_control_as_sql_text_fails_the_transaction_even_if_its_error_is_caught(FrontEnd frontEnd) throws Exception {
+        select(frontEnd);
         for (String control :
                 List.of("BEGIN", "START TRANSACTION", "COMMIT", "ROLLBACK", "/* done */ commit", TAKE + "; COMMIT")) {
             assertRefused("SQL text cannot begin or end a transaction", t -> {
@@ -119,14 +166,17 @@ class ConnectionsIT extends ConnectionsFixture {
                 try (Connection connection = stock.getConnection()) {
                     execute(connection, TAKE);
                     assertThatThrownBy(() -> execute(connection, control)).isInstanceOf(SQLException.class);
-                    connection.setAutoCommit(true);
+                    if (frontEnd == FrontEnd.DEPRECATED) {
+                        connection.setAutoCommit(true);
+                    }
                 }
             });
         }
     }
 
-    @Test
-    void the_class_of_the_driver_cannot_be_unwrapped() throws Exception {
+    @OnEachFrontEnd
+    void the_class_of_the_driver_cannot_be_unwrapped(FrontEnd frontEnd) throws Exception {
+        select(frontEnd);
         try (Connection plain = databases.pool("stock").getConnection()) {
             tx.run(t -> {
                 try (Connection connection = stock.getConnection()) {
@@ -137,16 +187,19 @@ class ConnectionsIT extends ConnectionsFixture {
         }
     }
 
-    @Test
-    void a_change_through_a_result_set_is_a_write() throws Exception {
+    @OnEachFrontEnd
+    void a_change_through_a_result_set_is_a_write(FrontEnd frontEnd) throws Exception {
+        select(frontEnd);
         tx.run(t -> {
             try (Connection connection = orders.getConnection();
                     Statement statement =
                             connection.createStatement(ResultSet.TYPE_FORWARD_ONLY, ResultSet.CONCUR_UPDATABLE);
                     ResultSet rows = statement.executeQuery("SELECT * FROM account")) {
                 rows.next();
-                rows.updateInt("amount", -1);
-                assertThatThrownBy(rows::updateRow).hasMessageContaining("account_amount_check");
+                if (frontEnd == FrontEnd.DEPRECATED) {
+                    rows.updateInt("amount", -1);
+                    assertThatThrownBy(rows::updateRow).hasMessageContaining("account_amount_check");
+                }
                 rows.updateInt("amount", 7);
                 rows.updateRow();
             }
@@ -154,8 +207,9 @@ class ConnectionsIT extends ConnectionsFixture {
         assertThat(databases.amounts()).isEqualTo("7 100");
     }
 
-    @Test
-    void a_connection_from_before_the_block_fails_the_transaction_even_if_its_error_is_caught() throws Exception {
+    @OnEachFrontEnd
+    void a_connection_from_before_the_block_fails_the_transaction_even_if_its_error_is_caught(FrontEnd frontEnd) throws Exception {
+        select(frontEnd);
         try (Connection earlier = orders.getConnection();
                 PreparedStatement take = earlier.prepareStatement(TAKE)) {
             assertRefused("get the connection inside the block", t -> {
@@ -168,8 +222,9 @@ class ConnectionsIT extends ConnectionsFixture {
         assertThat(databases.amounts()).isEqualTo("90 90");
     }
 
-    @Test
-    void a_transaction_does_not_begin_inside_a_local_one_that_may_write() throws Exception {
+    @OnEachFrontEnd
+    void a_transaction_does_not_begin_inside_a_local_one_that_may_write(FrontEnd frontEnd) throws Exception {
+        select(frontEnd);
         try (Connection earlier = stock.getConnection()) {
             assertThatThrownBy(() -> tx.run(t -> Databases.add(orders, 10)))
                     .isInstanceOf(IllegalStateException.class)
@@ -209,8 +264,9 @@ class ConnectionsIT extends ConnectionsFixture {
         }
     }
 
-    @Test
-    void a_second_connection_takes_part_while_the_first_is_idle() throws Exception {
+    @OnEachFrontEnd
+    void a_second_connection_takes_part_while_the_first_is_idle(FrontEnd frontEnd) throws Exception {
+        select(frontEnd);
         TransactionBlock<Exception> take = t -> {
             try (Connection idle = stock.getConnection()) {
                 commit(stock, TAKE);
@@ -285,8 +341,9 @@ class ConnectionsIT extends ConnectionsFixture {
         return rows.getString(1);
     }
 
-    @Test
-    void a_block_that_hangs_loses_its_locks_and_its_connections_at_the_timeout() throws Exception {
+    @OnEachFrontEnd
+    void a_block_that_hangs_loses_its_locks_and_its_connections_at_the_timeout(FrontEnd frontEnd) throws Exception {
+        select(frontEnd);
         assertThatThrownBy(() -> tx.run(SHORT_TIMEOUT, t -> {
                     Databases.add(orders, 10);
                     execute(stock.getConnection(), "SELECT 1");
@@ -314,8 +371,9 @@ class ConnectionsIT extends ConnectionsFixture {
         assertThat(db.get(KEYS.decision(TransactionId.parse(id)))).isEmpty();
     }
 
-    @Test
-    void a_query_that_writes_or_locks_is_prepared() throws Exception {
+    @OnEachFrontEnd
+    void a_query_that_writes_or_locks_is_prepared(FrontEnd frontEnd) throws Exception {
+        select(frontEnd);
         for (String query : List.of(takeInQuery, "SELECT * FROM account FOR UPDATE")) {
             String id = tx.call(t -> {
                 commit(stock, query);

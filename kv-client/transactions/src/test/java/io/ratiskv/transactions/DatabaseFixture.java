@@ -67,6 +67,10 @@ abstract class DatabaseFixture {
         }
     }
 
+    static JtaTransactions jta(Transactions tx) {
+        return JtaTransactions.of(tx);
+    }
+
     static HikariDataSource hikari(DataSource sessions, int size) {
         HikariDataSource pool = new HikariDataSource();
         pool.setDataSource(sessions);

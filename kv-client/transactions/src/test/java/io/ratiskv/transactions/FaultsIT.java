@@ -51,8 +51,8 @@ class FaultsIT extends DatabaseFixture {
     void start(DatabaseTarget server) throws Exception {
         use(new Databases(server, "orders", "stock"));
         other = closeLater(new Transactions(db, Namespace.DEFAULT, "shop", TransactionMetrics.NONE, FAST));
-        otherOrders = other.database("orders", databases.pool("orders"));
-        otherStock = other.database("stock", databases.pool("stock"));
+        otherOrders = jta(other).database("orders", databases.pool("orders"));
+        otherStock = jta(other).database("stock", databases.pool("stock"));
     }
 
     @Test
@@ -103,8 +103,8 @@ class FaultsIT extends DatabaseFixture {
                 TransactionMetrics.NONE,
                 Transactions.Timing.STANDARD);
         try {
-            DataSource orders = tx.database("orders", process.pool(databases.pool("orders")));
-            DataSource stock = tx.database("stock", process.pool(databases.pool("stock")));
+            DataSource orders = jta(tx).database("orders", process.pool(databases.pool("orders")));
+            DataSource stock = jta(tx).database("stock", process.pool(databases.pool("stock")));
             tx.run(t -> {}); // It has its name.
             tx.run(timeout, t -> {
                 Databases.add(orders, -10);
@@ -227,7 +227,7 @@ class FaultsIT extends DatabaseFixture {
         databases.fill();
         MortalProcess process = new MortalProcess();
         try (Transactions tx = Transactions.of(db, "shop")) {
-            DataSource stock = tx.database("stock", process.pool(databases.pool("stock")));
+            DataSource stock = jta(tx).database("stock", process.pool(databases.pool("stock")));
             for (int step : new int[] {0, 1}) {
                 process.before(step, () -> {
                     admin.allowLogins(false);
@@ -286,7 +286,6 @@ class FaultsIT extends DatabaseFixture {
                                     .get());
                         }
                         allPrepared.await();
-                        t.awaitAll();
                     });
                     return null;
                 }));

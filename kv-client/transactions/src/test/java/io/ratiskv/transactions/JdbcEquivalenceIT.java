@@ -138,7 +138,7 @@ final class JdbcEquivalenceIT {
             POOLS.put(name, DatabaseFixture.hikari(databases.pool(name), 3));
         }
         tx = Transactions.of(db, "shop");
-        wrapped = tx.database(next.name(), POOLS.get("wrapped"));
+        wrapped = FrontEnd.DEPRECATED.database(tx, next.name(), POOLS.get("wrapped"));
     }
 
     private static boolean isPostgres() {

@@ -30,14 +30,14 @@ final class MixedServersIT extends RecoveryFixture {
         DataSource original = databases.pool("bank");
         DataSource other = closeLater(new Databases(wrong, "bank")).pool("bank");
         Transactions neighbor = instance();
-        DataSource ofNeighbor = neighbor.database("neighbor", other);
+        DataSource ofNeighbor = jta(neighbor).database("neighbor", other);
         neighbor.run(t -> update(ofNeighbor, DEPOSIT));
         root.run(LONG, t -> prepareAndStop(t, "bank", original, DEPOSIT));
 
         // Only the first connection, which verifies the name, reaches the right server.
         AtomicBoolean isFirst = new AtomicBoolean(true);
         Transactions misled = instance();
-        DataSource source = misled.database("bank", routed(() -> isFirst.getAndSet(false) ? original : other));
+        DataSource source = jta(misled).database("bank", routed(() -> isFirst.getAndSet(false) ? original : other));
         await().until(() -> isLogged("WARNING", "must reach the same database"));
         assertThatThrownBy(() -> misled.run(t -> update(source, DEPOSIT)))
                 .isInstanceOf(RolledBackException.class)
@@ -64,9 +64,9 @@ final class MixedServersIT extends RecoveryFixture {
             servers.add(closeLater(new Databases(server, "bank")));
         }
         Transactions tx = closeLater(Transactions.of(db, "shop"));
-        DataSource postgres = tx.database("postgres", servers.get(0).pool("bank"));
-        DataSource mariadb = tx.database("mariadb", servers.get(1).pool("bank"));
-        DataSource mysql = tx.database("mysql", servers.get(2).pool("bank"));
+        DataSource postgres = jta(tx).database("postgres", servers.get(0).pool("bank"));
+        DataSource mariadb = jta(tx).database("mariadb", servers.get(1).pool("bank"));
+        DataSource mysql = jta(tx).database("mysql", servers.get(2).pool("bank"));
         TransactionBlock<SQLException> transfer = t -> {
             t.get("transfers");
             Databases.add(postgres, -20);

@@ -3,6 +3,7 @@ package io.ratiskv.transactions;
 import static io.ratiskv.transactions.Databases.add;
 import static io.ratiskv.transactions.Databases.execute;
 import static io.ratiskv.transactions.Databases.one;
+import static io.ratiskv.transactions.testing.Callers.withoutWaiting;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
@@ -23,7 +24,9 @@ import java.sql.SQLTransactionRollbackException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
@@ -50,6 +53,9 @@ import org.springframework.jdbc.support.incrementer.MySQLMaxValueIncrementer;
 @EnumSource(value = DatabaseTarget.class, names = "POSTGRESQL", mode = EnumSource.Mode.EXCLUDE)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class MysqlBranchesIT extends DatabaseFixture {
+    private record Service(HikariDataSource pool, Transactions tx, DataSource orders, DataSource stock) {}
+
+    private final Map<FrontEnd, Service> services = new EnumMap<>(FrontEnd.class);
 
     private Transactions tx;
     /** Recovery reserves one connection, so all work uses the other. */
@@ -74,16 +80,28 @@ final class MysqlBranchesIT extends DatabaseFixture {
                         + " UPDATE account SET amount = 1; ROLLBACK; END",
                 "CREATE TRIGGER logs AFTER DELETE ON item FOR EACH ROW INSERT INTO log SELECT 7 FROM DUAL WHERE OLD.id = 7",
                 "GRANT EXECUTE, CREATE, DROP, CREATE TEMPORARY TABLES, LOCK TABLES ON orders.* TO shop");
-        pool = closeLater(hikari(databases.pool("orders"), 2));
-        HikariDataSource stockPool = closeLater(hikari(databases.pool("stock"), 2));
-        tx = closeLater(Transactions.of(db, "shop"));
-        orders = tx.database("orders", pool);
-        stock = tx.database("stock", stockPool);
-        tx.run(t -> {
-            add(orders, 0);
-            add(stock, 0);
-        });
-        await().until(() -> pool.getHikariPoolMXBean().getActiveConnections() == 1);
+        for (FrontEnd each : FrontEnd.values()) {
+            pool = closeLater(hikari(databases.pool("orders"), 2));
+            HikariDataSource stockPool = closeLater(hikari(databases.pool("stock"), 2));
+            tx = closeLater(Transactions.of(db, "shop"));
+            orders = each.database(tx, "orders", pool);
+            stock = each.database(tx, "stock", stockPool);
+            services.put(each, new Service(pool, tx, orders, stock));
+            tx.run(t -> {
+                add(orders, 0);
+                add(stock, 0);
+            });
+            await().until(() -> pool.getHikariPoolMXBean().getActiveConnections() == 1);
+        }
+    }
+
+    /** Sets the pool, the transactions and the databases for the current test. The default is JTA. */
+    private void select(FrontEnd frontEnd) {
+        Service service = Objects.requireNonNull(services.get(frontEnd));
+        pool = service.pool();
+        tx = service.tx();
+        orders = service.orders();
+        stock = service.stock();
     }
 
     @AfterParameterizedClassInvocation
@@ -93,6 +111,7 @@ final class MysqlBranchesIT extends DatabaseFixture {
 
     @BeforeEach
     void fill() throws SQLException {
+        select(FrontEnd.JTA);
         databases.fill();
         execute(root, "TRUNCATE item", "DELETE FROM log");
     }
@@ -112,8 +131,9 @@ final class MysqlBranchesIT extends DatabaseFixture {
         add(stock, 10);
     }
 
-    @Test
-    void a_procedure_that_hides_the_refusal_of_its_rollback_fails_the_transaction() throws SQLException {
+    @OnEachFrontEnd
+    void a_procedure_that_hides_the_refusal_of_its_rollback_fails_the_transaction(FrontEnd frontEnd) throws SQLException {
+        select(frontEnd);
         assertThatThrownBy(() -> tx.run(t -> {
                     add(stock, 10);
                     execute(orders, "CALL hides_rollback()");
@@ -133,14 +153,15 @@ final class MysqlBranchesIT extends DatabaseFixture {
     void a_driver_that_replays_transactions_is_refused() {
         String url = ((DriverManagerDataSource) root).getUrl().replaceFirst("^jdbc:\\w+:", "jdbc:mariadb:sequential:");
 
-        assertThatThrownBy(() -> tx.database("replayed", new DriverManagerDataSource(url + "&transactionReplay=true")))
+        assertThatThrownBy(() -> jta(tx).database("replayed", new DriverManagerDataSource(url + "&transactionReplay=true")))
                 .isInstanceOf(NotPreparableException.class)
                 .hasMessageContaining("remove the option transactionReplay");
     }
 
-    @Test
-    void a_statement_that_would_commit_is_not_executed_and_fails_the_transaction_even_if_its_error_is_caught()
+    @OnEachFrontEnd
+    void a_statement_that_would_commit_is_not_executed_and_fails_the_transaction_even_if_its_error_is_caught(FrontEnd frontEnd)
             throws SQLException {
+        select(frontEnd);
         for (String sql : List.of(
                 "CREATE TABLE other (id int)", "TRUNCATE account", "LOCK TABLES account WRITE", "CALL commits()")) {
             assertThatThrownBy(() -> tx.run(t -> {
@@ -154,8 +175,9 @@ final class MysqlBranchesIT extends DatabaseFixture {
         }
     }
 
-    @Test
-    void a_temporary_table_is_refused() throws SQLException {
+    @OnEachFrontEnd
+    void a_temporary_table_is_refused(FrontEnd frontEnd) throws SQLException {
+        select(frontEnd);
         assertThatThrownBy(() -> tx.run(t -> {
                     transfer();
                     assertThatThrownBy(() -> execute(orders, "CREATE TEMPORARY TABLE scratch (id int)"))
@@ -166,8 +188,9 @@ final class MysqlBranchesIT extends DatabaseFixture {
         assertThat(databases.amounts()).isEqualTo("100 100");
     }
 
-    @Test
-    void a_change_of_a_myisam_table_is_reported_as_permanent_even_if_a_trigger_makes_it() throws SQLException {
+    @OnEachFrontEnd
+    void a_change_of_a_myisam_table_is_reported_as_permanent_even_if_a_trigger_makes_it(FrontEnd frontEnd) throws SQLException {
+        select(frontEnd);
         execute(root, "INSERT INTO item VALUES (7)");
 
         assertThatThrownBy(() -> tx.run(t -> {
@@ -209,9 +232,10 @@ final class MysqlBranchesIT extends DatabaseFixture {
         void run() throws SQLException;
     }
 
-    @Test
-    void a_deadlock_that_undoes_earlier_work_rolls_everything_back_even_if_the_application_retries()
+    @OnEachFrontEnd
+    void a_deadlock_that_undoes_earlier_work_rolls_everything_back_even_if_the_application_retries(FrontEnd frontEnd)
             throws SQLException {
+        select(frontEnd);
         assertThatThrownBy(() -> tx.run(t -> {
                     try (Connection connection = orders.getConnection();
                             Statement statement = connection.createStatement()) {
@@ -220,7 +244,9 @@ final class MysqlBranchesIT extends DatabaseFixture {
                                 this::transfer,
                                 () -> assertThatThrownBy(() -> statement.execute("DELETE FROM item WHERE id = 1"))
                                         .hasMessageContaining("Deadlock"));
-                        connection.rollback();
+                        if (frontEnd == FrontEnd.DEPRECATED) {
+                            connection.rollback();
+                        }
                         assertThatThrownBy(() -> statement.execute("INSERT INTO item VALUES (99)"))
                                 .isInstanceOf(SQLTransactionRollbackException.class)
                                 .hasMessageContaining("has rolled back all work");
@@ -231,8 +257,9 @@ final class MysqlBranchesIT extends DatabaseFixture {
         assertThat(databases.amounts()).isEqualTo("100 100");
     }
 
-    @Test
-    void a_deadlock_that_a_procedure_hides_rolls_everything_back() throws SQLException {
+    @OnEachFrontEnd
+    void a_deadlock_that_a_procedure_hides_rolls_everything_back(FrontEnd frontEnd) throws SQLException {
+        select(frontEnd);
         assertThatThrownBy(() -> tx.run(t -> deadlock(this::transfer, () -> execute(orders, "CALL ignores_errors()"))))
                 .isInstanceOf(RolledBackException.class);
         assertThat(databases.amounts()).isEqualTo("100 100");
@@ -240,6 +267,7 @@ final class MysqlBranchesIT extends DatabaseFixture {
 
     @Test
     void the_first_work_in_a_database_can_be_retried_after_a_deadlock() throws Exception {
+        select(FrontEnd.DEPRECATED);
         tx.run(t -> {
             try (Connection connection = orders.getConnection();
                     Statement statement = connection.createStatement()) {
@@ -269,7 +297,7 @@ final class MysqlBranchesIT extends DatabaseFixture {
             observer.setTransactionIsolation(Connection.TRANSACTION_READ_UNCOMMITTED);
             DataSource uncommitted = new SingleConnectionDataSource(observer, true);
             AtomicBoolean isArmed = new AtomicBoolean();
-            DataSource busy = other.database("busy", intercepted(DataSource.class, source, method -> {
+            DataSource busy = jta(other).database("busy", intercepted(DataSource.class, source, method -> {
                 if (method.equals("executeUpdate")
                         && isArmed.get()
                         && one(uncommitted, ownRows).equals("1")
@@ -298,6 +326,7 @@ final class MysqlBranchesIT extends DatabaseFixture {
                 assertThatThrownBy(() ->
                                 execute(orders, "SET innodb_lock_wait_timeout = 1", "INSERT INTO item VALUES (1)"))
                         .hasMessageContaining("Lock wait timeout");
+                execute(orders, "SET innodb_lock_wait_timeout = DEFAULT");
             });
         }
         assertThat(databases.amounts()).isEqualTo("90 110");
@@ -305,6 +334,7 @@ final class MysqlBranchesIT extends DatabaseFixture {
 
     @Test
     void settings_belong_to_one_connection_and_do_not_reach_the_next_borrower() throws SQLException {
+        select(FrontEnd.DEPRECATED);
         String state =
                 "SELECT CONCAT_WS(' ', CONNECTION_ID(), DATABASE(), @@time_zone, @@foreign_key_checks + 0, @@sql_mode,"
                         + " CURRENT_ROLE(), @@" + (isMysql() ? "transaction" : "tx") + "_isolation, @@autocommit)";
@@ -338,6 +368,7 @@ final class MysqlBranchesIT extends DatabaseFixture {
 
     @Test
     void a_function_that_only_another_role_may_call_counts_as_a_write() throws SQLException {
+        select(FrontEnd.DEPRECATED);
         execute(
                 databases.asSuperuser("stock"),
                 "CREATE FUNCTION take() RETURNS int DETERMINISTIC BEGIN UPDATE account SET amount = 0; RETURN 1; END",
@@ -360,6 +391,7 @@ final class MysqlBranchesIT extends DatabaseFixture {
 
     @Test
     void use_applies_to_the_statement_that_sent_it_and_to_no_other_connection() throws SQLException {
+        select(FrontEnd.DEPRECATED);
         tx.run(t -> {
             execute(
                     orders,
@@ -383,6 +415,7 @@ final class MysqlBranchesIT extends DatabaseFixture {
 
     @Test
     void a_setting_is_restored_although_a_later_statement_of_its_batch_has_failed() throws SQLException {
+        select(FrontEnd.DEPRECATED);
         tx.run(t -> {
             try (Connection connection = orders.getConnection();
                     Statement statement = connection.createStatement()) {
@@ -410,6 +443,7 @@ final class MysqlBranchesIT extends DatabaseFixture {
 
     @Test
     void ids_that_springs_generator_has_reserved_stay_reserved_after_a_rollback() throws SQLException {
+        select(FrontEnd.DEPRECATED);
         databases.createTable("orders", "ids", "(last bigint)");
         execute(root, "INSERT INTO ids VALUES (0)");
         MySQLMaxValueIncrementer generator = new MySQLMaxValueIncrementer(orders, "ids", "last");
@@ -429,7 +463,7 @@ final class MysqlBranchesIT extends DatabaseFixture {
         DataSource source = databases.create("demoted");
         try (Transactions other = Transactions.of(db, "shop")) {
             // Runs after the branch is prepared, because the session then leaves its transaction.
-            DataSource demoted = other.database("demoted", intercepted(DataSource.class, source, method -> {
+            DataSource demoted = jta(other).database("demoted", intercepted(DataSource.class, source, method -> {
                 if (method.equals("setAutoCommit") && databases.prepared() > 0) {
                     execute(root, "SET GLOBAL read_only = ON");
                 }
@@ -450,7 +484,7 @@ final class MysqlBranchesIT extends DatabaseFixture {
     void a_timeout_releases_the_locks_even_if_the_driver_fails_to_cancel() throws SQLException {
         try (Transactions other = Transactions.of(db, "shop")) {
             DataSource source =
-                    other.database("orders", intercepted(DataSource.class, databases.pool("orders"), method -> {
+                    jta(other).database("orders", intercepted(DataSource.class, databases.pool("orders"), method -> {
                         if (method.equals("cancel")) {
                             throw new IllegalStateException("the statement is closed");
                         }
@@ -504,10 +538,10 @@ final class MysqlBranchesIT extends DatabaseFixture {
                     "XA COMMIT " + xid);
         }
         DataSource source = databases.create("crashes");
-        try (Transactions caller = Transactions.of(db, "shop")) {
+        try (Transactions caller = Transactions.of(withoutWaiting(db), "shop")) {
             caller.run(t -> {
                 try (Transactions called = Transactions.of(db, "shop")) {
-                    DataSource database = called.database("crashes", source);
+                    DataSource database = jta(called).database("crashes", source);
                     for (int id = 2; id < 12; id++) {
                         String insert = "INSERT INTO account VALUES (" + id + ", 1)";
                         t.vote(called.join(t.header(), joined -> {
@@ -546,7 +580,7 @@ final class MysqlBranchesIT extends DatabaseFixture {
                         TransactionMetrics.NONE,
                         new Transactions.Timing(Duration.ofMillis(100), Duration.ofHours(1)))) {
             druid.setRemoveAbandoned(true);
-            DataSource source = called.database("reclaimed", druid);
+            DataSource source = jta(called).database("reclaimed", druid);
             called.run(t -> add(source, 1));
             await().until(() -> druid.getActiveCount() == 1);
             druid.setRemoveAbandonedTimeoutMillis(0);
@@ -571,14 +605,14 @@ final class MysqlBranchesIT extends DatabaseFixture {
         try (DruidDataSource druid = druid("orders");
                 Transactions other = Transactions.of(db, "shop")) {
             druid.setProxyFilters(List.of(wall));
-            assertThatThrownBy(() -> other.database("orders", druid))
+            assertThatThrownBy(() -> jta(other).database("orders", druid))
                     .isInstanceOf(NotPreparableException.class)
                     .hasMessageContaining("noneBaseStatementAllow=true and strictSyntaxCheck=false");
 
             wall.getConfig().setNoneBaseStatementAllow(true);
             wall.getConfig().setStrictSyntaxCheck(false);
             wall.clearProviderCache();
-            DataSource source = other.database("orders", druid);
+            DataSource source = jta(other).database("orders", druid);
             other.run(t -> {
                 add(source, 1);
                 t.put("filtered", "yes");
@@ -595,7 +629,7 @@ final class MysqlBranchesIT extends DatabaseFixture {
         try (Transactions other = Transactions.of(db, "shop");
                 Connection holder = root.getConnection();
                 Statement statement = holder.createStatement()) {
-            DataSource source = other.database("orders", new DriverManagerDataSource(url));
+            DataSource source = jta(other).database("orders", new DriverManagerDataSource(url));
             holder.setAutoCommit(false);
             statement.execute("INSERT INTO item VALUES (1)");
 
@@ -615,6 +649,7 @@ final class MysqlBranchesIT extends DatabaseFixture {
 
     @Test
     void a_read_only_local_transaction_can_be_requested_in_sql() throws SQLException {
+        select(FrontEnd.DEPRECATED);
         tx.run(t -> {
             try (Connection connection = orders.getConnection();
                     Statement statement = connection.createStatement()) {
@@ -642,7 +677,6 @@ final class MysqlBranchesIT extends DatabaseFixture {
                 assertThat(databases.prepared()).isEqualTo(2);
                 execute(pool, "INSERT INTO item VALUES (1)");
                 assertThat(one(pool, "SELECT CONNECTION_ID()")).isEqualTo(session);
-                t.awaitAll();
             });
         }
         assertThat(databases.amounts()).isEqualTo("90 110");
@@ -652,10 +686,10 @@ final class MysqlBranchesIT extends DatabaseFixture {
     void a_branch_with_the_longest_names_is_finished_by_another_process() throws Exception {
         String name = "d".repeat(40);
         DataSource source = databases.create("long_names");
-        try (Transactions caller = Transactions.of(db, "g".repeat(40))) {
+        try (Transactions caller = Transactions.of(withoutWaiting(db), "g".repeat(40))) {
             caller.run(t -> {
                 try (Transactions called = Transactions.of(db, "g".repeat(40))) {
-                    DataSource database = called.database(name, source);
+                    DataSource database = jta(called).database(name, source);
                     t.vote(called.join(t.header(), joined -> {
                                 add(database, 5);
                                 return true;
@@ -684,7 +718,7 @@ final class MysqlBranchesIT extends DatabaseFixture {
                     .isInstanceOf(NotPreparableException.class)
                     .hasMessageContaining("innodb_flush_log_at_trx_commit is 2");
             assertThatThrownBy(() -> tx.run(t -> add(orders, 1))).isInstanceOf(NotPreparableException.class);
-            assertThatThrownBy(() -> other.database("orders", databases.pool("orders")))
+            assertThatThrownBy(() -> jta(other).database("orders", databases.pool("orders")))
                     .isInstanceOf(NotPreparableException.class)
                     .hasMessageContaining("set it to 1");
         } finally {
@@ -697,7 +731,7 @@ final class MysqlBranchesIT extends DatabaseFixture {
     void a_replica_takes_no_branch_even_from_an_administrator_and_its_sessions_are_replaced() throws SQLException {
         String session = one(pool, "SELECT CONNECTION_ID()");
         try (Transactions other = Transactions.of(db, "shop")) {
-            DataSource privileged = other.database("orders", root);
+            DataSource privileged = jta(other).database("orders", root);
             execute(root, "SET GLOBAL read_only = ON");
 
             assertThatThrownBy(() -> other.run(t -> add(privileged, 1)))
@@ -722,12 +756,12 @@ final class MysqlBranchesIT extends DatabaseFixture {
             // MariaDB requires no privilege.
             if (isMysql()) {
                 String message = catchThrowableOfType(
-                                NotPreparableException.class, () -> other.database("orders", source))
+                                NotPreparableException.class, () -> jta(other).database("orders", source))
                         .getMessage();
                 execute(root, message.substring(message.indexOf("GRANT XA_RECOVER_ADMIN")));
             }
 
-            assertThat(other.database("orders", source)).isNotNull();
+            assertThat(jta(other).database("orders", source)).isNotNull();
         } finally {
             execute(root, "DROP USER reader");
         }
@@ -740,7 +774,7 @@ final class MysqlBranchesIT extends DatabaseFixture {
                 "outcomes",
                 "(id varbinary(255) PRIMARY KEY, state text, answer text, changed_ms bigint) ENGINE=MyISAM");
 
-        assertThatThrownBy(() -> tx.database("outcomes", pool, "outcomes"))
+        assertThatThrownBy(() -> jta(tx).database("outcomes", pool, "outcomes"))
                 .isInstanceOf(NotPreparableException.class)
                 .hasMessageContaining("ALTER TABLE `orders`.`outcomes` ENGINE=InnoDB");
     }

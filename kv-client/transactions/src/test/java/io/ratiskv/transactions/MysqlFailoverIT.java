@@ -1,6 +1,7 @@
 package io.ratiskv.transactions;
 
 import static io.ratiskv.transactions.Databases.one;
+import static io.ratiskv.transactions.testing.Callers.withoutWaiting;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -42,11 +43,11 @@ final class MysqlFailoverIT extends RecoveryFixture {
         DataSource onPrimary = new Databases(primary, ServerAdmin.USER).create(DATABASE);
         DataSource onReplica = replica.source(DATABASE, ServerAdmin.USER);
         db.deleteRange(KeyRange.all());
-        root = closeLater(Transactions.of(db, "shop"));
+        root = closeLater(Transactions.of(withoutWaiting(db), "shop"));
 
         AtomicReference<DataSource> target = new AtomicReference<>(onPrimary);
         Transactions service = instance();
-        DataSource source = service.database(DATABASE, routed(target::get));
+        DataSource source = jta(service).database(DATABASE, routed(target::get));
         root.run(LONG, t -> {
             // The response to the first attempt is lost, so its branch must be rolled back.
             String header = t.header();

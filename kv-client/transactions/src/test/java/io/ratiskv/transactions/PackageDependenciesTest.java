@@ -24,6 +24,18 @@ final class PackageDependenciesTest {
     }
 
     @Test
+    void the_jta_manager_depends_on_neither_the_deprecated_front_end_nor_the_call_stack() {
+        noClasses()
+                .that()
+                .haveNameMatching(".*\\.(\\w*Jta\\w*|\\w*Enlistment|Handle|Synchronizations|Demarcation)(\\$.*)?")
+                .should()
+                .dependOnClassesThat()
+                .haveNameMatching(".*\\.(Branch|BranchConnection|LocalTransaction|LocalScopes|IndependentWork"
+                        + "|StackWalker|StackTraceElement)(\\$.*)?")
+                .check(CLASSES);
+    }
+
+    @Test
     void two_phase_commit_does_not_know_sagas() {
         noClasses()
                 .that()

@@ -48,8 +48,9 @@ final class PostgresConnectionsIT extends ConnectionsFixture {
         assertThat(databases.amounts()).isEqualTo("110 90");
     }
 
-    @Test
-    void every_route_through_the_driver_back_to_the_connection_commits_only_with_the_whole() throws Exception {
+    @OnEachFrontEnd
+    void every_route_through_the_driver_back_to_the_connection_commits_only_with_the_whole(FrontEnd frontEnd) throws Exception {
+        select(frontEnd);
         assertCommitsOnlyWithTheWhole(List.of(
                 c -> c.getMetaData().getSchemas().getStatement().getConnection(),
                 c -> c.prepareCall("SELECT 1").unwrap(Statement.class).getConnection(),
@@ -81,8 +82,9 @@ final class PostgresConnectionsIT extends ConnectionsFixture {
         assertThat(databases.amounts()).isEqualTo("110 90");
     }
 
-    @Test
-    void a_database_with_an_advisory_lock_is_prepared() throws Exception {
+    @OnEachFrontEnd
+    void a_database_with_an_advisory_lock_is_prepared(FrontEnd frontEnd) throws Exception {
+        select(frontEnd);
         String id = tx.call(t -> {
             commit(stock, "SELECT pg_advisory_xact_lock(1)");
             Databases.add(orders, 10);
@@ -143,11 +145,12 @@ final class PostgresConnectionsIT extends ConnectionsFixture {
         assertThat(Databases.one(orders, show)).isEqualTo("read committed");
     }
 
-    @Test
-    void a_statement_that_the_driver_has_cached_works_in_schemas_with_different_column_types() throws Exception {
+    @OnEachFrontEnd
+    void a_statement_that_the_driver_has_cached_works_in_schemas_with_different_column_types(FrontEnd frontEnd) throws Exception {
+        select(frontEnd);
         Databases.execute(
                 databases.pool("orders"),
-                "CREATE SCHEMA wide; CREATE TABLE wide.account AS SELECT 7::bigint AS amount");
+                "CREATE SCHEMA IF NOT EXISTS wide; CREATE TABLE IF NOT EXISTS wide.account AS SELECT 7::bigint AS amount");
         tx.run(t -> {
             for (String schema : List.of("wide", "public", "wide")) {
                 try (Connection connection = orders.getConnection()) {
@@ -177,8 +180,9 @@ final class PostgresConnectionsIT extends ConnectionsFixture {
         return amount;
     }
 
-    @Test
-    void a_copy_that_waits_for_a_lock_is_canceled_at_the_timeout() throws Exception {
+    @OnEachFrontEnd
+    void a_copy_that_waits_for_a_lock_is_canceled_at_the_timeout(FrontEnd frontEnd) throws Exception {
+        select(frontEnd);
         try (Connection other = databases.pool("stock").getConnection()) {
             other.setAutoCommit(false);
             execute(other, "INSERT INTO account VALUES (2, 1)");
@@ -219,14 +223,15 @@ final class PostgresConnectionsIT extends ConnectionsFixture {
                 .isEqualTo("1 2 4");
     }
 
-    @Test
-    void what_cannot_be_prepared_is_named_and_rolled_back() throws Exception {
+    @OnEachFrontEnd
+    void what_cannot_be_prepared_is_named_and_rolled_back(FrontEnd frontEnd) throws Exception {
+        select(frontEnd);
         assertThatThrownBy(() -> tx.run(t -> {
                     Databases.add(orders, -10);
                     try (Connection connection = stock.getConnection();
                             Statement statement = connection.createStatement()) {
                         statement.execute("CREATE TEMPORARY TABLE note (id int) ON COMMIT DROP");
-                        connection.commit();
+                        commit(connection);
                     }
                 }))
                 .isInstanceOf(NotPreparableException.class)
@@ -235,11 +240,12 @@ final class PostgresConnectionsIT extends ConnectionsFixture {
         assertThat(databases.prepared()).isZero();
     }
 
-    @Test
-    void a_constraint_that_is_checked_at_the_end_rolls_everything_back() throws Exception {
+    @OnEachFrontEnd
+    void a_constraint_that_is_checked_at_the_end_rolls_everything_back(FrontEnd frontEnd) throws Exception {
+        select(frontEnd);
         Databases.execute(
                 databases.pool("stock"),
-                "CREATE TABLE seat (id int CONSTRAINT once UNIQUE DEFERRABLE INITIALLY DEFERRED)");
+                "CREATE TABLE IF NOT EXISTS seat (id int CONSTRAINT once UNIQUE DEFERRABLE INITIALLY DEFERRED)");
         assertThatThrownBy(() -> tx.run(t -> {
                     Databases.add(orders, -10);
                     commit(stock, "INSERT INTO seat VALUES (1), (1)");
@@ -253,7 +259,7 @@ final class PostgresConnectionsIT extends ConnectionsFixture {
     @Test
     void a_database_without_prepared_transactions_is_refused_immediately() throws Exception {
         try (PostgresServer plain = PostgresServer.start(0)) {
-            assertThatThrownBy(() -> tx.database("plain", plain.dataSource()))
+            assertThatThrownBy(() -> FrontEnd.DEPRECATED.database(tx, "plain", plain.dataSource()))
                     .isInstanceOf(NotPreparableException.class)
                     .hasMessageContaining("set max_prepared_transactions");
         }

@@ -50,12 +50,12 @@ final class PostgresRecoveryIT extends RecoveryFixture {
             prepareAndStop(t, "shared.b", b, DEPOSIT);
         });
 
-        instance().database("shared.a", a);
+        jta(instance()).database("shared.a", a);
         await().until(() -> unfinished("shared.a").isEmpty());
         assertThat(amount(a)).isEqualTo(110);
         assertThat(prepared(shared)).isEqualTo(1);
 
-        instance().database("shared.b", b);
+        jta(instance()).database("shared.b", b);
         await().until(() -> unfinished("shared.b").isEmpty());
         assertThat(amount(b)).isEqualTo(110);
     }
@@ -67,7 +67,7 @@ final class PostgresRecoveryIT extends RecoveryFixture {
             first.execute(ACCOUNT);
             AtomicReference<DataSource> target = new AtomicReference<>(first.dataSource());
             Transactions service = instance();
-            DataSource source = service.database("replicated", routed(target::get));
+            DataSource source = jta(service).database("replicated", routed(target::get));
             root.run(LONG, t -> {
                 t.vote(service.join(t.header(), joined -> update(source, DEPOSIT))
                         .vote());
@@ -103,7 +103,7 @@ final class PostgresRecoveryIT extends RecoveryFixture {
         // Only the first connection, which verifies the name, reaches the original.
         AtomicBoolean isFirst = new AtomicBoolean(true);
         Transactions misled = instance();
-        DataSource source = misled.database("moved", routed(() -> isFirst.getAndSet(false) ? original : copy));
+        DataSource source = jta(misled).database("moved", routed(() -> isFirst.getAndSet(false) ? original : copy));
         await().until(() -> isLogged("WARNING", "reaches 'duplicate'"));
         assertThatThrownBy(() -> misled.run(t -> update(source, DEPOSIT)))
                 .isInstanceOf(RolledBackException.class)
@@ -114,7 +114,7 @@ final class PostgresRecoveryIT extends RecoveryFixture {
                 }))
                 .isInstanceOf(RolledBackException.class)
                 .hasMessageContaining("instead of 'original'");
-        assertThatThrownBy(() -> instance().database("moved", copy))
+        assertThatThrownBy(() -> jta(instance()).database("moved", copy))
                 .isInstanceOf(NotPreparableException.class)
                 .hasMessageContaining("delete the key tx/r/moved");
         assertThat(amount(copy)).isEqualTo(110);
@@ -124,7 +124,7 @@ final class PostgresRecoveryIT extends RecoveryFixture {
         TransactionRecovery.of(db, "moved", original).finish(branch -> {});
         db.delete("tx/r/moved");
         Transactions restarted = instance();
-        DataSource moved = restarted.database("moved", copy);
+        DataSource moved = jta(restarted).database("moved", copy);
         restarted.run(t -> update(moved, DEPOSIT));
         assertThat(amount(copy)).isEqualTo(120);
     }
@@ -145,7 +145,7 @@ final class PostgresRecoveryIT extends RecoveryFixture {
     void a_restored_dump_on_another_server_is_refused() throws Exception {
         Transactions service = instance();
         server.execute(ACCOUNT);
-        DataSource source = service.database("dumped", server.dataSource());
+        DataSource source = jta(service).database("dumped", server.dataSource());
         service.run(t -> update(source, DEPOSIT));
         // Test servers are copies of one data directory, so the registration stands for the other server.
         db.txn(Txn.of(Put.of(
@@ -155,33 +155,36 @@ final class PostgresRecoveryIT extends RecoveryFixture {
                         .build()
                         .toByteArray())));
 
-        assertThatThrownBy(() -> instance().database("dumped", server.dataSource()))
+        assertThatThrownBy(() -> jta(instance()).database("dumped", server.dataSource()))
                 .isInstanceOf(NotPreparableException.class)
                 .hasMessageContaining("on server 1, but this is");
     }
 
-    @Test
-    void work_under_another_role_is_prepared_by_the_pools_role() throws Exception {
-        DataSource pool = databases.create("tenants");
-        server.execute("CREATE ROLE clerk", "GRANT clerk TO shop");
-        execute(databases.asSuperuser("tenants"), "GRANT ALL ON account TO clerk");
+    @OnEachFrontEnd
+    void work_under_another_role_is_prepared_by_the_pools_role(FrontEnd frontEnd) throws Exception {
+        String name = "tenants" + frontEnd.ordinal();
+        String clerk = "clerk" + frontEnd.ordinal();
+        DataSource pool = databases.create(name);
+        server.execute("CREATE ROLE " + clerk, "GRANT " + clerk + " TO shop");
+        execute(databases.asSuperuser(name), "GRANT ALL ON account TO " + clerk);
         Transactions service = instance();
-        DataSource source = service.database("tenants", pool);
-        root.run(LONG, t -> {
+        DataSource source = frontEnd.database(service, name, pool);
+        instance().run(LONG, t -> {
             t.vote(service.join(t.header(), joined -> {
                         try (Connection connection = source.getConnection();
                                 Statement statement = connection.createStatement()) {
                             connection.setAutoCommit(false);
-                            statement.execute("SET LOCAL ROLE clerk");
+                            statement.execute("SET LOCAL ROLE " + clerk);
                             statement.execute(DEPOSIT);
-                            connection.commit();
+                            if (frontEnd == FrontEnd.DEPRECATED) {
+                                connection.commit();
+                            }
                         }
                         return true;
                     })
                     .vote());
-            assertThat(one(pool, "SELECT owner FROM pg_prepared_xacts WHERE database = 'tenants'"))
+            assertThat(one(pool, "SELECT owner FROM pg_prepared_xacts WHERE database = '" + name + "'"))
                     .isEqualTo("shop");
-            t.awaitAll();
         });
         assertThat(amount(pool)).isEqualTo(110);
     }
@@ -193,7 +196,7 @@ final class PostgresRecoveryIT extends RecoveryFixture {
         server.execute("CREATE ROLE \"next's\" LOGIN");
         execute(pool, "GRANT ALL ON inbox TO \"next's\"");
 
-        instance().database("rotated", admin.source("rotated", "next's"));
+        jta(instance()).database("rotated", admin.source("rotated", "next's"));
         await().until(() -> isLogged("SEVERE", "run GRANT shop TO \"next's\""));
         awaitSweeps();
         assertThat(alerts).containsExactly("rotated");
@@ -215,7 +218,7 @@ final class PostgresRecoveryIT extends RecoveryFixture {
             primary.restart();
             DataSource pool = primary.dataSource();
             Transactions service = instance();
-            DataSource source = service.database("unconfirmed", pool);
+            DataSource source = jta(service).database("unconfirmed", pool);
             String terminate =
                     "SELECT count(pg_terminate_backend(pid)) FROM pg_stat_activity WHERE wait_event = 'SyncRep'";
             CompletableFuture<Void> lost = CompletableFuture.runAsync(
@@ -246,7 +249,7 @@ final class PostgresRecoveryIT extends RecoveryFixture {
             pool.setDataSource(plain);
             pool.setMaximumPoolSize(2);
             Transactions service = instance();
-            DataSource source = service.database("deferred", pool);
+            DataSource source = jta(service).database("deferred", pool);
             service.run(t -> update(source, DEPOSIT));
             await().until(() -> sweeps.get() > 0);
 
@@ -281,7 +284,7 @@ final class PostgresRecoveryIT extends RecoveryFixture {
         putBytes("tx/b/legacy/1f-0000000001", "\n" + (char) pending.length() + pending + "\u0010\u0005");
         putBytes("tx/d/1f/0000000002", "\u0008\u0001\u0012" + (char) decided.length() + decided + "\u0018\u0005");
 
-        instance().database("legacy", pool);
+        jta(instance()).database("legacy", pool);
 
         await().until(() -> prepared(pool) == 0 && unfinished("legacy").isEmpty());
         assertThat(one(pool, "SELECT string_agg(amount::text, ' ' ORDER BY id) FROM account WHERE id > 1"))
@@ -296,7 +299,7 @@ final class PostgresRecoveryIT extends RecoveryFixture {
         DataSource pool = databases.create("indexed");
         execute(pool, "CREATE SCHEMA kv");
         Transactions service = instance();
-        DataSource source = service.database("indexed", pool, "kv.outcomes");
+        DataSource source = jta(service).database("indexed", pool, "kv.outcomes");
         service.run(t -> update(source, DEPOSIT));
         await().until(() -> one(pool, "SELECT count(*) FROM pg_indexes WHERE indexname = 'outcomes_of_transactions'")
                 .equals("1"));

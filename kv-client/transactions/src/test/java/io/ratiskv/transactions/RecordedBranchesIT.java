@@ -2,6 +2,7 @@ package io.ratiskv.transactions;
 
 import static io.ratiskv.transactions.Databases.column;
 import static io.ratiskv.transactions.Databases.execute;
+import static io.ratiskv.transactions.testing.Callers.withoutWaiting;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
@@ -115,7 +116,7 @@ final class RecordedBranchesIT extends DatabaseFixture {
                         tuple(TransactionOutcome.ROLLED_BACK, State.FINISHED));
 
         try (Transactions service = Transactions.of(db, GROUP)) {
-            DataSource source = service.database(NAME, pool);
+            DataSource source = JtaTransactions.of(service).database(NAME, pool);
             await().until(() -> bank.prepared() == 0);
             assertThat(column(pool, "SELECT id FROM account ORDER BY id")).containsExactly("1", "2", "4", "6");
 
@@ -143,7 +144,7 @@ final class RecordedBranchesIT extends DatabaseFixture {
         DataSource pool = bank.pool(NAME);
         DataSource superuser = bank.asSuperuser(NAME);
         String serverId = serverId(server, bank);
-        try (Transactions root = Transactions.of(db, GROUP)) {
+        try (Transactions root = Transactions.of(withoutWaiting(db), GROUP)) {
             root.run(LONG, t -> prepareAndStop(t, LONG_NAME, pool, 6));
             execute(superuser, branches(server, superuser).get(0).commit());
             root.run(LONG, t -> {
@@ -187,7 +188,7 @@ final class RecordedBranchesIT extends DatabaseFixture {
     private void prepareAndStop(GlobalTransaction t, String name, DataSource pool, int account) throws SQLException {
         try (Transactions service = new Transactions(
                 db, Namespace.DEFAULT, GROUP, TransactionMetrics.NONE, new Transactions.Timing(LONG, LONG))) {
-            DataSource source = service.database(name, pool);
+            DataSource source = JtaTransactions.of(service).database(name, pool);
             String insert = "INSERT INTO account VALUES (" + account + ", 1)";
             t.vote(service.join(t.header(), joined -> RecoveryFixture.update(source, insert))
                     .vote());

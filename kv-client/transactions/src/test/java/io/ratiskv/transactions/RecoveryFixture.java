@@ -2,6 +2,7 @@ package io.ratiskv.transactions;
 
 import static io.ratiskv.transactions.Databases.execute;
 import static io.ratiskv.transactions.Databases.one;
+import static io.ratiskv.transactions.testing.Callers.withoutWaiting;
 
 import io.ratiskv.transactions.TransactionAdmin.State;
 import io.ratiskv.transactions.TransactionAdmin.Unfinished;
@@ -30,7 +31,7 @@ abstract class RecoveryFixture extends DatabaseFixture {
     static final String DEPOSIT = "UPDATE account SET amount = amount + 10";
     private static final Logger LOG = Logger.getLogger(Transactions.LOG.getName());
 
-    /** The service that starts transactions. It has no database. */
+    /** The service that starts transactions. It has no database, and does not wait for called services. */
     Transactions root;
 
     /** The databases for which an instance has reported damage. */
@@ -42,7 +43,7 @@ abstract class RecoveryFixture extends DatabaseFixture {
 
     void open(Databases none) {
         use(none);
-        root = closeLater(Transactions.of(db, "shop"));
+        root = closeLater(Transactions.of(withoutWaiting(db), "shop"));
     }
 
     @BeforeEach
@@ -102,7 +103,7 @@ abstract class RecoveryFixture extends DatabaseFixture {
     void prepareAndStop(GlobalTransaction t, String name, DataSource pool, String sql) throws SQLException {
         try (Transactions service = new Transactions(
                 db, Namespace.DEFAULT, "shop", TransactionMetrics.NONE, new Transactions.Timing(LONG, LONG))) {
-            DataSource source = service.database(name, pool);
+            DataSource source = jta(service).database(name, pool);
             t.vote(service.join(t.header(), joined -> update(source, sql)).vote());
         }
     }

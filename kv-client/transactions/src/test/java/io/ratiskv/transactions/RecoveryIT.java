@@ -3,6 +3,7 @@ package io.ratiskv.transactions;
 import static io.ratiskv.transactions.Databases.column;
 import static io.ratiskv.transactions.Databases.execute;
 import static io.ratiskv.transactions.Databases.one;
+import static io.ratiskv.transactions.testing.Callers.withoutWaiting;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
@@ -21,6 +22,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -46,13 +50,13 @@ class RecoveryIT extends RecoveryFixture {
             prepareAndStop(t, "shared.b", pool, "INSERT INTO account VALUES (3, 1)");
         });
 
-        instance().database("shared.a", pool);
+        jta(instance()).database("shared.a", pool);
         await().until(() -> unfinished("shared.a").isEmpty());
         awaitSweeps();
         assertThat(column(pool, "SELECT id FROM account ORDER BY id")).containsExactly("1", "2");
         assertThat(databases.branches("shared.b")).hasSize(1);
 
-        instance().database("shared.b", pool);
+        jta(instance()).database("shared.b", pool);
         await().until(() -> unfinished("shared.b").isEmpty());
         assertThat(column(pool, "SELECT id FROM account ORDER BY id")).containsExactly("1", "2", "3");
     }
@@ -65,13 +69,13 @@ class RecoveryIT extends RecoveryFixture {
         admin.copyDatabase("original", "duplicate");
         DataSource copy = databases.pool("duplicate");
 
-        assertThatThrownBy(() -> instance().database("moved", copy))
+        assertThatThrownBy(() -> jta(instance()).database("moved", copy))
                 .isInstanceOf(NotPreparableException.class)
                 .hasMessageContaining("delete the key tx/r/moved");
 
         db.delete("tx/r/moved");
         Transactions restarted = instance();
-        DataSource moved = restarted.database("moved", copy);
+        DataSource moved = jta(restarted).database("moved", copy);
         restarted.run(t -> {
             update(moved, DEPOSIT);
             t.put("moved", "");
@@ -87,7 +91,7 @@ class RecoveryIT extends RecoveryFixture {
         admin.prepareBeside(
                 "inherited", databases.branches("inherited").get(0), foreign, "INSERT INTO account VALUES (2, 1)");
 
-        instance().database("inherited", pool);
+        jta(instance()).database("inherited", pool);
 
         await().until(() -> unfinished("inherited").isEmpty());
         awaitSweeps();
@@ -174,7 +178,7 @@ class RecoveryIT extends RecoveryFixture {
                 new Transactions(db, Namespace.DEFAULT, "shop", metrics, new Transactions.Timing(SWEEP, LONG))) {
             root.run(LONG, t -> {
                 prepareAndStop(t, "measured", pool, DEPOSIT);
-                service.database("measured", pool);
+                jta(service).database("measured", pool);
                 await().until(() -> count.get() == 1 && age.get().compareTo(SWEEP.multipliedBy(3)) > 0);
                 assertThat(age.get()).isLessThan(LONG);
             });
@@ -202,7 +206,7 @@ class RecoveryIT extends RecoveryFixture {
         DataSource first = databases.create("relogin");
         AtomicReference<DataSource> login = new AtomicReference<>(first);
         Transactions service = instance();
-        DataSource source = service.database("relogin", routed(login::get));
+        DataSource source = jta(service).database("relogin", routed(login::get));
         service.run(t -> update(source, DEPOSIT));
         admin.createUser("successor");
         execute(
@@ -236,7 +240,7 @@ class RecoveryIT extends RecoveryFixture {
         // InnoDB refreshes its list of transactions only after 100 ms without a reader.
         await().pollInterval(Duration.ofMillis(200)).until(admin::isAnySessionWaitingForLock);
 
-        instance(SHORT).database("locked", pool);
+        jta(instance(SHORT)).database("locked", pool);
 
         rebuild.get(2, TimeUnit.MINUTES);
         await().until(() -> unfinished("locked").isEmpty());
@@ -247,7 +251,7 @@ class RecoveryIT extends RecoveryFixture {
     void a_prepare_waits_for_a_locked_inbox_only_until_the_deadline() throws Exception {
         DataSource pool = databases.create("blocked");
         Transactions service = instance(SHORT);
-        DataSource source = service.database("blocked", pool);
+        DataSource source = jta(service).database("blocked", pool);
         await().ignoreExceptions().until(() -> service.call(t -> update(source, "UPDATE account SET amount = 100")));
         try (Connection other = databases.asSuperuser("blocked").getConnection();
                 Statement statement = other.createStatement()) {
@@ -274,13 +278,13 @@ class RecoveryIT extends RecoveryFixture {
         Semaphore end = new Semaphore(0);
         try (StallingRelay relay = new StallingRelay(databases.server().port())) {
             Transactions service = instance(SHORT);
-            service.database("hung", routed(() -> {
+            jta(service).database("hung", routed(() -> {
                 if (hangs.get()) {
                     end.acquireUninterruptibly();
                 }
                 return admin.source(relay.port(), "hung", ServerAdmin.USER);
             }));
-            service.database("healthy", healthy);
+            jta(service).database("healthy", healthy);
             await().until(() -> unfinished("healthy").isEmpty());
             hangs.set(false);
             await().until(() -> unfinished("hung").isEmpty());
@@ -293,6 +297,69 @@ class RecoveryIT extends RecoveryFixture {
             end.release(100);
         }
         assertThat(amount(hung)).isEqualTo(120);
+    }
+
+    @Test
+    void decisions_that_queue_up_are_finished_while_the_commit_of_an_earlier_one_is_stalled() throws Exception {
+        DataSource pool = databases.create("queued");
+        MortalProcess process = new MortalProcess();
+        Transactions service = instance();
+        DataSource source = jta(service).database("queued", process.pool(pool));
+        service.run(t -> update(source, DEPOSIT));
+        awaitSweeps();
+        CountDownLatch stalled = new CountDownLatch(1);
+        CountDownLatch resumed = new CountDownLatch(1);
+        AtomicInteger id = new AtomicInteger(1);
+        TransactionBlock<SQLException> insert = t -> {
+            String sql = "INSERT INTO account VALUES (" + id.incrementAndGet() + ", 1)";
+            t.vote(service.join(t.header(), joined -> update(source, sql)).vote());
+        };
+        try {
+            root.run(LONG, t -> {
+                insert.run(t);
+                process.before(0, () -> {
+                    stalled.countDown();
+                    resumed.await();
+                });
+            });
+            assertThat(stalled.await(1, TimeUnit.MINUTES)).isTrue();
+
+            await().pollInterval(Duration.ofMillis(200)).until(() -> {
+                root.run(LONG, insert);
+                return one(pool, "SELECT count(*) FROM account WHERE id = 3").equals("1");
+            });
+        } finally {
+            resumed.countDown();
+        }
+        await().until(() -> unfinished("queued").isEmpty());
+        assertThat(column(pool, "SELECT id FROM account")).hasSize(id.get());
+    }
+
+    @OnEachFrontEnd
+    void work_in_the_common_pool_during_a_transaction_commits_independently_and_is_warned_of(FrontEnd frontEnd)
+            throws Exception {
+        String name = "parallel" + frontEnd.ordinal();
+        DataSource pool = databases.create(name);
+        Transactions service = instance();
+        DataSource source = frontEnd.database(service, name, pool);
+        depositInCommonPool(source);
+        assertThat(isLogged("WARNING", "does not take part")).isFalse();
+
+        assertThatThrownBy(() -> service.run(t -> {
+                    depositInCommonPool(source);
+                    t.rollBack("on purpose");
+                }))
+                .hasMessageContaining("on purpose");
+
+        assertThat(isLogged("WARNING", "does not take part")).isTrue();
+        assertThat(amount(pool)).isEqualTo(120);
+    }
+
+    /** Unlike a task of the pool, a {@code FutureTask} is never run by the thread that waits for it. */
+    private static void depositInCommonPool(DataSource source) throws Exception {
+        FutureTask<Boolean> deposit = new FutureTask<>(() -> update(source, DEPOSIT));
+        ForkJoinPool.commonPool().execute(deposit);
+        deposit.get(1, TimeUnit.MINUTES);
     }
 
     @Test
@@ -310,7 +377,7 @@ class RecoveryIT extends RecoveryFixture {
         db.deleteRange(KeyRange.prefix("tx/b/misjudged/"));
         db.delete(KEYS.decision(id));
 
-        instance().database("misjudged", pool);
+        jta(instance()).database("misjudged", pool);
 
         await().until(() -> unfinished("misjudged").isEmpty());
         assertThat(amount(pool)).isEqualTo(110);
@@ -323,12 +390,12 @@ class RecoveryIT extends RecoveryFixture {
         admin.createSchema("renamed", "kv");
         admin.allowInbox("renamed", "kv.outcomes");
         Transactions service = instance();
-        assertThatThrownBy(() -> service.database("renamed", pool, "a; DROP TABLE account"))
+        assertThatThrownBy(() -> jta(service).database("renamed", pool, "a; DROP TABLE account"))
                 .isInstanceOf(InvalidArgumentException.class);
-        assertThatThrownBy(() -> service.database("renamed", pool))
+        assertThatThrownBy(() -> jta(service).database("renamed", pool))
                 .isInstanceOf(NotPreparableException.class)
                 .hasMessageContaining("is not JdbcInbox's");
-        DataSource source = service.database("renamed", pool, "kv.outcomes");
+        DataSource source = jta(service).database("renamed", pool, "kv.outcomes");
         service.run(t -> update(source, DEPOSIT));
         root.run(LONG, t -> {
             t.vote(service.join(t.header(), joined -> update(source, DEPOSIT)).vote());
@@ -345,10 +412,10 @@ class RecoveryIT extends RecoveryFixture {
     /** Leaves a deposit that is decided, but still prepared, by services that are all gone. */
     private void prepareAndDie(Namespace namespace, String group, String name, DataSource pool) throws SQLException {
         Transactions.Timing idle = new Transactions.Timing(LONG, LONG);
-        try (Transactions caller = Transactions.of(db, namespace, group)) {
+        try (Transactions caller = Transactions.of(withoutWaiting(db), namespace, group)) {
             caller.run(LONG, t -> {
                 try (Transactions called = new Transactions(db, namespace, group, TransactionMetrics.NONE, idle)) {
-                    DataSource source = called.database(name, pool);
+                    DataSource source = jta(called).database(name, pool);
                     t.vote(called.join(t.header(), joined -> update(source, DEPOSIT))
                             .vote());
                 }

@@ -40,6 +40,7 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
  * with others.
  */
 @OnEachServer
+@SuppressWarnings("deprecation") // Tests the deprecated front end.
 class SpringIT extends DatabaseFixture {
     private AnnotationConfigApplicationContext spring;
     private Transactions tx;

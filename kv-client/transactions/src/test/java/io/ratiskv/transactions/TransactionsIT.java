@@ -13,9 +13,7 @@ import io.ratiskv.client.ReceivedMessage;
 import io.ratiskv.client.Settlement;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.sql.Connection;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.time.Duration;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -41,8 +39,8 @@ class TransactionsIT extends DatabaseFixture {
     void start(DatabaseTarget server) throws Exception {
         use(new Databases(server, "orders", "stock"));
         tx = closeLater(Transactions.of(db, "shop"));
-        orders = tx.database("orders", databases.pool("orders"));
-        stock = tx.database("stock", databases.pool("stock"));
+        orders = jta(tx).database("orders", databases.pool("orders"));
+        stock = jta(tx).database("stock", databases.pool("stock"));
         tx.run(t -> {
             Databases.add(orders, 0);
             Databases.add(stock, 0);
@@ -194,7 +192,6 @@ class TransactionsIT extends DatabaseFixture {
         tx.run(t -> {
             Databases.add(orders, -10);
             t.vote(addInOtherService(t.header(), 10));
-            t.awaitAll();
         });
         assertThat(databases.amounts()).isEqualTo("90 110");
         assertThat(databases.prepared()).isZero();
@@ -221,7 +218,7 @@ class TransactionsIT extends DatabaseFixture {
                 "INSERT INTO inbox (id, state, changed_ms) VALUES ('kv:old', 'DONE', 5), ('step/old', 'DONE', 5), ('kv:new', 'DONE', "
                         + System.currentTimeMillis() + ")");
         try (Transactions other = Transactions.of(db, "shop")) {
-            other.database("stock", pool);
+            jta(other).database("stock", pool);
             await().until(() -> Databases.one(pool, "SELECT count(*) FROM inbox WHERE id = 'kv:old'")
                     .equals("0"));
         }
@@ -237,7 +234,6 @@ class TransactionsIT extends DatabaseFixture {
             // one's lock.
             inOtherService(header, "INSERT INTO account VALUES (2, 1)");
             t.vote(inOtherService(header, "INSERT INTO account VALUES (3, 1)"));
-            t.awaitAll();
         });
         assertThat(Databases.column(stock, IDS)).containsExactly("1", "3");
         await().until(() -> databases.prepared() == 0);
@@ -251,7 +247,6 @@ class TransactionsIT extends DatabaseFixture {
                     joinOnOtherThread(t.header(), joined -> Databases.one(stock, "SELECT amount FROM account"));
             assertThat(read.value()).isEqualTo("100");
             t.vote(read.vote());
-            t.awaitAll();
         });
         assertThat(databases.amounts()).isEqualTo("100 110");
     }
@@ -261,7 +256,7 @@ class TransactionsIT extends DatabaseFixture {
         // Recovery reserves one of the two connections.
         try (HikariDataSource pool = hikari(databases.pool("stock"), 2);
                 Transactions service = Transactions.of(db, "shop")) {
-            DataSource source = service.database("stock", pool);
+            DataSource source = jta(service).database("stock", pool);
             tx.run(t -> {
                 for (int id = 2; id <= 4; id++) {
                     String insert = "INSERT INTO account VALUES (" + id + ", 1)";
@@ -275,7 +270,6 @@ class TransactionsIT extends DatabaseFixture {
                 // The next borrower's work is not part of a branch.
                 Databases.execute(pool, "INSERT INTO account VALUES (5, 1)");
                 assertThat(Databases.column(databases.pool("stock"), IDS)).containsExactly("1", "5");
-                t.awaitAll();
             });
         }
         assertThat(Databases.column(stock, IDS)).containsExactly("1", "2", "3", "4", "5");
@@ -346,32 +340,6 @@ class TransactionsIT extends DatabaseFixture {
     }
 
     @Test
-    void an_application_can_switch_to_the_schema_of_a_tenant() throws Exception {
-        admin.createSchema("stock", "tenant");
-        databases.createTable("stock", "tenant.account", "(amount int)");
-        TransactionWork<String, SQLException> sell = t -> {
-            try (Connection connection = stock.getConnection()) {
-                admin.useSchema(connection, "tenant");
-                // With MySQL's driver, a statement keeps the schema that it was created in.
-                try (Statement statement = connection.createStatement()) {
-                    statement.execute("INSERT INTO account VALUES (7)");
-                }
-            }
-            return t.id();
-        };
-        tx.call(sell);
-        tx.run(t -> {
-            sell.call(t);
-            Databases.add(orders, -10);
-            // The next connection has the pool's schema again.
-            Databases.add(stock, 10);
-        });
-        assertThat(databases.amounts()).isEqualTo("90 110");
-        assertThat(Databases.one(databases.pool("stock"), "SELECT count(*) FROM tenant.account"))
-                .isEqualTo("2");
-    }
-
-    @Test
     void a_statement_does_not_outlast_the_time_of_its_transaction() throws Exception {
         long begun = System.nanoTime();
         assertThatThrownBy(() -> tx.run(Duration.ofMillis(500), t -> {
@@ -402,7 +370,7 @@ class TransactionsIT extends DatabaseFixture {
         databases.create("closed");
         admin.createUser("guest");
         Databases.execute(databases.asSuperuser("closed"), "GRANT SELECT ON account TO guest");
-        assertThatThrownBy(() -> tx.database("closed", admin.source("closed", "guest")))
+        assertThatThrownBy(() -> jta(tx).database("closed", admin.source("closed", "guest")))
                 .isInstanceOf(NotPreparableException.class)
                 .hasMessageContaining("may not create the table inbox");
     }
@@ -410,7 +378,7 @@ class TransactionsIT extends DatabaseFixture {
     @Test
     void a_database_under_another_ones_name_is_refused_immediately() {
         try (Transactions other = Transactions.of(db, "shop")) {
-            assertThatThrownBy(() -> other.database("orders", databases.pool("stock")))
+            assertThatThrownBy(() -> jta(other).database("orders", databases.pool("stock")))
                     .isInstanceOf(NotPreparableException.class)
                     .hasMessageContaining("another database takes part under the name 'orders'");
         }
@@ -420,7 +388,7 @@ class TransactionsIT extends DatabaseFixture {
     void a_database_is_empty_until_its_first_transaction_so_that_migrations_can_begin() throws Exception {
         admin.createDatabase("fresh");
         admin.allowMigration("fresh", "note");
-        DataSource fresh = tx.database("fresh", databases.pool("fresh"));
+        DataSource fresh = jta(tx).database("fresh", databases.pool("fresh"));
         assertThat(admin.tableCount("fresh")).isZero();
 
         Databases.execute(fresh, "CREATE TABLE note (id int)");
@@ -439,7 +407,7 @@ class TransactionsIT extends DatabaseFixture {
         Databases.execute(owner, example.group(1).replace("TO shop", "TO clerk").split(";"));
         Databases.execute(owner, "GRANT SELECT, UPDATE ON account TO clerk");
 
-        DataSource migrated = tx.database("migrated", admin.source("migrated", "clerk"));
+        DataSource migrated = jta(tx).database("migrated", admin.source("migrated", "clerk"));
         tx.run(t -> {
             Databases.add(orders, -10);
             Databases.add(migrated, 10);

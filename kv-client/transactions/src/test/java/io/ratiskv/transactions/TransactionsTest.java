@@ -77,7 +77,6 @@ final class TransactionsTest {
         try (Transactions tx = Transactions.of(store, "shop")) {
             String id = tx.call(t -> {
                 t.vote(vote(t));
-                t.awaitAll();
                 return t.id();
             });
             assertThat(tx.outcome(id)).isEqualTo(TransactionOutcome.COMMITTED);

@@ -25,6 +25,7 @@ import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
 
 /** No part of a block is dropped, misdirected or still invisible while the rest commits. */
 @OnEachServer
+@SuppressWarnings("deprecation") // Tests the deprecated front end.
 class WholeOutcomeIT extends DatabaseFixture {
     private static final String TAKE = "UPDATE account SET amount = amount - 10";
 

@@ -1,5 +1,6 @@
 package io.ratiskv.cli.command.tx;
 
+import static io.ratiskv.transactions.testing.Callers.withoutWaiting;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -9,6 +10,7 @@ import io.ratiskv.cli.TestConsole;
 import io.ratiskv.client.KvClient;
 import io.ratiskv.server.fakes.RequiredTools;
 import io.ratiskv.transactions.GlobalTransaction;
+import io.ratiskv.transactions.JtaTransactions;
 import io.ratiskv.transactions.StoreMember;
 import io.ratiskv.transactions.Transactions;
 import io.ratiskv.transactions.testing.MysqlServer;
@@ -60,7 +62,7 @@ final class TxRecoverCommandIT {
     static void start() throws Exception {
         member = new StoreMember(directory.resolve("n1"));
         db = member.client();
-        root = Transactions.of(db, "shop");
+        root = Transactions.of(withoutWaiting(db), "shop");
         server = PostgresServer.start(10);
         server.execute("CREATE ROLE shop LOGIN PASSWORD '" + PASSWORD + "'");
         server.requirePassword("shop");
@@ -83,7 +85,7 @@ final class TxRecoverCommandIT {
 
         root.run(LONG, t -> {
             prepareAndStop(t, "orders", 4);
-            try (Transactions other = Transactions.of(db, "shop")) {
+            try (Transactions other = Transactions.of(withoutWaiting(db), "shop")) {
                 other.run(LONG, decided -> prepareAndStop(decided, "orders", 1));
             }
             execute(source("orders"), "BEGIN; INSERT INTO item VALUES (2); PREPARE TRANSACTION '" + abandoned + "'");
@@ -319,7 +321,7 @@ final class TxRecoverCommandIT {
     private static void prepareAndStop(GlobalTransaction t, String name, DataSource pool, int item)
             throws SQLException {
         try (Transactions service = Transactions.of(db, "shop")) {
-            DataSource source = service.database(name, pool);
+            DataSource source = JtaTransactions.of(service).database(name, pool);
             t.vote(service.join(t.header(), joined -> execute(source, "INSERT INTO item VALUES (" + item + ")"))
                     .vote());
         }
