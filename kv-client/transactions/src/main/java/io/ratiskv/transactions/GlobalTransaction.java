@@ -6,9 +6,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A running transaction that changes several databases and the store atomically. Change the databases through the
- * {@code DataSource}s from {@link Transactions#database}. The keys that are written, and the messages that are sent and
- * settled, through this object take effect in the same revision as the decision to commit, or not at all. If a key that
- * was read through this object changes before that decision, the whole transaction is rolled back.
+ * {@code DataSource}s from {@link JtaTransactions#database}. The keys that are written, and the messages that are sent
+ * and settled, through this object take effect in the same revision as the decision to commit, or not at all. If a key
+ * that was read through this object changes before that decision, the whole transaction is rolled back.
  *
  * <p>This object is bound to the thread that runs the block, and must not be used after the block has ended. In a
  * called service (see {@link Transactions#join}), the methods that write to the store throw
@@ -44,10 +44,13 @@ public interface GlobalTransaction extends Transaction {
     void rollBack(String reason);
 
     /**
-     * Has no effect. The call that runs the block always waits until the databases of all services have committed, at most
-     * until the transaction's deadline.
+     * Has no effect.
+     *
+     * @deprecated Remove the call. Every commit waits until the databases of all services have committed, at most until
+     *     the transaction's deadline.
      */
-    void awaitAll();
+    @Deprecated(since = "0.4")
+    default void awaitAll() {}
 
     /**
      * Registers a callback for the outcome of the whole transaction. Callbacks run once, in the order of registration

@@ -211,11 +211,6 @@ final class OpenTransaction implements GlobalTransaction, LocalScopes {
     }
 
     @Override
-    public void awaitAll() {
-        // Every commit waits.
-    }
-
-    @Override
     public void afterCompletion(Consumer<TransactionOutcome> callback) {
         callbacks.add(callback);
     }

@@ -36,6 +36,8 @@ import org.jspecify.annotations.Nullable;
  * });
  * }</pre>
  *
+ * <p><b>Only work on the thread that runs the block takes part.</b> A parallel stream or an executor commits on its own.
+ *
  * <p>The decision to commit or roll back is a key in the store. After a crash, another instance reads the decision and
  * completes the transaction.
  *
@@ -154,7 +156,10 @@ public final class Transactions implements AutoCloseable {
      * @param pool the application's connection pool
      * @throws NotPreparableException if the database responds and cannot take part; if it does not respond now, the
      *     first connection inside a transaction throws this exception instead
+     * @deprecated Frameworks act on a local commit that may still be rolled back. Use
+     *     {@link JtaTransactions#database(String, DataSource)}; {@code docs/transactions-deprecated.md} has the steps.
      */
+    @Deprecated(since = "0.4")
     public DataSource database(String name, DataSource pool) {
         return database(name, pool, INBOX);
     }
@@ -164,7 +169,9 @@ public final class Transactions implements AutoCloseable {
      *
      * @param inboxTable letters, digits and underscores, optionally with a schema; it must be the same in all instances
      *     of the service
+     * @deprecated Use {@link JtaTransactions#database(String, DataSource, String)}.
      */
+    @Deprecated(since = "0.4")
     public DataSource database(String name, DataSource pool, String inboxTable) {
         if (blocks != null) {
             throw new IllegalStateException("these transactions have a JTA manager, so register the database there");
@@ -263,8 +270,8 @@ public final class Transactions implements AutoCloseable {
     }
 
     /**
-     * Runs the block once, on the calling thread, and commits its work. All databases commit before
-     * this method returns, unless one of another service has not done so by the timeout. If the block throws an exception, the
+     * Runs the block once, on the calling thread, and commits its work. All databases commit before this method
+     * returns, unless one of another service has not done so by the timeout. If the block throws an exception, the
      * transaction is rolled back and the exception propagates unchanged.
      *
      * <p>If a transaction is already running on this thread, the block becomes part of it, and an exception from the
