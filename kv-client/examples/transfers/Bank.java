@@ -1,6 +1,7 @@
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.ratiskv.client.KvClient;
+import io.ratiskv.transactions.JtaTransactions;
 import io.ratiskv.transactions.TransactionHeaders;
 import io.ratiskv.transactions.Transactions;
 import java.io.IOException;
@@ -44,7 +45,7 @@ public final class Bank {
         pool.setUrl(arguments[1]);
         KvClient store = KvClient.builder().endpoints(arguments[3].split(",")).build();
         Transactions transactions = Transactions.of(store, "banks");
-        Bank bank = new Bank(transactions, transactions.database(arguments[0], pool));
+        Bank bank = new Bank(transactions, JtaTransactions.of(transactions).database(arguments[0], pool));
 
         int port = Integer.parseInt(arguments[2]);
         HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), 0);

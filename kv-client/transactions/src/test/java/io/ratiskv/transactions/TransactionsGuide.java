@@ -27,10 +27,10 @@ final class TransactionsGuide {
     static void caller(KvClient db, DataSource pool, StockClient stock) throws SQLException {
         // guide:begin
         Transactions tx = Transactions.of(db, "shop"); // the same name in all services that take part
-        DataSource orders = tx.database("orders", pool);
+        DataSource orders = JtaTransactions.of(tx).database("orders", pool);
 
         tx.run(t -> {
-            insertOrder(orders, "apple"); // JDBC, or @Transactional methods and JPA on this DataSource
+            insertOrder(orders, "apple"); // JDBC, or a framework that supports JTA
             t.vote(stock.take("apple", t.header())); // another service, with a database of its own
             t.put("orders/last", "apple"); // the store: keys,
             t.send(Message.to("mails").body("apple")); // and messages
