@@ -237,11 +237,12 @@ final class MysqlBranchesIT extends DatabaseFixture {
             throws SQLException {
         select(frontEnd);
         assertThatThrownBy(() -> tx.run(t -> {
+                    add(stock, 10);
                     try (Connection connection = orders.getConnection();
                             Statement statement = connection.createStatement()) {
                         connection.setAutoCommit(false);
                         deadlock(
-                                this::transfer,
+                                () -> add(orders, -10),
                                 () -> assertThatThrownBy(() -> statement.execute("DELETE FROM item WHERE id = 1"))
                                         .hasMessageContaining("Deadlock"));
                         if (frontEnd == FrontEnd.DEPRECATED) {
