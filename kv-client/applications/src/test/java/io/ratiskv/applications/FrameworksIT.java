@@ -8,7 +8,6 @@ import static org.awaitility.Awaitility.await;
 import static org.jooq.impl.DSL.field;
 import static org.jooq.impl.DSL.groupConcat;
 import static org.jooq.impl.DSL.table;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import org.springframework.transaction.support.TransactionTemplate;
 import org.springframework.transaction.interceptor.TransactionAspectSupport;
@@ -24,10 +23,6 @@ import io.ratiskv.spring.KvTemplate;
 import io.ratiskv.spring.KvTransactional;
 import io.ratiskv.transactions.Transactions;
 import io.ratiskv.transactions.testing.DatabaseServer;
-import io.ratiskv.transactions.testing.MysqlServer;
-import io.ratiskv.transactions.testing.MysqlServer.Driver;
-import io.ratiskv.transactions.testing.MysqlServer.Product;
-import io.ratiskv.transactions.testing.PostgresServer;
 import jakarta.persistence.Entity;
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.EntityManagerFactory;
@@ -47,7 +42,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.apache.ibatis.annotations.Insert;
 import org.apache.ibatis.annotations.Options;
@@ -100,7 +94,7 @@ import org.springframework.transaction.annotation.Transactional;
  * settings. The system property {@code databases} selects the servers; without it, all of them run.
  */
 @ParameterizedClass
-@MethodSource("engines")
+@MethodSource(Engine.SELECTED)
 class FrameworksIT {
     @RegisterExtension
     static final KvCluster cluster = KvCluster.members(1);
@@ -125,13 +119,6 @@ class FrameworksIT {
 
     /** Sees and writes only committed rows. */
     private final JdbcTemplate outside;
-
-    /** Each server is used with its own driver. */
-    enum Engine {
-        POSTGRESQL,
-        MYSQL,
-        MARIADB
-    }
 
     @MappedSuperclass
     abstract static class Labeled {
@@ -313,20 +300,10 @@ class FrameworksIT {
         this.outside = new JdbcTemplate(new DriverManagerDataSource(url));
     }
 
-    static Stream<Engine> engines() {
-        String selected = System.getProperty("databases");
-        return selected == null
-                ? Stream.of(Engine.values())
-                : Stream.of(selected.split(",")).map(Engine::valueOf);
-    }
-
     @BeforeParameterizedClassInvocation
     static void start(Engine engine) throws Exception {
-        url = switch (engine) {
-            case POSTGRESQL -> startPostgres();
-            case MYSQL -> startMysql(Product.MYSQL, Driver.MYSQL);
-            case MARIADB -> startMysql(Product.MARIADB, Driver.MARIADB);
-        };
+        server = engine.start();
+        url = engine.createDatabase(server, "shop");
         String name = engine.name().toLowerCase(Locale.ROOT);
         running = new SpringApplicationBuilder(Shop.class)
                 .web(WebApplicationType.NONE)
@@ -339,26 +316,6 @@ class FrameworksIT {
                         "--ratis-kv.transactions.databases." + name + "=dataSource",
                         "--ratis-kv.outbox.name=" + name,
                         "--ratis-kv.queues[" + engine + "].declare=true");
-    }
-
-    private static String startPostgres() throws Exception {
-        PostgresServer postgres = PostgresServer.start(4);
-        server = postgres;
-        postgres.execute("CREATE USER shop", "CREATE DATABASE shop OWNER shop");
-        return "jdbc:postgresql://127.0.0.1:" + postgres.port() + "/shop?user=shop";
-    }
-
-    private static String startMysql(Product product, Driver driver) throws Exception {
-        // The rule of RequiredTools, whose jar would replace Boot's logging configuration.
-        assumeTrue(product.isAvailable() || System.getenv("CI") != null, product.unavailableMessage());
-        MysqlServer mysql = MysqlServer.start(product, "--innodb-flush-log-at-trx-commit=1");
-        server = mysql;
-        mysql.execute(
-                "CREATE DATABASE shop", "CREATE USER shop@'127.0.0.1'", "GRANT ALL ON shop.* TO shop@'127.0.0.1'");
-        if (product == Product.MYSQL) {
-            mysql.execute("GRANT XA_RECOVER_ADMIN ON *.* TO shop@'127.0.0.1'");
-        }
-        return mysql.url(driver, "shop", "shop");
     }
 
     @AfterParameterizedClassInvocation
@@ -377,8 +334,7 @@ class FrameworksIT {
 
     @AfterEach
     void nothing_is_left_prepared_and_the_pool_works_as_before() {
-        String prepared = engine == Engine.POSTGRESQL ? "SELECT gid FROM pg_prepared_xacts" : "XA RECOVER";
-        assertThat(outside.queryForList(prepared)).isEmpty();
+        assertThat(outside.queryForList(engine.preparedQuery())).isEmpty();
         // The pool prefers the connection that this thread has used last.
         add("afterwards");
         assertThat(labels(NOTES)).contains("afterwards");
@@ -747,7 +703,7 @@ class FrameworksIT {
         });
     }
 
-    private static void cancel(Consumer<Runnable> transaction, Runnable work) {
+    static void cancel(Consumer<Runnable> transaction, Runnable work) {
         assertThatThrownBy(() -> transaction.accept(() -> {
                     work.run();
                     throw new Cancelled();

@@ -1,5 +1,6 @@
 package io.ratiskv.applications;
 
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.hibernate.boot.spi.SessionFactoryOptions;
@@ -13,8 +14,13 @@ import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.jspecify.annotations.Nullable;
 
 /** A second-level cache for Hibernate. A JCache provider on the class path would change all other applications too. */
-final class MapRegions extends RegionFactoryTemplate {
+public final class MapRegions extends RegionFactoryTemplate {
     private static final long serialVersionUID = 1;
+
+    /** The arguments with which an application caches all its entities here. */
+    static final List<String> ARGUMENTS = List.of(
+            "--spring.jpa.properties.hibernate.cache.region.factory_class=" + MapRegions.class.getName(),
+            "--spring.jpa.properties.jakarta.persistence.sharedCache.mode=ALL");
 
     @Override
     protected DomainDataStorageAccess createDomainDataStorageAccess(

@@ -300,6 +300,10 @@ class TransactionsIT {
     static class Outcomes {
         private final List<String> told = new CopyOnWriteArrayList<>();
 
+        List<String> told() {
+            return told;
+        }
+
         @TransactionalEventListener
         void committed(Sold sold) {
             told.add("committed " + sold.item() + " " + sold.count().get());

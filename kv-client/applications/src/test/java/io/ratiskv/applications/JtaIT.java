@@ -1,0 +1,722 @@
+package io.ratiskv.applications;
+
+import static io.ratiskv.applications.FrameworksIT.cancel;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.ratiskv.applications.FrameworksIT.Boundaries;
+import io.ratiskv.applications.FrameworksIT.CachedMapper;
+import io.ratiskv.applications.FrameworksIT.Labeled;
+import io.ratiskv.applications.FrameworksIT.Note;
+import io.ratiskv.applications.FrameworksIT.TableNote;
+import io.ratiskv.applications.TransactionsIT.Sold;
+import io.ratiskv.client.Message;
+import io.ratiskv.junit.KvCluster;
+import io.ratiskv.spring.KvOutbox;
+import io.ratiskv.spring.KvTemplate;
+import io.ratiskv.spring.KvTransactionInterceptor;
+import io.ratiskv.spring.KvTransactional;
+import io.ratiskv.transactions.JtaTransactions;
+import io.ratiskv.transactions.RolledBackException;
+import io.ratiskv.transactions.Transactions;
+import io.ratiskv.transactions.testing.DatabaseServer;
+import jakarta.persistence.EntityManager;
+import jakarta.persistence.EntityManagerFactory;
+import jakarta.transaction.Status;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import javax.sql.DataSource;
+import org.apache.ibatis.session.SqlSessionFactory;
+import org.hibernate.Session;
+import org.hibernate.SessionEventListener;
+import org.hibernate.SessionFactory;
+import org.hibernate.stat.Statistics;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.AfterParameterizedClassInvocation;
+import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.mybatis.spring.SqlSessionFactoryBean;
+import org.mybatis.spring.SqlSessionTemplate;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.cache.annotation.CacheEvict;
+import org.springframework.cache.annotation.Cacheable;
+import org.springframework.cache.annotation.EnableCaching;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Import;
+import org.springframework.dao.DataAccessException;
+import org.springframework.http.client.SimpleClientHttpRequestFactory;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.orm.jpa.SharedEntityManagerCreator;
+import org.springframework.orm.jpa.persistenceunit.PersistenceManagedTypes;
+import org.springframework.transaction.IllegalTransactionStateException;
+import org.springframework.transaction.InvalidIsolationLevelException;
+import org.springframework.transaction.NestedTransactionNotSupportedException;
+import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.UnexpectedRollbackException;
+import org.springframework.transaction.annotation.Propagation;
+import org.springframework.transaction.annotation.Transactional;
+import org.springframework.transaction.event.TransactionPhase;
+import org.springframework.transaction.event.TransactionalEventListener;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.transaction.support.TransactionTemplate;
+import org.springframework.web.bind.annotation.PostMapping;
+import org.springframework.web.bind.annotation.RestController;
+import org.springframework.web.client.HttpServerErrorException;
+import org.springframework.web.client.RestClient;
+
+/**
+ * Two services on the JTA manager, each with a database, JPA and a second-level cache. The pool of the calling service
+ * has auto-commit off.
+ */
+@ParameterizedClass
+@MethodSource(Engine.SELECTED)
+class JtaIT {
+    @RegisterExtension
+    static final KvCluster cluster = KvCluster.members(1);
+
+    private static final Duration LIMIT = Duration.ofMinutes(2);
+    private static final List<AutoCloseable> started = new ArrayList<>();
+
+    private static Service shop;
+    private static Service warehouse;
+
+    private final Engine engine;
+    private final Boundaries in = shop.in();
+    private final Boundaries guest = warehouse.in();
+    private final List<String> told = new CopyOnWriteArrayList<>();
+
+    @Configuration
+    @EnableAutoConfiguration
+    @EnableCaching
+    @Import({Boundaries.class, Methods.class, Endpoint.class, Listeners.class})
+    static class Application {
+        @Bean
+        static PersistenceManagedTypes entities() {
+            return PersistenceManagedTypes.of(Labeled.class.getName(), Note.class.getName(), TableNote.class.getName());
+        }
+
+        @Bean
+        SqlSessionFactory sessions(DataSource pool) throws Exception {
+            SqlSessionFactoryBean factory = new SqlSessionFactoryBean();
+            factory.setDataSource(pool);
+            SqlSessionFactory sessions = requireNonNull(factory.getObject());
+            sessions.getConfiguration().addMapper(CachedMapper.class);
+            return sessions;
+        }
+    }
+
+    static class Methods {
+        @KvTransactional(timeout = "2m")
+        @Transactional(readOnly = true)
+        public void globalReadOnly(Runnable work) {
+            work.run();
+        }
+
+        @KvTransactional
+        @Transactional(timeoutString = "${brief:1}")
+        public void globalBrief(Runnable work) {
+            work.run();
+        }
+
+        @Transactional(timeout = 1)
+        public void brief(Runnable work) {
+            work.run();
+        }
+
+        @Cacheable(cacheNames = "labels", key = "#p0")
+        public String cached(String key, Supplier<String> load) {
+            return load.get();
+        }
+
+        @CacheEvict("labels")
+        public void evict(String key) {}
+    }
+
+    /** Runs the work that the test has left here. */
+    @RestController
+    static class Endpoint {
+        private volatile Runnable work = () -> {};
+
+        @PostMapping("/work")
+        void work() {
+            work.run();
+        }
+    }
+
+    static class Listeners extends TransactionsIT.Outcomes {
+        @TransactionalEventListener(phase = TransactionPhase.BEFORE_COMMIT)
+        void beforeCommit(BeforeCommit event) {
+            event.work().run();
+        }
+    }
+
+    record BeforeCommit(Runnable work) {}
+
+    /** @param outside sees and writes only committed rows */
+    record Service(ConfigurableApplicationContext context, JdbcTemplate outside) {
+        /** Starts an {@link Application}. */
+        static Service start(KvCluster store, String name, String url, String... more) {
+            List<String> arguments = new ArrayList<>(List.of(
+                    "--spring.main.banner-mode=off",
+                    "--spring.jpa.hibernate.ddl-auto=update",
+                    "--spring.jpa.properties.hibernate.generate_statistics=true",
+                    "--spring.jpa.properties.hibernate.session.events.log=false",
+                    "--spring.datasource.url=" + url,
+                    "--ratis-kv.endpoints=" + String.join(",", store.endpoints()),
+                    "--ratis-kv.transactions.group=test",
+                    "--ratis-kv.transactions.jta=true",
+                    "--ratis-kv.transactions.databases." + name + "=dataSource",
+                    "--ratis-kv.cache.prefix=cache/" + name + "/",
+                    "--ratis-kv.cache.timeout=1m",
+                    "--ratis-kv.outbox.name=" + name,
+                    "--ratis-kv.queues." + name + ".declare=true"));
+            arguments.addAll(MapRegions.ARGUMENTS);
+            arguments.addAll(List.of(more));
+            return new Service(
+                    new SpringApplicationBuilder(Application.class).run(arguments.toArray(String[]::new)),
+                    new JdbcTemplate(new DriverManagerDataSource(url)));
+        }
+
+        <T> T bean(Class<T> type) {
+            return context.getBean(type);
+        }
+
+        Boundaries in() {
+            return bean(Boundaries.class);
+        }
+
+        EntityManager entities() {
+            return SharedEntityManagerCreator.createSharedEntityManager(bean(EntityManagerFactory.class));
+        }
+
+        long persist(Labeled note, String label) {
+            note.label = label;
+            entities().persist(note);
+            return note.id();
+        }
+
+        long add(String label) {
+            return persist(new Note(), label);
+        }
+
+        /** Inserts without JPA, which would defer or skip the statement. */
+        void insert(String label) {
+            bean(JdbcTemplate.class).update("INSERT INTO note (label) VALUES (?)", label);
+        }
+
+        long stored(String label) {
+            outside.update("INSERT INTO note (label) VALUES (?)", label);
+            return requireNonNull(outside.queryForObject("SELECT max(id) FROM note", Long.class));
+        }
+
+        Note find(long id) {
+            return entities().find(Note.class, id);
+        }
+
+        List<String> labels() {
+            return outside.queryForList("SELECT label FROM note", String.class);
+        }
+
+        /** Whether the second-level cache answers, which it does not while the entry is locked. */
+        boolean isCached(long id) {
+            Statistics statistics =
+                    bean(EntityManagerFactory.class).unwrap(SessionFactory.class).getStatistics();
+            find(id);
+            long hits = statistics.getSecondLevelCacheHitCount();
+            find(id);
+            return statistics.getSecondLevelCacheHitCount() > hits;
+        }
+
+        void send(String body) {
+            bean(KvOutbox.class).send(Message.to(queue()).group("all").body(body));
+        }
+
+        /** The messages are ordered, so an unexpected one would precede the last. */
+        void awaitMessages(KvCluster store, String... bodies) {
+            await().atMost(LIMIT)
+                    .ignoreExceptions()
+                    .untilAsserted(() -> assertThat(store.client().queues().peek(queue(), 0, 10))
+                            .map(message -> new String(message.sent().body().toArray(), UTF_8))
+                            .containsExactly(bodies));
+        }
+
+        private String queue() {
+            return context.getEnvironment().getRequiredProperty("ratis-kv.outbox.name");
+        }
+    }
+
+    JtaIT(Engine engine) {
+        this.engine = engine;
+    }
+
+    @BeforeParameterizedClassInvocation
+    static void start(Engine engine) throws Exception {
+        DatabaseServer server = engine.start();
+        started.add(server);
+        String suffix = engine.name().toLowerCase(Locale.ROOT);
+        warehouse = Service.start(
+                cluster,
+                "warehouse-" + suffix,
+                engine.createDatabase(server, "warehouse"),
+                "--server.address=127.0.0.1",
+                "--server.port=0",
+                "--ratis-kv.transactions.join=true");
+        started.add(warehouse.context());
+        shop = Service.start(
+                cluster,
+                "shop-" + suffix,
+                engine.createDatabase(server, "shop"),
+                "--spring.main.web-application-type=none",
+                "--spring.datasource.hikari.auto-commit=false");
+        started.add(shop.context());
+    }
+
+    @AfterParameterizedClassInvocation
+    static void stop() throws Exception {
+        while (!started.isEmpty()) {
+            started.remove(started.size() - 1).close();
+        }
+    }
+
+    @BeforeEach
+    void empty() {
+        for (Service service : List.of(shop, warehouse)) {
+            service.outside().update("DELETE FROM note");
+            service.bean(TransactionsIT.Outcomes.class).told().clear();
+        }
+    }
+
+    @AfterEach
+    void no_transaction_is_left() {
+        assertThat(shop.bean(JtaTransactions.class).getStatus()).isEqualTo(Status.STATUS_NO_TRANSACTION);
+        await().atMost(LIMIT)
+                .until(() -> shop.outside().queryForList(engine.preparedQuery()).isEmpty());
+    }
+
+    @Test
+    void both_services_and_the_store_have_committed_when_the_method_returns() {
+        in.global(() -> {
+            buy("bought");
+            assertThat(warehouse.labels()).isEmpty();
+        });
+
+        assertThat(shop.labels()).containsExactly("bought");
+        assertThat(warehouse.labels()).containsExactly("bought");
+        assertThat(cluster.client().get(engine + "/bought")).isPresent();
+    }
+
+    @Test
+    void a_failure_rolls_back_everything() {
+        cancel(in::global, () -> buy("lost"));
+
+        assertNothingIsBought();
+    }
+
+    @Test
+    void a_method_that_rolls_itself_back_returns_its_result() {
+        assertThat(in.declined(() -> buy("lost"))).isEqualTo("declined");
+
+        assertNothingIsBought();
+    }
+
+    @Test
+    void a_failure_that_is_caught_still_rolls_back_everything() {
+        assertThatThrownBy(() -> in.global(() -> {
+                    buy("lost");
+                    cancel(in::local, () -> {});
+                }))
+                .isInstanceOf(RolledBackException.class);
+        assertThatThrownBy(() -> in.global(() -> {
+                    buy("lost");
+                    assertThatThrownBy(() -> call(() -> cancel(guest::local, () -> warehouse.add("lost"))))
+                            .isInstanceOf(HttpServerErrorException.class);
+                }))
+                .isInstanceOf(RolledBackException.class);
+
+        assertNothingIsBought();
+    }
+
+    @Test
+    void callbacks_and_listeners_of_both_services_run_once_after_the_commit() {
+        in.global(() -> {
+            in.local(() -> announce(shop, "ordered"));
+            call(() -> guest.local(() -> announce(warehouse, "taken")));
+            assertThat(told).isEmpty();
+        });
+
+        awaitCallbacks("after commit ordered", "completed ordered [ordered]", "after commit taken", "completed taken [taken]");
+        assertThat(shop.bean(TransactionsIT.Outcomes.class).told()).containsExactly("committed ordered 1");
+        await().atMost(LIMIT)
+                .untilAsserted(() -> assertThat(
+                                warehouse.bean(TransactionsIT.Outcomes.class).told())
+                        .containsExactly("committed taken 1"));
+    }
+
+    @Test
+    void callbacks_and_listeners_of_both_services_run_once_after_the_rollback() {
+        cancel(in::global, () -> {
+            in.local(() -> announce(shop, "ordered"));
+            call(() -> guest.local(() -> announce(warehouse, "taken")));
+            assertThat(told).isEmpty();
+        });
+
+        awaitCallbacks("rolled back ordered []", "rolled back taken []");
+        assertThat(shop.bean(TransactionsIT.Outcomes.class).told()).containsExactly("rolled back ordered");
+        await().atMost(LIMIT)
+                .untilAsserted(() -> assertThat(
+                                warehouse.bean(TransactionsIT.Outcomes.class).told())
+                        .containsExactly("rolled back taken"));
+    }
+
+    @Test
+    void the_callbacks_of_a_failed_method_in_a_block_wait_until_its_locks_are_released() {
+        assertThatThrownBy(() -> block(() -> {
+                    cancel(in::local, () -> announce(shop, "ordered"));
+                    assertThat(told).isEmpty();
+                }))
+                .isInstanceOf(RolledBackException.class);
+
+        assertThat(told).containsExactly("rolled back ordered []");
+    }
+
+    @Test
+    void a_transaction_exception_from_a_before_commit_listener_rolls_back() {
+        Runnable work = () -> {
+            shop.insert("lost");
+            shop.context().publishEvent(new BeforeCommit(() -> with(Propagation.NEVER).accept(() -> {})));
+        };
+
+        assertThatThrownBy(() -> in.local(work)).isInstanceOf(IllegalTransactionStateException.class);
+        assertThatThrownBy(() -> in.global(work)).isInstanceOf(IllegalTransactionStateException.class);
+        assertThatThrownBy(() -> block(() -> assertThatThrownBy(() -> in.local(work))
+                        .isInstanceOf(IllegalTransactionStateException.class)))
+                .isInstanceOf(RolledBackException.class);
+        in.local(() -> shop.insert("next"));
+
+        assertThat(shop.labels()).containsExactly("next");
+    }
+
+    @Test
+    void methods_in_one_request_see_the_entities_of_earlier_ones() {
+        long id = warehouse.stored("a");
+
+        in.global(() -> call(() -> {
+            guest.local(() -> warehouse.find(id).label += "b");
+            guest.local(() -> warehouse.find(id).label += "c");
+        }));
+
+        assertThat(warehouse.labels()).containsExactly("abc");
+        assertThat(warehouse.find(id).label).isEqualTo("abc");
+    }
+
+    @Test
+    void an_entity_that_a_request_changes_after_its_method_has_returned_is_not_stored() {
+        long id = warehouse.stored("secret");
+        List<Note> found = new ArrayList<>();
+
+        in.global(() -> call(() -> {
+            guest.local(() -> found.add(warehouse.find(id)));
+            found.get(0).label = "masked for the response";
+        }));
+
+        assertThat(warehouse.labels()).containsExactly("secret");
+    }
+
+    @Test
+    void a_request_that_only_reads_the_cache_does_not_wait_for_the_decision() {
+        long id = warehouse.stored("read");
+        assertCached(warehouse, id, "read");
+
+        in.global(() -> {
+            call(() -> guest.readOnly(() -> {
+                warehouse.find(id);
+                warehouse.entities().unwrap(Session.class).addEventListeners(new Completion(() -> told.add("completed")));
+            }));
+            assertThat(told).containsExactly("completed");
+        });
+    }
+
+    /** Reports that Hibernate has learnt the outcome of a session's transaction. */
+    private record Completion(Runnable callback) implements SessionEventListener {
+        @Override
+        public void transactionCompletion(boolean successful) {
+            callback.run();
+        }
+    }
+
+    @Test
+    void the_second_level_cache_of_both_services_follows_the_outcome_and_is_unlocked() {
+        long ordered = shop.stored("old");
+        long taken = warehouse.stored("old");
+        Runnable change = () -> {
+            shop.find(ordered).label += " new";
+            shop.entities().flush();
+            call(() -> guest.local(() -> warehouse.find(taken).label += " new"));
+            assertThat(warehouse.find(taken).label).isEqualTo("old");
+            assertThat(warehouse.isCached(taken)).isFalse();
+        };
+
+        cancel(in::global, change);
+        assertCached(shop, ordered, "old");
+        assertCached(warehouse, taken, "old");
+
+        in.global(change);
+        assertCached(shop, ordered, "old new");
+        assertCached(warehouse, taken, "old new");
+    }
+
+    @Test
+    void an_entity_that_one_method_inserts_and_the_next_reads_is_not_cached_after_a_rollback() {
+        List<Long> ids = new CopyOnWriteArrayList<>();
+
+        cancel(this::block, () -> {
+            in.local(() -> ids.add(shop.add("lost")));
+            in.readOnly(() -> assertThat(shop.find(ids.get(0))).isNotNull());
+        });
+
+        assertThat(shop.find(ids.get(0))).isNull();
+    }
+
+    @Test
+    void a_table_generator_never_repeats_an_id_although_the_pool_has_auto_commit_off() {
+        List<Long> ids = new ArrayList<>();
+        Runnable add = () -> ids.add(shop.persist(new TableNote(), "numbered"));
+
+        cancel(in::global, add);
+        cancel(in::local, add);
+        in.global(add);
+        in.local(add);
+
+        assertThat(ids).doesNotHaveDuplicates();
+        assertThat(shop.outside().queryForList("SELECT id FROM table_note", Long.class))
+                .containsExactlyInAnyOrderElementsOf(ids.subList(2, 4));
+    }
+
+    @Test
+    void the_isolation_level_applies_to_one_transaction() {
+        for (Consumer<Runnable> outer : List.<Consumer<Runnable>>of(Runnable::run, in::global)) {
+            assertThat(seesConcurrentCommit(outer, in::readCommitted)).isTrue();
+            assertThat(seesConcurrentCommit(outer, in::local)).isEqualTo(engine == Engine.POSTGRESQL);
+            assertThat(seesConcurrentCommit(outer, in::repeatableRead)).isFalse();
+            assertThat(seesConcurrentCommit(outer, in::local)).isEqualTo(engine == Engine.POSTGRESQL);
+        }
+    }
+
+    @Test
+    void another_isolation_level_is_refused_once_a_database_is_used() {
+        for (Consumer<Runnable> transaction : localAndGlobal()) {
+            assertThatThrownBy(() -> transaction.accept(() -> {
+                        shop.insert("lost");
+                        in.serializable(() -> {});
+                    }))
+                    .isInstanceOf(InvalidIsolationLevelException.class);
+        }
+
+        assertThat(shop.labels()).isEmpty();
+    }
+
+    @Test
+    void a_read_only_transaction_cannot_write() {
+        long id = shop.stored("kept");
+
+        for (Consumer<Runnable> transaction :
+                List.<Consumer<Runnable>>of(in::readOnly, shop.bean(Methods.class)::globalReadOnly)) {
+            transaction.accept(() -> shop.find(id).label = "lost");
+            assertThatThrownBy(() -> transaction.accept(() -> shop.insert("lost")))
+                    .isInstanceOf(DataAccessException.class);
+        }
+        in.local(() -> shop.insert("next"));
+
+        assertThat(shop.labels()).containsExactlyInAnyOrder("kept", "next");
+    }
+
+    @Test
+    void a_transaction_that_times_out_is_rolled_back() {
+        Methods methods = shop.bean(Methods.class);
+        Runnable slow = () -> {
+            try {
+                shop.insert("lost");
+            } catch (DataAccessException late) {
+                assertThat(shop.bean(JtaTransactions.class).getRollbackOnly()).isTrue();
+            }
+            await().pollInSameThread().atMost(LIMIT).until(shop.bean(JtaTransactions.class)::getRollbackOnly);
+        };
+
+        assertThatThrownBy(() -> methods.brief(slow)).isInstanceOf(UnexpectedRollbackException.class);
+        assertThatThrownBy(() -> methods.globalBrief(slow)).isInstanceOf(RolledBackException.class);
+
+        assertThat(shop.labels()).isEmpty();
+    }
+
+    @Test
+    void each_propagation_joins_leaves_or_refuses_the_running_transaction() {
+        for (Consumer<Runnable> transaction : localAndGlobal()) {
+            cancel(transaction, () -> {
+                for (Propagation joining : List.of(Propagation.REQUIRED, Propagation.SUPPORTS, Propagation.MANDATORY)) {
+                    with(joining).accept(() -> shop.insert("lost"));
+                }
+                with(Propagation.REQUIRES_NEW).accept(() -> shop.add("new"));
+                with(Propagation.NOT_SUPPORTED).accept(() -> in.global(() -> shop.add("suspended")));
+                assertThatThrownBy(() -> with(Propagation.NEVER).accept(() -> shop.insert("lost")))
+                        .isInstanceOf(IllegalTransactionStateException.class);
+                assertThatThrownBy(() -> with(Propagation.NESTED).accept(() -> shop.insert("lost")))
+                        .isInstanceOf(NestedTransactionNotSupportedException.class)
+                        .hasMessageContaining("use REQUIRED");
+                shop.insert("lost");
+            });
+        }
+
+        assertThat(shop.labels()).containsExactlyInAnyOrder("new", "suspended", "new", "suspended");
+    }
+
+    @Test
+    void a_global_transaction_cannot_start_in_a_local_one() {
+        for (Consumer<Runnable> global : List.<Consumer<Runnable>>of(in::global, this::block)) {
+            assertThatThrownBy(() -> in.local(() -> global.accept(() -> shop.insert("lost"))))
+                    .hasMessageContaining("a global transaction cannot start");
+        }
+
+        assertThat(shop.labels()).isEmpty();
+    }
+
+    @Test
+    void outbox_messages_follow_local_global_and_joined_transactions() {
+        Consumer<String> sendInBoth = body -> {
+            shop.send(body);
+            call(() -> guest.local(() -> warehouse.send(body)));
+        };
+
+        cancel(in::local, () -> shop.send("lost"));
+        in.local(() -> shop.send("local"));
+        shop.awaitMessages(cluster, "local");
+        cancel(in::global, () -> sendInBoth.accept("lost"));
+        assertThatThrownBy(() -> in.readOnly(() -> shop.send("lost"))).hasMessageContaining("read-only");
+        in.global(() -> sendInBoth.accept("global"));
+
+        shop.awaitMessages(cluster, "local", "global");
+        warehouse.awaitMessages(cluster, "global");
+    }
+
+    @Test
+    void a_cacheable_method_keeps_no_value_of_a_transaction_that_is_rolled_back() {
+        Methods methods = shop.bean(Methods.class);
+
+        for (Consumer<Runnable> transaction : localAndGlobal()) {
+            cancel(transaction, () -> methods.cached("key", () -> "lost"));
+            assertThat(methods.cached("key", () -> "committed")).isEqualTo("committed");
+            assertThat(methods.cached("key", () -> "loaded again")).isEqualTo("committed");
+            transaction.accept(() -> methods.evict("key"));
+            assertThat(methods.cached("key", () -> "changed")).isEqualTo("changed");
+            methods.evict("key");
+        }
+    }
+
+    @Test
+    void a_mapper_with_a_cache_can_write_only_in_a_local_transaction() {
+        CachedMapper cached = new SqlSessionTemplate(shop.bean(SqlSessionFactory.class)).getMapper(CachedMapper.class);
+
+        in.local(() -> cached.insert("local"));
+        assertThatThrownBy(() -> in.global(() -> cached.insert("lost")))
+                .hasStackTraceContaining("would change the MyBatis cache");
+
+        in.global(() -> assertThat(cached.count()).isOne());
+        assertThat(shop.labels()).containsExactly("local");
+    }
+
+    private List<Consumer<Runnable>> localAndGlobal() {
+        return List.of(in::local, in::global);
+    }
+
+    /** A global transaction that Spring has not begun, like that of a called service. */
+    private void block(Runnable work) {
+        shop.bean(Transactions.class).run(LIMIT, t -> work.run());
+    }
+
+    private static Consumer<Runnable> with(Propagation propagation) {
+        TransactionTemplate template = new TransactionTemplate(shop.bean(PlatformTransactionManager.class));
+        template.setPropagationBehavior(propagation.value());
+        return work -> template.executeWithoutResult(status -> work.run());
+    }
+
+    /** Runs the work in a request to the warehouse. */
+    private static void call(Runnable work) {
+        warehouse.bean(Endpoint.class).work = work;
+        RestClient.builder()
+                .requestFactory(new SimpleClientHttpRequestFactory())
+                .requestInterceptor(shop.bean(KvTransactionInterceptor.class))
+                .build()
+                .post()
+                .uri("http://127.0.0.1:" + warehouse.context().getEnvironment().getProperty("local.server.port") + "/work")
+                .retrieve()
+                .toBodilessEntity();
+    }
+
+    private void buy(String label) {
+        in.local(() -> shop.add(label));
+        call(() -> guest.local(() -> warehouse.add(label)));
+        shop.bean(KvTemplate.class).put(engine + "/" + label, "yes");
+    }
+
+    private void assertNothingIsBought() {
+        no_transaction_is_left();
+        assertThat(shop.labels()).isEmpty();
+        assertThat(warehouse.labels()).isEmpty();
+        assertThat(cluster.client().get(engine + "/lost")).isEmpty();
+    }
+
+    /** Adds a row, and publishes an event and registers callbacks that report the committed rows. */
+    private void announce(Service service, String label) {
+        service.add(label);
+        service.context().publishEvent(new Sold(label, () -> (long) service.labels().size()));
+        TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+            @Override
+            public void afterCommit() {
+                told.add("after commit " + label);
+            }
+
+            @Override
+            public void afterCompletion(int status) {
+                String outcome = status == STATUS_ROLLED_BACK ? "rolled back " : "unknown ";
+                told.add((status == STATUS_COMMITTED ? "completed " : outcome) + label + " " + service.labels());
+            }
+        });
+    }
+
+    private void awaitCallbacks(String... expected) {
+        await().atMost(LIMIT).untilAsserted(() -> assertThat(told).containsExactlyInAnyOrder(expected));
+    }
+
+    /** Hibernate's locks expire after a minute, so a longer wait would prove nothing. */
+    private static void assertCached(Service service, long id, String label) {
+        await().atMost(Duration.ofSeconds(50)).until(() -> service.isCached(id));
+        assertThat(service.find(id).label).isEqualTo(label);
+    }
+
+    private static boolean seesConcurrentCommit(Consumer<Runnable> outer, Consumer<Runnable> method) {
+        JdbcTemplate sql = shop.bean(JdbcTemplate.class);
+        List<List<String>> seen = new ArrayList<>();
+        outer.accept(() -> method.accept(() -> {
+            seen.add(sql.queryForList("SELECT label FROM note", String.class));
+            shop.stored("concurrent");
+            seen.add(sql.queryForList("SELECT label FROM note", String.class));
+        }));
+        return seen.get(1).size() > seen.get(0).size();
+    }
+}
