@@ -6,6 +6,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import javax.sql.DataSource;
@@ -20,6 +21,9 @@ import javax.sql.DataSource;
 final class Deadlocks {
     /** Starts the line that a service logs for each deadlock. */
     static final String LOGGED = "deadlock victim ";
+
+    /** One payment in this many on MySQL and MariaDB runs into a deadlock. */
+    private static final int DEADLOCK_EVERY = 12;
 
     /** More than the changes and locks of a payment. */
     private static final int RIVAL_ROWS = 50;
@@ -36,6 +40,11 @@ final class Deadlocks {
         try (Statement statement = connection.createStatement()) {
             statement.execute("CREATE TABLE rival (transfer varchar(64), n int, PRIMARY KEY (transfer, n))");
         }
+    }
+
+    /** Chooses at random whether a payment in this place shall run into a deadlock. */
+    static boolean isDue(String place) {
+        return Transfer.XA_PLACES.contains(place) && ThreadLocalRandom.current().nextInt(DEADLOCK_EVERY) == 0;
     }
 
     /**

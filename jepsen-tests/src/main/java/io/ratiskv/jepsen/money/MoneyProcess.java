@@ -1,5 +1,6 @@
 package io.ratiskv.jepsen.money;
 
+import io.ratiskv.jepsen.cluster.Distribution;
 import io.ratiskv.jepsen.cluster.Poll;
 import io.ratiskv.jepsen.cluster.ServerCommand;
 import io.ratiskv.jepsen.cluster.ServerProcess;
@@ -10,6 +11,7 @@ import io.ratiskv.jepsen.money.SagaInput.Response;
 import io.ratiskv.jepsen.money.Transfer.Protocol;
 import io.ratiskv.jepsen.money.Transfer.Report;
 import io.ratiskv.jepsen.wire.Identity;
+import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -21,6 +23,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Runs one service, and restarts it whenever it has halted itself. Each process halts at the next step, in the next
@@ -32,23 +37,36 @@ final class MoneyProcess implements AutoCloseable {
 
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(20);
 
+    /** The libraries that an application adds to those of a build. */
+    private static final Pattern APPLICATION_JARS =
+            Pattern.compile("(HikariCP|postgresql|mysql-connector-j|mariadb-java-client)-.*\\.jar");
+
     private final ServerProcess process;
     private final Settings settings;
     private final Sabotage sabotage;
+    private final Optional<Distribution> oldBuild;
     private final List<String> steps;
     private final Random random;
     private final List<Path> events = new ArrayList<>();
     private final Map<String, Integer> deaths = new TreeMap<>();
+    private FrontEnd.Kind kind;
     private String step = "";
     private int halts;
 
-    MoneyProcess(Settings settings, Sabotage sabotage, Path directory, long seed) {
+    MoneyProcess(Settings settings, Sabotage sabotage, Optional<Distribution> oldBuild, Path directory, long seed) {
         this.process = new ServerProcess(settings.name(), directory.resolve("service-" + settings.name()));
         this.settings = settings;
         this.sabotage = sabotage;
+        this.oldBuild = oldBuild;
+        this.kind = settings.kind();
         this.steps = new ArrayList<>(NamedStep.of(settings.name()));
         this.random = new Random(seed);
         Collections.shuffle(steps, random);
+    }
+
+    /** Sets the kind of the processes that start from now on. */
+    void restartAs(FrontEnd.Kind next) {
+        kind = next;
     }
 
     /** Starts it; it halts at the next step. In each round through the steps, a step has another place. */
@@ -83,6 +101,7 @@ final class MoneyProcess implements AutoCloseable {
                 settings.name(),
                 settings.databases(),
                 settings.addresses(),
+                kind,
                 events.size() % 2 == 0,
                 settings.endpoints(),
                 settings.portA(),
@@ -100,8 +119,20 @@ final class MoneyProcess implements AutoCloseable {
                 "-D" + NamedStep.MARKERS_PROPERTY + "=" + process.directory().toAbsolutePath(),
                 "-D" + NamedStep.PROPERTY + "=" + at + ":" + count));
         flags.addAll(Identity.jvmFlags());
-        process.start(new ServerCommand(
-                MoneyService.class.getName(), flags, List.of(now.toArguments()), ServerCommand.ownClassPath()));
+        process.start(new ServerCommand(MoneyService.class.getName(), flags, List.of(now.toArguments()), classPath()));
+    }
+
+    /** A process of the old build gets no class of this build's product. */
+    private String classPath() {
+        if (kind != FrontEnd.Kind.OLD_BUILD) {
+            return ServerCommand.ownClassPath();
+        }
+        Stream<String> libraries = Stream.of(ServerCommand.ownClassPath().split(File.pathSeparator))
+                .filter(entry ->
+                        APPLICATION_JARS.matcher(new File(entry).getName()).matches());
+        return ServerCommand.classesOf(MoneyService.class)
+                + Stream.concat(libraries, Stream.of(oldBuild.orElseThrow().classPath()))
+                        .collect(Collectors.joining(File.pathSeparator));
     }
 
     /** Returns whether it has started, which takes a while on a busy machine. */
@@ -210,6 +241,21 @@ final class MoneyProcess implements AutoCloseable {
                         Kind.valueOf(call.arguments().get(1)),
                         call.result().map(Response::valueOf).orElse(Response.UNKNOWN)))
                 .toList();
+    }
+
+    /** Counts the two-phase commits that its tellers have reported as done, by {@link #pair}. */
+    Map<String, Integer> commitsByKinds() {
+        Map<String, Integer> counts = new TreeMap<>();
+        for (Call call : calls(Teller.KINDS_EVENT)) {
+            List<FrontEnd.Kind> kinds =
+                    call.arguments().stream().map(FrontEnd.Kind::valueOf).toList();
+            counts.merge(pair(kinds.get(0), kinds.get(1)), 1, Integer::sum);
+        }
+        return counts;
+    }
+
+    static String pair(FrontEnd.Kind caller, FrontEnd.Kind called) {
+        return caller + " calls " + called;
     }
 
     private record Call(List<String> arguments, Optional<String> result) {}

@@ -8,6 +8,7 @@ import io.ratiskv.client.KvClient;
 import io.ratiskv.client.Range;
 import io.ratiskv.jepsen.checker.Verdict;
 import io.ratiskv.jepsen.cluster.ClusterSpec;
+import io.ratiskv.jepsen.cluster.Distribution;
 import io.ratiskv.jepsen.cluster.LocalCluster;
 import io.ratiskv.jepsen.cluster.Poll;
 import io.ratiskv.jepsen.cluster.Ports;
@@ -40,6 +41,9 @@ import java.util.stream.Stream;
  * Moves money between databases and a cluster while two services halt at named steps, databases and leaders are
  * killed, and databases switch over to their replicas. The services then get time to finish, and {@link MoneyChecks}
  * examines the result.
+ *
+ * <p>One service uses the JTA manager, and the other the released API. They exchange these roles after half of the
+ * planned duration, each at its next restart, and so also recover what the other kind has left prepared.
  */
 public final class MoneyRun implements AutoCloseable {
     /** The maximum time for which a branch may stay prepared after the last fault, once all processes are up. */
@@ -115,6 +119,7 @@ public final class MoneyRun implements AutoCloseable {
      * @param interval the time between two faults
      * @param isExhaustive whether the run is extended until every fault has occurred, and each service has halted at
      *     each of its steps
+     * @param oldBuild the build on whose jars the service with the released API runs; empty for this build
      */
     public record Plan(
             Databases databases,
@@ -123,11 +128,23 @@ public final class MoneyRun implements AutoCloseable {
             int tellers,
             boolean isExhaustive,
             long seed,
-            Sabotage sabotage) {}
+            Sabotage sabotage,
+            Optional<Distribution> oldBuild) {
+        private FrontEnd.Kind kindOf(String service, long lastedNanos) {
+            boolean isExchanged = lastedNanos > lasting.toNanos() / 2;
+            return service.equals(Transfer.A) == isExchanged ? released() : FrontEnd.Kind.JTA;
+        }
+
+        private FrontEnd.Kind released() {
+            return oldBuild.isPresent() ? FrontEnd.Kind.OLD_BUILD : FrontEnd.Kind.RELEASED;
+        }
+    }
 
     /**
      * The result of a run.
      *
+     * @param commitsByKinds the two-phase commits that are done, by the kinds of the calling and the called service
+     * @param missingPairs the pairs of different kinds that have completed no two-phase commit
      * @param deaths how often services halted at each step
      * @param faults how often each of the other faults was injected
      * @param missingFaults the faults and halts that never occurred
@@ -141,6 +158,8 @@ public final class MoneyRun implements AutoCloseable {
     public record Outcome(
             MoneyHistory history,
             List<Verdict> verdicts,
+            Map<String, Integer> commitsByKinds,
+            List<String> missingPairs,
             Map<String, Integer> deaths,
             Map<String, Integer> faults,
             List<String> missingFaults,
@@ -158,6 +177,8 @@ public final class MoneyRun implements AutoCloseable {
                         .map(report -> count(protocol, report) + " " + report)
                         .collect(Collectors.joining(", ", protocol + ": ", "")));
             }
+            commitsByKinds.forEach((pair, count) -> lines.add(pair + ": " + count + " DONE"));
+            missingPairs.forEach(pair -> lines.add(pair + ": never"));
             lines.add("deadlocks: " + deadlocks);
             lines.addAll(uncaught);
             deaths.forEach((step, count) -> lines.add("halt service " + step + ": " + count));
@@ -186,6 +207,7 @@ public final class MoneyRun implements AutoCloseable {
                     name,
                     plan.databases(),
                     cluster.directory().toAbsolutePath(),
+                    plan.kindOf(name, 0),
                     true,
                     cluster.endpoints(),
                     ports.get(0),
@@ -194,7 +216,7 @@ public final class MoneyRun implements AutoCloseable {
                     name.equals(Transfer.A) ? plan.tellers() : 0,
                     cluster.directory());
             long seed = plan.seed() * 31 + Transfer.SERVICES.indexOf(name);
-            services.put(name, new MoneyProcess(settings, plan.sabotage(), cluster.directory(), seed));
+            services.put(name, new MoneyProcess(settings, plan.sabotage(), plan.oldBuild(), cluster.directory(), seed));
         }
         this.faults = new MoneyFaults(plan.databases(), cluster, databaseOfPlace, services, plan.seed());
     }
@@ -248,6 +270,7 @@ public final class MoneyRun implements AutoCloseable {
             for (ReplicatedDatabase database : replicated) {
                 database.updateAddressIfDue();
             }
+            services.forEach((name, service) -> service.restartAs(plan.kindOf(name, System.nanoTime() - begun)));
             services.values().forEach(MoneyProcess::keepAlive);
             if (!root.isStopped()) {
                 resumeNanos = System.nanoTime() + STOPPED.toNanos();
@@ -300,7 +323,7 @@ public final class MoneyRun implements AutoCloseable {
         boolean lacksFaults = plan.isExhaustive()
                 ? !missingFaults().isEmpty()
                 : faults.injected().isEmpty();
-        if (lacksFaults) {
+        if (lacksFaults || (plan.sabotage() == Sabotage.NONE && !missingPairs().isEmpty())) {
             return false;
         }
         Map<Protocol, Long> done = done();
@@ -315,6 +338,15 @@ public final class MoneyRun implements AutoCloseable {
 
     private long doneInAll() {
         return done().values().stream().mapToLong(Long::longValue).sum();
+    }
+
+    private List<String> missingPairs() {
+        Map<String, Integer> commits = service(Transfer.A).commitsByKinds();
+        return Stream.of(
+                        MoneyProcess.pair(FrontEnd.Kind.JTA, plan.released()),
+                        MoneyProcess.pair(plan.released(), FrontEnd.Kind.JTA))
+                .filter(pair -> !commits.containsKey(pair))
+                .toList();
     }
 
     private List<String> missingFaults() {
@@ -375,6 +407,8 @@ public final class MoneyRun implements AutoCloseable {
         return new Outcome(
                 history,
                 verdicts,
+                service(Transfer.A).commitsByKinds(),
+                missingPairs(),
                 deaths,
                 injected,
                 missingFaults(),

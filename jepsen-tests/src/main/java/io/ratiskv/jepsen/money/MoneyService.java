@@ -35,6 +35,7 @@ public final class MoneyService {
      *
      * @param name {@code a} or {@code b}
      * @param addresses the directory of the {@linkplain #addressFile address files}
+     * @param kind how its databases take part in two-phase commit
      * @param autoCommit the setting of the connection pool
      * @param endpoints of the store
      * @param portA where service {@code a} listens
@@ -47,6 +48,7 @@ public final class MoneyService {
             String name,
             Databases databases,
             Path addresses,
+            FrontEnd.Kind kind,
             boolean autoCommit,
             String endpoints,
             int portA,
@@ -59,6 +61,7 @@ public final class MoneyService {
                 name,
                 databases.name(),
                 addresses.toString(),
+                kind.name(),
                 Boolean.toString(autoCommit),
                 endpoints,
                 Integer.toString(portA),
@@ -74,13 +77,14 @@ public final class MoneyService {
                     args[0],
                     Databases.valueOf(args[1]),
                     Path.of(args[2]),
-                    Boolean.parseBoolean(args[3]),
-                    args[4],
-                    Integer.parseInt(args[5]),
+                    FrontEnd.Kind.valueOf(args[3]),
+                    Boolean.parseBoolean(args[4]),
+                    args[5],
                     Integer.parseInt(args[6]),
-                    args[7],
-                    Integer.parseInt(args[8]),
-                    Path.of(args[9]));
+                    Integer.parseInt(args[7]),
+                    args[8],
+                    Integer.parseInt(args[9]),
+                    Path.of(args[10]));
         }
 
         List<String> places() {
@@ -94,15 +98,17 @@ public final class MoneyService {
 
     public static void main(String[] args) throws IOException, InterruptedException {
         Settings settings = Settings.parse(args);
+        System.out.println(settings.run() + " is " + settings.kind() + ", on "
+                + Transactions.class.getProtectionDomain().getCodeSource().getLocation());
         KvClient store = Observed.store(Clients.open(settings.endpoints(), "money-" + settings.name()));
         Transactions transactions = Transactions.of(store, GROUP);
         Map<String, DataSource> pools = new HashMap<>();
         settings.places().forEach(place -> pools.put(place, Observed.pool(pool(settings, place), place)));
-        Participant participant = new Participant(transactions, pools);
+        Participant participant = new Participant(transactions, settings.kind(), pools);
         boolean isA = settings.name().equals(Transfer.A);
         participant.listen(isA ? settings.portA() : settings.portB());
-        Teller teller = new Teller(
-                store, transactions, participant, Map.of(Transfer.A, settings.portA(), Transfer.B, settings.portB()));
+        Teller teller =
+                new Teller(store, participant, Map.of(Transfer.A, settings.portA(), Transfer.B, settings.portB()));
         teller.runSagas();
         EventFile events = new EventFile(settings.events());
         for (int i = 0; i < settings.tellers(); i++) {

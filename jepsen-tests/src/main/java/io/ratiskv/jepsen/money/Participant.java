@@ -38,22 +38,34 @@ final class Participant {
     private static final int FAILED = 500;
     private static final int THREADS = 16;
 
-    /** One payment in this many runs as code that was written for auto-commit. */
-    private static final int WITHOUT_COMMIT_EVERY = 10;
+    /** The response header that names the {@link FrontEnd.Kind} of the service that has voted. */
+    static final String KIND_HEADER = "Money-Kind";
 
-    /** One payment in this many on MySQL and MariaDB runs into a deadlock. */
-    private static final int DEADLOCK_EVERY = 12;
+    /** One attempt of a saga step in this many fails between its effect and its commit. */
+    private static final int FAILING_EVERY = 15;
 
     private final Transactions transactions;
+    private final FrontEnd.Kind kind;
+    private final FrontEnd frontEnd;
     private final Map<String, DataSource> pools;
     private final Map<String, DataSource> databases = new HashMap<>();
     private final JdbcInbox inbox = JdbcInbox.inTable("inbox");
 
     /** @param pools by place */
-    Participant(Transactions transactions, Map<String, DataSource> pools) {
+    Participant(Transactions transactions, FrontEnd.Kind kind, Map<String, DataSource> pools) {
         this.transactions = transactions;
+        this.kind = kind;
+        this.frontEnd = kind == FrontEnd.Kind.JTA ? new JtaFrontEnd(transactions) : new ReleasedFrontEnd(transactions);
         this.pools = Map.copyOf(pools);
-        pools.forEach((place, pool) -> databases.put(place, transactions.database(place, pool)));
+        pools.forEach((place, pool) -> databases.put(place, frontEnd.database(place, pool)));
+    }
+
+    FrontEnd.Kind kind() {
+        return kind;
+    }
+
+    FrontEnd frontEnd() {
+        return frontEnd;
     }
 
     private Connection connect(String place) throws SQLException {
@@ -86,6 +98,7 @@ final class Participant {
                         })
                         .vote();
                 exchange.getResponseHeaders().add(TransactionHeaders.VOTE, vote);
+                exchange.getResponseHeaders().add(KIND_HEADER, kind.name());
             } else {
                 move(place, step, transfer, key, gain);
             }
@@ -105,41 +118,10 @@ final class Participant {
         }
     }
 
-    /**
-     * Runs within a transaction of {@link Transactions}. Some payments never call {@code commit}. With a pool that has
-     * auto-commit off, they must fail the whole transfer instead of being dropped from it.
-     */
+    /** Runs within a transaction of {@link Transactions}. */
     void pay(String place, String transfer, long gain) throws SQLException {
         try (Connection connection = connect(place)) {
-            if (ThreadLocalRandom.current().nextInt(WITHOUT_COMMIT_EVERY) == 0) {
-                Accounts.move(connection, transfer, PAY, gain);
-                return;
-            }
-            connection.setAutoCommit(false);
-            Accounts.move(connection, transfer, PAY, gain);
-            if (Transfer.XA_PLACES.contains(place)
-                    && ThreadLocalRandom.current().nextInt(DEADLOCK_EVERY) == 0) {
-                continueAfterDeadlock(connection, place, transfer, gain);
-            }
-            connection.commit();
-        }
-    }
-
-    /**
-     * Handles a deadlock as an application would: it rolls back, and repeats only what it had not committed. If it had
-     * committed the payment, the database has lost it nevertheless, and the whole transfer must fail.
-     */
-    private void continueAfterDeadlock(Connection connection, String place, String transfer, long gain)
-            throws SQLException {
-        boolean isCommitted = ThreadLocalRandom.current().nextBoolean();
-        if (isCommitted) {
-            connection.commit();
-        }
-        if (Deadlocks.provoke(connection, requireNonNull(pools.get(place)), transfer)) {
-            connection.rollback();
-            if (!isCommitted) {
-                Accounts.move(connection, transfer, PAY, gain);
-            }
+            frontEnd.pay(connection, requireNonNull(pools.get(place)), place, transfer, gain);
         }
     }
 
@@ -180,10 +162,18 @@ final class Participant {
             });
             connection.commit();
             if (isNew[0]) {
-                Accounts.move(connection, transfer, step, gain);
+                moveOrFail(connection, transfer, step, gain);
             }
         } else {
-            inbox.once(connection, key, () -> Accounts.move(connection, transfer, step, gain));
+            inbox.once(connection, key, () -> moveOrFail(connection, transfer, step, gain));
+        }
+    }
+
+    /** A crash rarely falls between a step's inbox row and its commit, so some attempts fail there with an error. */
+    private static void moveOrFail(Connection connection, String transfer, String step, long gain) throws SQLException {
+        Accounts.move(connection, transfer, step, gain);
+        if (ThreadLocalRandom.current().nextInt(FAILING_EVERY) == 0) {
+            throw new SQLException("this attempt fails on purpose");
         }
     }
 

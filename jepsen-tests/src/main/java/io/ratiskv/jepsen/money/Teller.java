@@ -14,7 +14,6 @@ import io.ratiskv.transactions.DamagedException;
 import io.ratiskv.transactions.DecisionUnknownException;
 import io.ratiskv.transactions.GlobalTransaction;
 import io.ratiskv.transactions.TransactionHeaders;
-import io.ratiskv.transactions.Transactions;
 import io.ratiskv.transactions.saga.Saga;
 import io.ratiskv.transactions.saga.SagaHandle;
 import io.ratiskv.transactions.saga.SagaPhaseException;
@@ -25,6 +24,7 @@ import io.ratiskv.transactions.saga.Tcc;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
+import java.net.http.HttpHeaders;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
@@ -35,6 +35,8 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -44,6 +46,9 @@ final class Teller {
     static final String TRANSFER_EVENT = "transfer";
 
     static final String INPUT_EVENT = "input";
+
+    /** A two-phase commit is done. The arguments are the kinds of the calling and of the called service. */
+    static final String KINDS_EVENT = "kinds";
 
     private static final Duration TRANSACTION_TIMEOUT = Duration.ofSeconds(5);
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(4);
@@ -68,7 +73,9 @@ final class Teller {
     /** One saga in this many is refused after it has moved the money. */
     private static final int REFUSED_EVERY = 5;
 
-    private final Transactions transactions;
+    /** One TCC transfer in this many is cancelled while the response to its first try is lost. */
+    private static final int UNANSWERED_EVERY = 8;
+
     private final Sagas sagas;
     private final Participant own;
     private final Map<String, Integer> ports;
@@ -78,15 +85,20 @@ final class Teller {
     private final Saga<String> saga;
 
     /** @param ports of the services, by name */
-    Teller(KvClient store, Transactions transactions, Participant own, Map<String, Integer> ports) {
-        this.transactions = transactions;
+    Teller(KvClient store, Participant own, Map<String, Integer> ports) {
         this.sagas = Sagas.of(store);
         this.own = own;
         this.ports = ports;
         this.tcc = Tcc.named("money-tcc", 1, Codec.TEXT)
                 .participant(
                         Transfer.A,
-                        s -> step(Transfer.A, Participant.TRY, s),
+                        s -> {
+                            step(Transfer.A, Participant.TRY, s);
+                            if (Math.floorMod(s.id().hashCode(), UNANSWERED_EVERY) == 0) {
+                                sagas.compensate(s.id());
+                                throw new IOException("the response is lost on purpose");
+                            }
+                        },
                         s -> {
                             step(Transfer.A, Movement.CONFIRM, s);
                             s.write(tx -> Fees.pay(tx, s.id()));
@@ -150,7 +162,7 @@ final class Teller {
                     events.begin(TRANSFER_EVENT, id, protocol.name(), String.join(",", places), Long.toString(amount));
             Transfer transfer = new Transfer(id, protocol, places, amount, Report.UNKNOWN);
             Report report = protocol == Protocol.TWO_PHASE
-                    ? twoPhase(transfer, ownPlaces(databases, random))
+                    ? twoPhase(transfer, ownPlaces(databases, random), events)
                     : bySaga(protocol == Protocol.TCC ? tcc : saga, transfer, inputs(protocol, random), events);
             events.end(call, report.name());
         }
@@ -197,18 +209,21 @@ final class Teller {
                 .toList();
     }
 
-    private Report twoPhase(Transfer transfer, List<String> ownPlaces) {
+    private Report twoPhase(Transfer transfer, List<String> ownPlaces, EventFile events) {
+        Set<String> calledKinds = new TreeSet<>();
         try {
-            transactions.run(TRANSACTION_TIMEOUT, t -> {
+            own.frontEnd().run(TRANSACTION_TIMEOUT, t -> {
                 for (String place : transfer.places()) {
                     if (ownPlaces.contains(place)) {
                         own.pay(place, transfer.id(), transfer.gain(place));
                     } else {
-                        call(Transfer.B, Participant.PAY, body(transfer, "", place), t);
+                        HttpHeaders response = call(Transfer.B, Participant.PAY, body(transfer, "", place), t);
+                        calledKinds.addAll(response.allValues(Participant.KIND_HEADER));
                     }
                 }
                 Fees.pay(t, transfer.id());
             });
+            calledKinds.forEach(called -> events.begin(KINDS_EVENT, own.kind().name(), called));
             return Report.DONE;
         } catch (DecisionUnknownException e) {
             return Report.UNKNOWN;
@@ -285,7 +300,7 @@ final class Teller {
     }
 
     /** @param t the transaction in which the service shall take part */
-    private void call(String service, String step, String body, @Nullable GlobalTransaction t)
+    private HttpHeaders call(String service, String step, String body, @Nullable GlobalTransaction t)
             throws IOException, InterruptedException, StepRefusedException {
         HttpRequest.Builder request = HttpRequest.newBuilder(
                         URI.create("http://127.0.0.1:" + ports.get(service) + "/" + step))
@@ -305,6 +320,7 @@ final class Teller {
             TransactionHeaders.readVote(
                     t, name -> vote(answer.headers().firstValue(name).orElse(null)));
         }
+        return answer.headers();
     }
 
     private static @Nullable String vote(@Nullable String vote) {

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.ratiskv.jepsen.checker.Verdict;
 import io.ratiskv.jepsen.cluster.ClusterSpec;
+import io.ratiskv.jepsen.cluster.Distribution;
 import io.ratiskv.jepsen.money.MoneyRun.Databases;
 import io.ratiskv.jepsen.money.MoneyRun.Outcome;
 import io.ratiskv.jepsen.money.MoneyRun.Plan;
@@ -12,9 +13,11 @@ import io.ratiskv.jepsen.money.Transfer.Protocol;
 import io.ratiskv.jepsen.money.Transfer.Report;
 import io.ratiskv.server.fakes.RequiredTools;
 import io.ratiskv.transactions.testing.MysqlServer.Product;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Tag;
@@ -24,7 +27,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * Runs the money transfers under faults, with and without a disabled mechanism. {@code -Dmoney.seconds} sets the
- * duration. {@code FaultsIT} in the transactions module kills the root at each step and takes only seconds.
+ * duration, and {@code -Dold.build} the build on whose jars the service with the released API runs. {@code FaultsIT} in
+ * the transactions module kills the root at each step and takes only seconds.
  */
 @Tag("soak")
 class MoneyIT {
@@ -64,6 +68,7 @@ class MoneyIT {
         for (Protocol protocol : Protocol.values()) {
             assertThat(outcome.count(protocol, Report.DONE)).as(protocol.name()).isPositive();
         }
+        assertThat(outcome.missingPairs()).isEmpty();
         assertThat(outcome.unreachedSteps()).isEmpty();
         assertThat(outcome.uncaught()).isEmpty();
     }
@@ -95,7 +100,16 @@ class MoneyIT {
         // A fault that waits for its step also takes that time, and a round has many more of them.
         Duration interval = Duration.ofSeconds(databases.usesXa() ? 3 : 7);
         Plan plan = new Plan(
-                databases, duration, interval, 12, databases == Databases.ALL, Long.getLong("money.seed", 1), sabotage);
+                databases,
+                duration,
+                interval,
+                12,
+                databases == Databases.ALL,
+                Long.getLong("money.seed", 1),
+                sabotage,
+                Optional.ofNullable(System.getProperty("old.build"))
+                        .map(Path::of)
+                        .map(Distribution::in));
         String name = ("money-" + databases + "-" + sabotage).toLowerCase(Locale.ROOT);
         Outcome outcome = MoneyRun.run(plan, ClusterSpec.named(name).setting("storage.min-free-bytes", "0"));
         System.out.println(plan + "\n" + outcome.summary());
