@@ -95,6 +95,7 @@ import org.springframework.transaction.annotation.Transactional;
  */
 @ParameterizedClass
 @MethodSource(Engine.SELECTED)
+@SuppressWarnings("deprecation") // the deprecated mode must keep working
 class FrameworksIT {
     @RegisterExtension
     static final KvCluster cluster = KvCluster.members(1);

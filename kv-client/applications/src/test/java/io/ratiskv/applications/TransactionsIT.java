@@ -105,6 +105,7 @@ import reactor.core.scheduler.Schedulers;
  * Two services with a database each, one on JPA and one on JDBC. Their work forms one transaction without any
  * application code for it.
  */
+@SuppressWarnings("deprecation") // the deprecated mode must keep working
 class TransactionsIT {
     @RegisterExtension
     static final KvCluster cluster = KvCluster.members(1);

@@ -88,6 +88,7 @@ final class DataSourceEnlister
         return bean;
     }
 
+    @SuppressWarnings("deprecation") // the deprecated mode must keep working
     private DataSource takingPart(
             ConfigurableListableBeanFactory beans, String database, DataSource pool, String name) {
         Transactions transactions = beans.getBean(Transactions.class);
