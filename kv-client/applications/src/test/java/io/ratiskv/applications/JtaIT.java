@@ -30,7 +30,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import javax.sql.DataSource;
@@ -469,8 +471,15 @@ class JtaIT {
             shop.find(ordered).label += " new";
             shop.entities().flush();
             call(() -> guest.local(() -> warehouse.find(taken).label += " new"));
-            assertThat(warehouse.find(taken).label).isEqualTo("old");
-            assertThat(warehouse.isCached(taken)).isFalse();
+            // This thread's session would answer from its own entities.
+            CompletableFuture.runAsync(
+                            () -> {
+                                assertThat(warehouse.find(taken).label).isEqualTo("old");
+                                assertThat(warehouse.isCached(taken)).isFalse();
+                            },
+                            task -> new Thread(task).start())
+                    .orTimeout(LIMIT.toSeconds(), TimeUnit.SECONDS)
+                    .join();
         };
 
         cancel(in::global, change);
