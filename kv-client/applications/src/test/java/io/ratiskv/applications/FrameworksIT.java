@@ -9,6 +9,8 @@ import static org.jooq.impl.DSL.field;
 import static org.jooq.impl.DSL.groupConcat;
 import static org.jooq.impl.DSL.table;
 
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionTemplate;
 import org.springframework.transaction.interceptor.TransactionAspectSupport;
 import org.springframework.orm.jpa.JpaTransactionManager;
@@ -474,6 +476,23 @@ class FrameworksIT {
         }
 
         assertThat(cluster.client().get("half")).isEmpty();
+    }
+
+    @Test
+    void a_callback_after_a_local_rollback_can_write_to_the_store() {
+        String key = "failed/" + engine;
+
+        in.global(() -> cancel(in::local, () -> {
+            add("lost");
+            TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+                @Override
+                public void afterCompletion(int status) {
+                    shop.getBean(KvTemplate.class).put(key, "1");
+                }
+            });
+        }));
+
+        assertThat(cluster.client().get(key)).isPresent();
     }
 
     @Test

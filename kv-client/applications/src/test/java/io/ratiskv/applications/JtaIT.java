@@ -645,6 +645,13 @@ class JtaIT {
         assertThatThrownBy(() -> in.global(() -> cached.insert("lost")))
                 .hasStackTraceContaining("would change the MyBatis cache");
 
+        assertThatThrownBy(() -> in.local(() -> {
+                    cached.insert("lost");
+                    assertThat(cached.count()).isEqualTo(2);
+                    cancel(in::local, () -> {});
+                }))
+                .isInstanceOf(UnexpectedRollbackException.class);
+
         in.global(() -> assertThat(cached.count()).isOne());
         assertThat(shop.labels()).containsExactly("local");
     }

@@ -5,6 +5,14 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.orm.jpa.vendor.HibernateJpaVendorAdapter;
+import org.springframework.orm.jpa.persistenceunit.PersistenceManagedTypes;
+import org.springframework.orm.jpa.LocalContainerEntityManagerFactoryBean;
+import org.springframework.transaction.jta.JtaTransactionManager;
+import org.springframework.jms.config.DefaultJmsListenerContainerFactory;
+import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
 import io.ratiskv.applications.FrameworksIT.Boundaries;
 import io.ratiskv.applications.FrameworksIT.TableNote;
 import io.ratiskv.applications.JtaIT.Service;
@@ -70,11 +78,40 @@ class JtaSetupIT {
         }
 
         @Bean
+        DataSource lazy(@Qualifier("east") DataSource first, @Qualifier("west") DataSource second) {
+            Router router = new Router();
+            router.setTargetDataSources(Map.of("east", first, "west", second));
+            router.afterPropertiesSet();
+            return new LazyConnectionDataSourceProxy(router);
+        }
+
+        @Bean
         @Primary
         DataSource router(@Qualifier("east") DataSource first, @Qualifier("west") DataSource second) {
             Router router = new Router();
             router.setTargetDataSources(Map.of("east", first, "west", second));
             return router;
+        }
+    }
+
+    static class LocalEntities {
+        @Bean
+        LocalContainerEntityManagerFactoryBean entities(@Qualifier("east") DataSource source) {
+            LocalContainerEntityManagerFactoryBean factory = new LocalContainerEntityManagerFactoryBean();
+            factory.setDataSource(source);
+            factory.setManagedTypes(PersistenceManagedTypes.of(FrameworksIT.Vehicle.class.getName()));
+            factory.setJpaVendorAdapter(new HibernateJpaVendorAdapter());
+            return factory;
+        }
+    }
+
+    static class Listeners {
+        /** As Spring Boot configures it. */
+        @Bean
+        DefaultJmsListenerContainerFactory listeners(JtaTransactionManager manager) {
+            DefaultJmsListenerContainerFactory factory = new DefaultJmsListenerContainerFactory();
+            factory.setTransactionManager(manager);
+            return factory;
         }
     }
 
@@ -122,9 +159,16 @@ class JtaSetupIT {
                     shop.in().local(() -> {
                         shop.persist(new TableNote(), "kept");
                         shop.send("kept");
+                        TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+                            @Override
+                            public void afterCommit() {
+                                shop.insert("afterwards");
+                            }
+                        });
                     });
                     assertThat(shop.outside().queryForList("SELECT label FROM table_note", String.class))
                             .containsExactly("kept");
+                    assertThat(shop.labels()).containsExactly("afterwards");
                 } finally {
                     cluster.restart(member);
                 }
@@ -143,6 +187,29 @@ class JtaSetupIT {
     @Test
     void the_default_data_source_must_be_registered() {
         assertRefused(application.withBean("pool", DataSource.class, () -> east), "Set " + DATABASES + "NAME=pool");
+    }
+
+    @Test
+    void each_target_of_the_default_data_source_must_be_registered() {
+        assertRefused(
+                application.withUserConfiguration(Shards.class).withPropertyValues(DATABASES + "east=east"),
+                "register each of its targets");
+    }
+
+    @Test
+    void a_persistence_unit_on_a_registered_database_must_use_jta() {
+        assertRefused(
+                application
+                        .withUserConfiguration(Shards.class, LocalEntities.class)
+                        .withPropertyValues(DATABASES + "east=east", DATABASES + "west=west"),
+                ".jta(true)");
+    }
+
+    @Test
+    void jms_listeners_keep_their_transacted_sessions() {
+        application.withUserConfiguration(Listeners.class).run(context -> assertThat(context.getBean("listeners"))
+                .hasFieldOrPropertyWithValue("transactionManager", null)
+                .hasFieldOrPropertyWithValue("sessionTransacted", true));
     }
 
     @Test
@@ -167,6 +234,12 @@ class JtaSetupIT {
                                 add.accept("east", "lost");
                                 add.accept("west", "lost");
                             }))
+                            .hasMessageContaining("now routes to another database");
+                    JdbcTemplate lazy = new JdbcTemplate(context.getBean("lazy", DataSource.class));
+                    assertThatThrownBy(() -> in.global(() -> Stream.of("east", "west").forEach(target -> {
+                                shard.set(target);
+                                lazy.update("INSERT INTO note VALUES ('lost')");
+                            })))
                             .hasMessageContaining("now routes to another database");
                     in.global(() -> {
                         add.accept("west", "routed");

@@ -9,9 +9,6 @@ interface Demarcation {
         /** @throws IllegalStateException if a block cannot start on this thread */
         void checkNone();
 
-        /** Another thread may have ended the transaction that this thread has begun. */
-        void forgetEnded();
-
         Demarcation enter(OpenTransaction t);
     }
 

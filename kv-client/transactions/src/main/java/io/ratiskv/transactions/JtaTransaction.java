@@ -25,6 +25,7 @@ abstract sealed class JtaTransaction implements Transaction, Enlistment.Terms, D
     private final boolean isReadOnly;
     private final Map<Object, Object> resources = new ConcurrentHashMap<>();
     private int isolation;
+    private boolean keepsPoolIsolation;
     private volatile int status = Status.STATUS_ACTIVE;
     private boolean isCompleting;
 
@@ -205,12 +206,17 @@ abstract sealed class JtaTransaction implements Transaction, Enlistment.Terms, D
     }
 
     @Override
+    public final boolean keepsPoolIsolation() {
+        return keepsPoolIsolation;
+    }
+
+    @Override
     public final boolean isReadOnly() {
         return isReadOnly;
     }
 
     /** See {@link JtaTransactions#requireIsolation}. */
-    final void requireIsolation(int level) throws SQLException {
+    final void requireIsolation(int level, boolean mayWeaken) throws SQLException {
         if (level == isolation) {
             return;
         }
@@ -225,5 +231,6 @@ abstract sealed class JtaTransaction implements Transaction, Enlistment.Terms, D
                     null);
         }
         isolation = level;
+        keepsPoolIsolation = !mayWeaken;
     }
 }

@@ -78,6 +78,8 @@ public final class JtaTransactions implements TransactionManager, UserTransactio
         }
     }
 
+    private static final String ENDED_ELSEWHERE = "another thread has ended the transaction of this thread";
+
     private final Transactions engine;
 
     @SuppressWarnings("ThreadLocalUsage") // Each instance tracks its own transactions.
@@ -106,15 +108,10 @@ public final class JtaTransactions implements TransactionManager, UserTransactio
 
         @Override
         public void checkNone() {
-            if (transaction() != null) {
+            if (current.get() != null) {
                 throw new IllegalStateException("a global transaction cannot start inside a local one, such as that of a"
                         + " @Transactional method, whose work would commit independently: start the global one first");
             }
-        }
-
-        @Override
-        public void forgetEnded() {
-            transaction();
         }
 
         @Override
@@ -151,10 +148,13 @@ public final class JtaTransactions implements TransactionManager, UserTransactio
     public DataSource database(String name, DataSource pool, String inboxTable) {
         RecoveryWorker database = engine.register(name, pool, inboxTable, true);
         return new BranchDataSource(pool, () -> {
-            JtaTransaction transaction = transaction();
+            JtaTransaction transaction = current.get();
             if (transaction == null) {
                 engine.warnOfOtherThread();
                 return null;
+            }
+            if (!transaction.isOpen()) {
+                throw new SQLException(ENDED_ELSEWHERE, "25000");
             }
             return transaction.source(database);
         });
@@ -173,7 +173,7 @@ public final class JtaTransactions implements TransactionManager, UserTransactio
      * @throws SystemException if a global transaction cannot start, because the store does not respond
      */
     public void begin(Options options) throws NotSupportedException, SystemException {
-        if (transaction() != null) {
+        if (current.get() != null) {
             throw new NotSupportedException("transactions cannot be nested: join the running one, or suspend it");
         }
         if (!options.isGlobal()) {
@@ -192,20 +192,37 @@ public final class JtaTransactions implements TransactionManager, UserTransactio
      * Makes sure that the thread's transaction runs at this isolation level. One that began without a level adopts it, unless
      * it has already used a database at another.
      *
+     * @param mayWeaken false if other work relies on the pools' levels; a database whose level is stricter then fails the
+     *     transaction
      * @throws NotPreparableException if it has another level; the transaction is not affected
      */
-    public void requireIsolation(int level) throws SQLException {
-        required().requireIsolation(level);
+    public void requireIsolation(int level, boolean mayWeaken) throws SQLException {
+        required().requireIsolation(level, mayWeaken);
     }
 
     @Override
     public void commit() throws RollbackException, HeuristicMixedException, SystemException {
-        required().commit();
+        JtaTransaction transaction = required();
+        if (!transaction.isOpen()) {
+            associate(null);
+            if (transaction.getStatus() == Status.STATUS_ROLLEDBACK) {
+                throw new RollbackException(ENDED_ELSEWHERE);
+            }
+            throw new IllegalStateException(ENDED_ELSEWHERE);
+        }
+        transaction.commit();
     }
 
     @Override
     public void rollback() {
-        required().rollback();
+        JtaTransaction transaction = required();
+        if (!transaction.isOpen()) {
+            associate(null);
+            if (transaction.getStatus() == Status.STATUS_ROLLEDBACK) {
+                return;
+            }
+        }
+        transaction.rollback();
     }
 
     @Override
@@ -220,7 +237,7 @@ public final class JtaTransactions implements TransactionManager, UserTransactio
 
     @Override
     public int getStatus() {
-        JtaTransaction transaction = transaction();
+        JtaTransaction transaction = current.get();
         return transaction == null ? Status.STATUS_NO_TRANSACTION : transaction.getStatus();
     }
 
@@ -231,12 +248,12 @@ public final class JtaTransactions implements TransactionManager, UserTransactio
 
     @Override
     public @Nullable Transaction getTransaction() {
-        return transaction();
+        return current.get();
     }
 
     @Override
     public @Nullable Object getTransactionKey() {
-        return transaction();
+        return current.get();
     }
 
     /** Applies to the later calls of {@link #begin()} on this thread. The limit is {@link Transactions#TIMEOUT_MAX}. */
@@ -256,7 +273,7 @@ public final class JtaTransactions implements TransactionManager, UserTransactio
 
     @Override
     public void resume(@Nullable Transaction suspended) throws InvalidTransactionException {
-        if (transaction() != null) {
+        if (current.get() != null) {
             throw new IllegalStateException("this thread is already in a transaction");
         }
         if (suspended == null) {
@@ -283,30 +300,20 @@ public final class JtaTransactions implements TransactionManager, UserTransactio
         return required().resources().get(key);
     }
 
-    /** Another thread may have ended the one that this thread has begun. */
-    private @Nullable JtaTransaction transaction() {
-        JtaTransaction transaction = current.get();
-        if (transaction != null && !transaction.isOpen()) {
-            associate(null);
-            return null;
-        }
-        return transaction;
-    }
-
     private JtaTransaction required() {
-        JtaTransaction transaction = transaction();
+        JtaTransaction transaction = current.get();
         if (transaction == null) {
             throw new IllegalStateException("this thread is not in a transaction");
         }
         return transaction;
     }
 
-    /** Returns the thread's previous transaction, if that is still open. */
+    /** Returns the thread's previous transaction. */
     @Nullable
     JtaTransaction associate(@Nullable JtaTransaction transaction) {
         JtaTransaction before = current.get();
         current.set(transaction);
         engine.associate(transaction == null ? null : transaction.global());
-        return before != null && before.isOpen() ? before : null;
+        return before;
     }
 }

@@ -296,7 +296,7 @@ public final class Transactions implements AutoCloseable {
             throw new InvalidArgumentException(
                     "timeout", "must be above 0 and at most " + TIMEOUT_MAX + ", is " + timeout);
         }
-        OpenTransaction outer = running();
+        OpenTransaction outer = current.get();
         if (outer != null) {
             return nested(outer, work);
         }
@@ -426,7 +426,7 @@ public final class Transactions implements AutoCloseable {
                     "the transaction's deadline is in " + Duration.ofMillis(left) + ", but the maximum timeout is "
                             + TIMEOUT_MAX + ": the header is forged, or the clocks differ");
         }
-        if (running() != null) {
+        if (current.get() != null) {
             throw new IllegalStateException("this thread is already in a transaction");
         }
         checkNoLocalTransaction();
@@ -503,15 +503,7 @@ public final class Transactions implements AutoCloseable {
 
     /** Returns the transaction that is running on the calling thread, if any. */
     public Optional<GlobalTransaction> current() {
-        return Optional.ofNullable(running());
-    }
-
-    private @Nullable OpenTransaction running() {
-        Demarcation.Blocks jta = blocks;
-        if (jta != null) {
-            jta.forgetEnded();
-        }
-        return current.get();
+        return Optional.ofNullable(current.get());
     }
 
     /**

@@ -228,6 +228,7 @@ class JtaTransactionsIT extends DatabaseFixture {
         jta.rollback();
         jta.resume(outer);
         assertThat(jta.getResource("key")).isEqualTo("outer");
+        jta.suspend();
         FutureTask<Boolean> commit = new FutureTask<>(() -> {
             outer.commit();
             return true;
@@ -240,6 +241,23 @@ class JtaTransactionsIT extends DatabaseFixture {
         assertThatThrownBy(() -> jta.resume(outer)).isInstanceOf(InvalidTransactionException.class);
         assertThatIllegalStateException().isThrownBy(jta::commit);
         assertThat(databases.amounts()).isEqualTo("90 100");
+    }
+
+    @Test
+    void a_thread_whose_transaction_another_one_has_rolled_back_cannot_continue_without_it() throws Exception {
+        jta.begin();
+        add(orders, -10);
+        Transaction own = jta.getTransaction();
+        FutureTask<Boolean> rollback = new FutureTask<>(() -> {
+            own.rollback();
+            return true;
+        });
+        new Thread(rollback).start();
+        rollback.get(1, TimeUnit.MINUTES);
+
+        assertThatThrownBy(() -> add(stock, 10)).hasMessageContaining("another thread has ended");
+        assertThatThrownBy(jta::commit).isInstanceOf(RollbackException.class);
+        assertThat(databases.amounts()).isEqualTo("100 100");
     }
 
     @Test
@@ -276,19 +294,24 @@ class JtaTransactionsIT extends DatabaseFixture {
 
         jta.begin(new Options(isGlobal, other, false, Duration.ZERO));
         assertThat(seesConcurrentCommit()).isEqualTo(!byDefault);
-        assertThatThrownBy(() -> jta.requireIsolation(Connection.TRANSACTION_SERIALIZABLE))
+        assertThatThrownBy(() -> jta.requireIsolation(Connection.TRANSACTION_SERIALIZABLE, true))
                 .isInstanceOf(NotPreparableException.class);
         jta.commit();
 
         begin(isGlobal);
         assertThat(seesConcurrentCommit()).isEqualTo(byDefault);
-        assertThatThrownBy(() -> jta.requireIsolation(other)).isInstanceOf(NotPreparableException.class);
+        assertThatThrownBy(() -> jta.requireIsolation(other, true)).isInstanceOf(NotPreparableException.class);
         jta.commit();
 
         begin(isGlobal);
-        jta.requireIsolation(other);
+        jta.requireIsolation(other, true);
         assertThat(seesConcurrentCommit()).isEqualTo(!byDefault);
         jta.commit();
+
+        begin(isGlobal);
+        jta.requireIsolation(Connection.TRANSACTION_READ_UNCOMMITTED, false);
+        assertThatThrownBy(this::seesConcurrentCommit).hasMessageContaining("relies on the stricter level");
+        jta.rollback();
     }
 
     private boolean seesConcurrentCommit() throws SQLException {

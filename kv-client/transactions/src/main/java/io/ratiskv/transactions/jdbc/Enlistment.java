@@ -22,6 +22,9 @@ public abstract sealed class Enlistment implements BranchDataSource.Source permi
         /** {@link Connection#TRANSACTION_NONE} for the pool's level. */
         int isolation();
 
+        /** Whether {@link #isolation} must not be weaker than the level of the pool. */
+        boolean keepsPoolIsolation();
+
         boolean isReadOnly();
 
         /** {@link Long#MAX_VALUE} for none. */
@@ -78,6 +81,15 @@ public abstract sealed class Enlistment implements BranchDataSource.Source permi
     /** What the application must change before the transaction can commit; null if nothing. */
     public final @Nullable String refusal() {
         return refusal;
+    }
+
+    /** Call this before the transaction of a borrowed connection begins. */
+    final void checkIsolation(Connection borrowed) throws SQLException {
+        if (terms.keepsPoolIsolation() && terms.isolation() < borrowed.getTransactionIsolation()) {
+            throw refuse("isolation level " + SharedSession.isolationName(terms.isolation()) + " was requested inside a"
+                    + " transaction that relies on the stricter level of database '" + database + "': ask for it where"
+                    + " the transaction begins");
+        }
     }
 
     final void checkUsable() throws SQLException {

@@ -41,6 +41,7 @@ public final class GlobalEnlistment extends Enlistment implements Participant {
         if (session == null) {
             BranchSession borrowed = BranchSession.borrow(database, name);
             try {
+                checkIsolation(borrowed.connection());
                 borrowed.sql().begin(terms.isolation(), terms.isReadOnly());
             } catch (SQLException | RuntimeException e) {
                 borrowed.release();

@@ -56,6 +56,7 @@ public final class LocalEnlistment extends Enlistment {
     }
 
     private void begin(Connection borrowed) throws SQLException {
+        checkIsolation(borrowed);
         if (terms.isReadOnly() && !borrowed.isReadOnly()) {
             borrowed.setReadOnly(true);
             restores.push(() -> borrowed.setReadOnly(false));

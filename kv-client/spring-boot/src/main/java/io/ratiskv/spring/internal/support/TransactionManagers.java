@@ -89,7 +89,8 @@ public final class TransactionManagers {
                 .toList();
     }
 
-    private static Optional<Object> call(Object target, String getter) {
+    /** Calls a method without parameters; empty if the class has none, or the result is null. */
+    public static Optional<Object> call(Object target, String getter) {
         return Optional.ofNullable(ReflectionUtils.findMethod(target.getClass(), getter))
                 .filter(Method::trySetAccessible)
                 .map(method -> ReflectionUtils.invokeMethod(method, target));

@@ -36,10 +36,15 @@ record EnlistedTransaction(DataSource pool) implements SendingTransaction {
         return new EnlistedTransaction(pool);
     }
 
-    /** Spring releases it when its scope ends. */
     @Override
     public Connection connection() {
         return DataSourceUtils.getConnection(pool);
+    }
+
+    /** Spring would otherwise hand the connection to the callbacks after the commit. */
+    @Override
+    public void release(Connection connection) {
+        DataSourceUtils.releaseConnection(connection, pool);
     }
 
     @Override

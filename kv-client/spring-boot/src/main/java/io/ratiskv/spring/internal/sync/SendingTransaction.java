@@ -9,6 +9,9 @@ interface SendingTransaction {
     /** Returns the transaction's connection, which the caller must not close. */
     Connection connection();
 
+    /** Call this after each use of {@link #connection}. */
+    default void release(Connection connection) {}
+
     /** Writes the pending changes of JPA entities, unless the application has chosen to flush them itself. */
     void flush();
 

@@ -1,5 +1,6 @@
 package io.ratiskv.spring.internal.sync;
 
+import java.sql.Connection;
 import io.micrometer.observation.Observation;
 import io.micrometer.observation.ObservationRegistry;
 import io.micrometer.observation.transport.Kind;
@@ -97,15 +98,18 @@ final class TransactionalOutbox implements KvOutbox {
 
     private void insert(SendingTransaction transaction, Message message) {
         Optional<Duration> timeLeft = transaction.timeLeft();
+        Connection connection = transaction.connection();
         try {
             if (timeLeft.isPresent()) {
-                outbox.send(transaction.connection(), message, timeLeft.get());
+                outbox.send(connection, message, timeLeft.get());
             } else {
-                outbox.send(transaction.connection(), message);
+                outbox.send(connection, message);
             }
         } catch (SQLException e) {
             DataAccessException translated = TRANSLATOR.translate(TASK, null, e);
             throw translated == null ? new UncategorizedSQLException(TASK, null, e) : translated;
+        } finally {
+            transaction.release(connection);
         }
     }
 }

@@ -1,10 +1,5 @@
 package io.ratiskv.spring.internal.transaction;
 
-import io.ratiskv.spring.KvTransactional;
-import org.slf4j.LoggerFactory;
-import org.slf4j.Logger;
-import java.sql.SQLException;
-import io.ratiskv.transactions.jdbc.BranchDataSource;
 import io.ratiskv.transactions.JtaTransactions;
 import io.ratiskv.client.InvalidArgumentException;
 import io.ratiskv.spring.KvProperties;
@@ -40,7 +35,6 @@ import org.springframework.core.env.Environment;
 final class DataSourceEnlister
         implements MergedBeanDefinitionPostProcessor, PriorityOrdered, BeanFactoryAware, SmartInitializingSingleton {
     static final String DATABASES = "ratis-kv.transactions.databases";
-    private static final Logger LOG = LoggerFactory.getLogger(KvTransactional.class);
     private static final String INBOX_TABLE = "ratis-kv.transactions.inbox-table";
     private static final KvProperties.Transactions DEFAULTS = new KvProperties.Transactions(null, Map.of(), false);
 
@@ -142,7 +136,6 @@ final class DataSourceEnlister
         });
         if (usesJta) {
             requireJtaManager(all);
-            checkOtherSources(all);
         }
     }
 
@@ -152,32 +145,6 @@ final class DataSourceEnlister
                     TransactionConfiguration.JTA + " is set, but Spring's transaction support is missing.",
                     "Add the dependency org.springframework:spring-tx.",
                     null);
-        }
-    }
-
-    /** The JTA manager replaces Boot's, so {@code @Transactional} has no effect on a source that does not take part. */
-    private static void checkOtherSources(ConfigurableListableBeanFactory all) {
-        DataSource primary = all.getBeanProvider(DataSource.class).getIfUnique();
-        all.getBeansOfType(DataSource.class, false, false).forEach((name, source) -> {
-            if (mayTakePart(source)) {
-                return;
-            }
-            String problem = "The DataSource '" + name + "' does not take part in JTA transactions, so its statements"
-                    + " commit on their own in @Transactional methods.";
-            String remedy = "Set " + DATABASES + ".NAME=" + name;
-            if (source.equals(primary)) {
-                throw new KvSetupException(problem, remedy + ", or remove " + TransactionConfiguration.JTA + ".", null);
-            }
-            LOG.warn("{} {}, unless it has a transaction manager of its own.", problem, remedy);
-        });
-    }
-
-    private static boolean mayTakePart(DataSource source) {
-        try {
-            return source.isWrapperFor(BranchDataSource.class);
-        } catch (SQLException | IllegalStateException e) {
-            LOG.debug("A DataSource that routes may have no target at startup", e);
-            return true;
         }
     }
 }

@@ -136,7 +136,7 @@ final class KvJtaTransactionManager extends JtaTransactionManager implements Enl
         }
         try {
             if (isolation(definition) != Connection.TRANSACTION_NONE) {
-                jta.requireIsolation(isolation(definition));
+                jta.requireIsolation(isolation(definition), status.isNewSynchronization());
             }
         } catch (NotPreparableException e) {
             throw (InvalidIsolationLevelException)

@@ -1,5 +1,6 @@
 package io.ratiskv.spring.internal.transaction;
 
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 import io.ratiskv.transactions.jdbc.LocalScopes;
 import java.util.Collections;
 import java.util.Map;
@@ -22,8 +23,33 @@ final class LocalRollbacks implements TransactionExecutionListener {
 
     @Override
     public void afterBegin(TransactionExecution local, @Nullable Throwable failure) {
-        if (failure == null && current.get().orElse(null) instanceof LocalScopes global) {
-            open.put(local, global.open());
+        if (failure != null || !(current.get().orElse(null) instanceof LocalScopes global)) {
+            return;
+        }
+        open.put(local, global.open());
+        if (local.isNewTransaction() && TransactionSynchronizationManager.isSynchronizationActive()) {
+            TransactionSynchronizationManager.registerSynchronization(new BeforeCallbacks(local));
+        }
+    }
+
+    /** What the application's callbacks do after a rollback was not part of the local transaction. */
+    private final class BeforeCallbacks implements DeferredSynchronizations.Immediate {
+        private final TransactionExecution local;
+
+        BeforeCallbacks(TransactionExecution local) {
+            this.local = local;
+        }
+
+        @Override
+        public int getOrder() {
+            return HIGHEST_PRECEDENCE;
+        }
+
+        @Override
+        public void afterCompletion(int status) {
+            if (status != STATUS_COMMITTED) {
+                afterRollback(local, null);
+            }
         }
     }
 

@@ -1,5 +1,8 @@
 package io.ratiskv.spring.internal.transaction;
 
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.apache.ibatis.cache.Cache;
 import io.ratiskv.transactions.GlobalTransaction;
 import io.ratiskv.transactions.jdbc.BranchDataSource;
 import java.util.Optional;
@@ -16,8 +19,20 @@ import org.springframework.beans.factory.config.BeanPostProcessor;
 /** Refuses a write of a MyBatis mapper that has a cache, inside a global transaction; see {@link SharedCaches}. */
 final class MybatisCacheGuard implements BeanPostProcessor {
     private final CurrentGlobalTransaction current;
+    private final boolean usesJta;
 
-    MybatisCacheGuard(CurrentGlobalTransaction current) {
+    /** Under JTA, MyBatis updates its cache even if the transaction is already marked for rollback. */
+    private record ClearUnlessCommitted(Cache cache) implements TransactionSynchronization {
+        @Override
+        public void afterCompletion(int status) {
+            if (status != STATUS_COMMITTED) {
+                cache.clear();
+            }
+        }
+    }
+
+    MybatisCacheGuard(CurrentGlobalTransaction current, boolean usesJta) {
+        this.usesJta = usesJta;
         this.current = current;
     }
 
@@ -37,17 +52,22 @@ final class MybatisCacheGuard implements BeanPostProcessor {
     private final class Writes implements Interceptor {
         @Override
         public Object plugin(Object target) {
-            return target instanceof Executor && current.get().isPresent() ? Plugin.wrap(target, this) : target;
+            return target instanceof Executor && (usesJta || current.get().isPresent()) ? Plugin.wrap(target, this) : target;
         }
 
         @Override
         public Object intercept(Invocation call) throws Throwable {
             MappedStatement write = (MappedStatement) call.getArgs()[0];
             Optional<GlobalTransaction> global = current.get();
+            if (write.getCache() == null
+                    || !write.isFlushCacheRequired()
+                    || !write.getConfiguration().isCacheEnabled()) {
+                return call.proceed();
+            }
+            if (usesJta && TransactionSynchronizationManager.isSynchronizationActive()) {
+                TransactionSynchronizationManager.registerSynchronization(new ClearUnlessCommitted(write.getCache()));
+            }
             if (global.isPresent()
-                    && write.getCache() != null
-                    && write.isFlushCacheRequired()
-                    && write.getConfiguration().isCacheEnabled()
                     && BranchDataSource.takesPart(
                             ((Executor) call.getTarget()).getTransaction().getConnection())) {
                 throw SharedCaches.refuse(

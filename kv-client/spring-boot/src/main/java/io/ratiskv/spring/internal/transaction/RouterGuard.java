@@ -1,5 +1,7 @@
 package io.ratiskv.spring.internal.transaction;
 
+import org.springframework.aop.support.AopUtils;
+import io.ratiskv.spring.internal.support.TransactionManagers;
 import io.ratiskv.transactions.GlobalTransaction;
 import io.ratiskv.transactions.NotPreparableException;
 import java.lang.reflect.Method;
@@ -32,6 +34,7 @@ final class RouterGuard implements BeanPostProcessor {
                 ? ReflectionUtils.findMethod(bean.getClass(), "determineTargetDataSource")
                 : null;
         if (route == null) {
+            guardTarget(bean, name);
             return bean;
         }
         ReflectionUtils.makeAccessible(route);
@@ -44,6 +47,20 @@ final class RouterGuard implements BeanPostProcessor {
                     : result;
         });
         return proxy.getProxy(bean.getClass().getClassLoader());
+    }
+
+    /** A router that is wrapped, as in a {@code LazyConnectionDataSourceProxy}, need not be a bean. */
+    private void guardTarget(Object wrapper, String name) {
+        Method setter = wrapper instanceof DataSource
+                ? ReflectionUtils.findMethod(wrapper.getClass(), "setTargetDataSource", DataSource.class)
+                : null;
+        if (setter != null) {
+            ReflectionUtils.makeAccessible(setter);
+            TransactionManagers.call(wrapper, "getTargetDataSource")
+                    .filter(target -> !AopUtils.isAopProxy(target))
+                    .ifPresent(target ->
+                            ReflectionUtils.invokeMethod(setter, wrapper, postProcessAfterInitialization(target, name)));
+        }
     }
 
     private Object guarded(Connection connection, Object router, Method route, String name) {

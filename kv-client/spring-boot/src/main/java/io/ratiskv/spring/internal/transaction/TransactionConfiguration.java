@@ -113,8 +113,8 @@ public class TransactionConfiguration {
     @ConditionalOnClass({Transactions.class, SqlSessionFactory.class})
     static class Mybatis {
         @Bean
-        static MybatisCacheGuard kvMybatisCacheGuard(ObjectProvider<Transactions> transactions) {
-            return new MybatisCacheGuard(new CurrentGlobalTransaction(transactions));
+        static MybatisCacheGuard kvMybatisCacheGuard(ObjectProvider<Transactions> transactions, Environment environment) {
+            return new MybatisCacheGuard(new CurrentGlobalTransaction(transactions), environment.getProperty(JTA, Boolean.class, false));
         }
     }
 
@@ -183,6 +183,16 @@ public class TransactionConfiguration {
         @Bean
         JtaMethods kvJtaMethods(KvJtaTransactionManager manager) {
             return new JtaMethods(manager);
+        }
+
+        @Bean
+        static JmsSessions kvJmsSessions() {
+            return new JmsSessions();
+        }
+
+        @Bean
+        static JtaCoverage kvJtaCoverage(ConfigurableListableBeanFactory beans) {
+            return new JtaCoverage(beans);
         }
 
         @Bean
