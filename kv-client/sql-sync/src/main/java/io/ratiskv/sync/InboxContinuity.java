@@ -99,7 +99,8 @@ final class InboxContinuity {
                 quiet.reset();
                 throw new SyncException("table " + inbox.name() + " has been replaced, but table " + table
                         + " has not since. If a restore is in progress, the follower continues when that has replaced"
-                        + " it. Otherwise, also if the restore has loaded that table first, " + InsertedMessages.remedy(job));
+                        + " it. Otherwise, also if the restore has loaded that table first, "
+                        + InsertedMessages.remedy(job));
             }
             if (!rebuild.hasPassed(found)) {
                 return false;
@@ -128,16 +129,17 @@ final class InboxContinuity {
     private void beat(InboxTable inbox, Incarnation expected) throws SQLException {
         Heartbeat previous = heartbeat;
         heartbeat = database.transaction(session -> {
-            // The lock of this read keeps the inbox from being replaced after the check.
-            session.any("SELECT 1 FROM " + session.name(inbox.name()) + " LIMIT 0");
-            if (!session.dialect().incarnation(session, inbox.name()).equals(expected)) {
-                return Optional.ofNullable(previous);
-            }
-            if (previous != null) {
-                inbox.delete(session, previous.row());
-            }
-            return Optional.of(new Heartbeat(inbox.mark(session), nanoTime.getAsLong()));
-        }).orElse(null);
+                    // The lock of this read keeps the inbox from being replaced after the check.
+                    session.any("SELECT 1 FROM " + session.name(inbox.name()) + " LIMIT 0");
+                    if (!session.dialect().incarnation(session, inbox.name()).equals(expected)) {
+                        return Optional.ofNullable(previous);
+                    }
+                    if (previous != null) {
+                        inbox.delete(session, previous.row());
+                    }
+                    return Optional.of(new Heartbeat(inbox.mark(session), nanoTime.getAsLong()));
+                })
+                .orElse(null);
     }
 
     private boolean isRebuilt(InboxTable inbox, Incarnation found) throws SQLException {

@@ -70,13 +70,16 @@ final class InsertedMessages {
     void requireKept(Session session, InboxTable inbox, List<Witness> witnesses) throws SQLException {
         for (Witness witness : witnesses) {
             if (!inbox.has(session, witness.row())) {
-                throw new SyncException("the database has lost rows whose messages were acknowledged, as in a restore"
-                        + " or a failover: table " + inbox.name() + " lacks a row that it had at " + witness.written()
-                        + (witness.isOlderThan(InboxTable.RETENTION)
-                                ? " (if the follower was stopped since then, another job's cleanup can be the only cause)"
-                                : "")
-                        + ". The queue no longer has these messages. To continue, " + remedy(job) + ". Once no message"
-                        + " is waiting, senders can repeat those whose rows are missing; any other would be inserted twice");
+                throw new SyncException(
+                        "the database has lost rows whose messages were acknowledged, as in a restore"
+                                + " or a failover: table " + inbox.name() + " lacks a row that it had at "
+                                + witness.written()
+                                + (witness.isOlderThan(InboxTable.RETENTION)
+                                        ? " (if the follower was stopped since then, another job's cleanup can be the only cause)"
+                                        : "")
+                                + ". The queue no longer has these messages. To continue, " + remedy(job)
+                                + ". Once no message"
+                                + " is waiting, senders can repeat those whose rows are missing; any other would be inserted twice");
             }
         }
     }

@@ -133,7 +133,8 @@ final class KeyForms {
     Optional<String> problem() {
         return doubt.filter(key -> key.length() > 0).map(key -> {
             int parts = key.utf8().substring(prefix.length()).split("/", -1).length;
-            return "keys such as " + FieldNotes.shortened(key.utf8()) + " do not fit the table's primary key, and may be"
+            return "keys such as " + FieldNotes.shortened(key.utf8())
+                    + " do not fit the table's primary key, and may be"
                     + " rows under an earlier one. To have the capture delete all keys of that many parts that have no row,"
                     + " run 'kvctl put " + Names.keyFormsPrefix(job) + name(Collections.nCopies(parts, Kind.TEXT))
                     + " own'. If they belong to another program, run 'kvctl del " + Names.earlierKeysKey(job) + "'";

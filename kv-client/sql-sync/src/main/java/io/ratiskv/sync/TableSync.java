@@ -288,8 +288,9 @@ public final class TableSync implements AutoCloseable {
             throw new IllegalArgumentException("job " + job.name() + " is a follower; use repair instead of resume");
         }
         if (decision == RowsInDoubt.SEND) {
-            throw new IllegalArgumentException("job " + job.name() + " is a follower, and its queue no longer has the"
-                    + " messages that it has inserted; it can only continue without them, with the decision to discard");
+            throw new IllegalArgumentException(
+                    "job " + job.name() + " is a follower, and its queue no longer has the"
+                            + " messages that it has inserted; it can only continue without them, with the decision to discard");
         }
         return OwnThread.call(job, () -> {
             new QueueFollower(db, follow).resume();

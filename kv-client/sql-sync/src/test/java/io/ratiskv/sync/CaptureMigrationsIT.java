@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.entry;
 
+import io.ratiskv.client.Bytes;
 import io.ratiskv.client.Delete;
 import io.ratiskv.client.KeyRange;
 import io.ratiskv.client.Txn;
-import io.ratiskv.client.Bytes;
 import io.ratiskv.sync.sql.Database;
 import io.ratiskv.sync.sql.Dialect;
 import io.ratiskv.sync.sql.Session;
@@ -352,7 +352,9 @@ final class CaptureMigrationsIT {
         SyncedTables tables = SyncedTables.on(fixture, Engine.POSTGRESQL, ITEMS);
         tables.execute("CREATE TABLE lines (id INT PRIMARY KEY)", "INSERT INTO lines VALUES (1)");
         tables.stepped(tables.capture()).drain().close();
-        tables.stepped(Capture.of(tables.database().name() + "-lines", tables.database().pool())
+        tables.stepped(Capture.of(
+                                tables.database().name() + "-lines",
+                                tables.database().pool())
                         .table("lines")
                         .toPrefix(tables.prefix() + "00/lines/"))
                 .drain();

@@ -300,8 +300,7 @@ final class FollowerRestoreIT {
     }
 
     @OnEachServer
-    void the_cleanup_keeps_the_row_of_the_last_message_and_time_does_not_hide_its_loss(Engine engine)
-            throws Exception {
+    void the_cleanup_keeps_the_row_of_the_last_message_and_time_does_not_hide_its_loss(Engine engine) throws Exception {
         Follow follow = ledger(engine);
         follower.close();
         String witness = fixture.db()

@@ -168,7 +168,8 @@ final class BranchRecovery {
         Decided decided = finishPrepared(pendingRecord, branches);
         // The caller waits for the deletion. Each process looks after its own commit, so the last one sees all of them.
         for (String name : decided.committing) {
-            if (branches.stream().noneMatch(isNamed(name)) && database.find(session, name) == Database.Found.COMMITTED) {
+            if (branches.stream().noneMatch(isNamed(name))
+                    && database.find(session, name) == Database.Found.COMMITTED) {
                 decided.finished.add(name);
             }
         }

@@ -109,8 +109,9 @@ public final class JtaTransactions implements TransactionManager, UserTransactio
         @Override
         public void checkNone() {
             if (current.get() != null) {
-                throw new IllegalStateException("a global transaction cannot start inside a local one, such as that of a"
-                        + " @Transactional method, whose work would commit independently: start the global one first");
+                throw new IllegalStateException(
+                        "a global transaction cannot start inside a local one, such as that of a"
+                                + " @Transactional method, whose work would commit independently: start the global one first");
             }
         }
 

@@ -40,7 +40,8 @@ final class LocalJtaTransaction extends JtaTransaction {
                     enlistment = used;
                 } else if (!used.database().equals(database.database())) {
                     throw refuse("database '" + database.database() + "' cannot join a transaction that is local to"
-                            + " database '" + used.database() + "': begin a global transaction, as @KvTransactional does");
+                            + " database '" + used.database()
+                            + "': begin a global transaction, as @KvTransactional does");
                 }
                 return used.connect();
             }

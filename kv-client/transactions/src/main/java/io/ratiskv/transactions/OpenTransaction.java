@@ -1,10 +1,5 @@
 package io.ratiskv.transactions;
 
-import java.util.function.Function;
-import io.ratiskv.transactions.jdbc.Participant;
-import java.lang.System.Logger.Level;
-import java.util.HashMap;
-import io.ratiskv.transactions.jdbc.LocalScopes;
 import io.ratiskv.client.Bytes;
 import io.ratiskv.client.KeyValue;
 import io.ratiskv.client.KvException;
@@ -14,14 +9,19 @@ import io.ratiskv.client.RangeResult;
 import io.ratiskv.client.Settlement;
 import io.ratiskv.transactions.RemoteCalls.Context;
 import io.ratiskv.transactions.jdbc.Branch;
+import io.ratiskv.transactions.jdbc.LocalScopes;
+import io.ratiskv.transactions.jdbc.Participant;
+import java.lang.System.Logger.Level;
 import java.sql.SQLException;
 import java.sql.SQLTransientConnectionException;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -96,7 +96,9 @@ final class OpenTransaction implements GlobalTransaction, LocalScopes {
                 refuseRollback("a write to the store");
             } else {
                 branches.forEach((database, participant) -> {
-                    if (participant instanceof Branch branch && !branch.equals(own) && hasWritten(branch, before.getOrDefault(branch, Branch.Activity.NONE))) {
+                    if (participant instanceof Branch branch
+                            && !branch.equals(own)
+                            && hasWritten(branch, before.getOrDefault(branch, Branch.Activity.NONE))) {
                         refuseRollback("a write to database '" + database.database() + "'");
                     }
                 });
@@ -112,7 +114,8 @@ final class OpenTransaction implements GlobalTransaction, LocalScopes {
         try {
             return branch.hasWrittenSince(since);
         } catch (SQLException e) {
-            Transactions.LOG.log(Level.DEBUG, "a database that cannot tell whether it has written counts as changed", e);
+            Transactions.LOG.log(
+                    Level.DEBUG, "a database that cannot tell whether it has written counts as changed", e);
             return true;
         }
     }

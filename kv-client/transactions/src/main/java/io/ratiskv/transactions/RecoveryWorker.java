@@ -1,7 +1,5 @@
 package io.ratiskv.transactions;
 
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.SynchronousQueue;
 import io.ratiskv.client.Event;
 import io.ratiskv.client.KeyValue;
 import io.ratiskv.client.KvClient;
@@ -26,6 +24,8 @@ import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -301,7 +301,8 @@ final class RecoveryWorker implements AutoCloseable {
                 return true;
             });
         } catch (SQLException | KvException | TransactionException e) {
-            Transactions.LOG.log(Level.DEBUG, "branches of database '" + database.name() + "' are left to its recovery", e);
+            Transactions.LOG.log(
+                    Level.DEBUG, "branches of database '" + database.name() + "' are left to its recovery", e);
         }
     }
 

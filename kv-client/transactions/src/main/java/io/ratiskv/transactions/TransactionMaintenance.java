@@ -219,9 +219,11 @@ final class TransactionMaintenance implements AutoCloseable {
      */
     boolean awaitBranches(OpenTransaction t, List<BranchName> branches, long revision) {
         try {
-            for (String database : branches.stream().map(BranchName::database).distinct().toList()) {
+            for (String database :
+                    branches.stream().map(BranchName::database).distinct().toList()) {
                 String key = keys.branches(database, t.context().id());
-                try (WatchStream watch = store.watch(Watch.key(key).fromSnapshot().minRevision(revision))) {
+                try (WatchStream watch =
+                        store.watch(Watch.key(key).fromSnapshot().minRevision(revision))) {
                     if (!awaitDeletion(t, watch)) {
                         return false;
                     }

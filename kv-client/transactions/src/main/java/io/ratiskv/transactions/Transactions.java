@@ -1,14 +1,10 @@
 package io.ratiskv.transactions;
 
-import java.util.function.Supplier;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.ForkJoinWorkerThread;
-import java.util.concurrent.ForkJoinPool;
-import io.ratiskv.transactions.jdbc.Branch;
 import io.ratiskv.client.InvalidArgumentException;
 import io.ratiskv.client.KvClient;
 import io.ratiskv.client.KvException;
 import io.ratiskv.transactions.RemoteCalls.Context;
+import io.ratiskv.transactions.jdbc.Branch;
 import io.ratiskv.transactions.jdbc.BranchDataSource;
 import io.ratiskv.transactions.jdbc.Database;
 import java.sql.SQLException;
@@ -17,6 +13,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.ForkJoinWorkerThread;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
@@ -185,7 +185,8 @@ public final class Transactions implements AutoCloseable {
             }
             return t.participant(
                     recoveryWorker,
-                    branch -> new Branch(recoveryWorker.database(), branch, t.context().deadlineMillis(), t));
+                    branch -> new Branch(
+                            recoveryWorker.database(), branch, t.context().deadlineMillis(), t));
         });
     }
 
@@ -245,7 +246,8 @@ public final class Transactions implements AutoCloseable {
             // A service can start while the database or the store is unavailable; its first transaction retries.
             LOG.log(System.Logger.Level.WARNING, "database '" + name + "' cannot be verified yet: " + e.getMessage());
         } catch (RuntimeException e) {
-            boolean lacksSetting = e.getCause() instanceof SQLException cause && NOT_SUPPORTED.equals(cause.getSQLState());
+            boolean lacksSetting =
+                    e.getCause() instanceof SQLException cause && NOT_SUPPORTED.equals(cause.getSQLState());
             if (!isForJta || !lacksSetting) {
                 recoveryWorkers.remove(name);
                 throw e;

@@ -157,7 +157,8 @@ class ConnectionsIT extends ConnectionsFixture {
     }
 
     @OnEachFrontEnd
-    void transaction_control_as_sql_text_fails_the_transaction_even_if_its_error_is_caught(FrontEnd frontEnd) throws Exception {
+    void transaction_control_as_sql_text_fails_the_transaction_even_if_its_error_is_caught(FrontEnd frontEnd)
+            throws Exception {
         select(frontEnd);
         for (String control :
                 List.of("BEGIN", "START TRANSACTION", "COMMIT", "ROLLBACK", "/* done */ commit", TAKE + "; COMMIT")) {
@@ -208,7 +209,8 @@ class ConnectionsIT extends ConnectionsFixture {
     }
 
     @OnEachFrontEnd
-    void a_connection_from_before_the_block_fails_the_transaction_even_if_its_error_is_caught(FrontEnd frontEnd) throws Exception {
+    void a_connection_from_before_the_block_fails_the_transaction_even_if_its_error_is_caught(FrontEnd frontEnd)
+            throws Exception {
         select(frontEnd);
         try (Connection earlier = orders.getConnection();
                 PreparedStatement take = earlier.prepareStatement(TAKE)) {

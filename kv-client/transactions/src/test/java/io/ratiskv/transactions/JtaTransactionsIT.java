@@ -347,7 +347,9 @@ class JtaTransactionsIT extends DatabaseFixture {
             assertThatThrownBy(() -> add(orders, -10)).isInstanceOf(SQLException.class);
 
             assertThat(jta.getStatus()).isEqualTo(Status.STATUS_MARKED_ROLLBACK);
-            assertThatThrownBy(jta::commit).isInstanceOf(RollbackException.class).hasMessageContaining("timed out");
+            assertThatThrownBy(jta::commit)
+                    .isInstanceOf(RollbackException.class)
+                    .hasMessageContaining("timed out");
             other.rollback();
         }
         assertThat(databases.amounts()).isEqualTo("100 100");

@@ -132,7 +132,8 @@ final class MysqlBranchesIT extends DatabaseFixture {
     }
 
     @OnEachFrontEnd
-    void a_procedure_that_hides_the_refusal_of_its_rollback_fails_the_transaction(FrontEnd frontEnd) throws SQLException {
+    void a_procedure_that_hides_the_refusal_of_its_rollback_fails_the_transaction(FrontEnd frontEnd)
+            throws SQLException {
         select(frontEnd);
         assertThatThrownBy(() -> tx.run(t -> {
                     add(stock, 10);
@@ -153,14 +154,15 @@ final class MysqlBranchesIT extends DatabaseFixture {
     void a_driver_that_replays_transactions_is_refused() {
         String url = ((DriverManagerDataSource) root).getUrl().replaceFirst("^jdbc:\\w+:", "jdbc:mariadb:sequential:");
 
-        assertThatThrownBy(() -> jta(tx).database("replayed", new DriverManagerDataSource(url + "&transactionReplay=true")))
+        assertThatThrownBy(() ->
+                        jta(tx).database("replayed", new DriverManagerDataSource(url + "&transactionReplay=true")))
                 .isInstanceOf(NotPreparableException.class)
                 .hasMessageContaining("remove the option transactionReplay");
     }
 
     @OnEachFrontEnd
-    void a_statement_that_would_commit_is_not_executed_and_fails_the_transaction_even_if_its_error_is_caught(FrontEnd frontEnd)
-            throws SQLException {
+    void a_statement_that_would_commit_is_not_executed_and_fails_the_transaction_even_if_its_error_is_caught(
+            FrontEnd frontEnd) throws SQLException {
         select(frontEnd);
         for (String sql : List.of(
                 "CREATE TABLE other (id int)", "TRUNCATE account", "LOCK TABLES account WRITE", "CALL commits()")) {
@@ -189,7 +191,8 @@ final class MysqlBranchesIT extends DatabaseFixture {
     }
 
     @OnEachFrontEnd
-    void a_change_of_a_myisam_table_is_reported_as_permanent_even_if_a_trigger_makes_it(FrontEnd frontEnd) throws SQLException {
+    void a_change_of_a_myisam_table_is_reported_as_permanent_even_if_a_trigger_makes_it(FrontEnd frontEnd)
+            throws SQLException {
         select(frontEnd);
         execute(root, "INSERT INTO item VALUES (7)");
 
@@ -484,8 +487,8 @@ final class MysqlBranchesIT extends DatabaseFixture {
     @Test
     void a_timeout_releases_the_locks_even_if_the_driver_fails_to_cancel() throws SQLException {
         try (Transactions other = Transactions.of(db, "shop")) {
-            DataSource source =
-                    jta(other).database("orders", intercepted(DataSource.class, databases.pool("orders"), method -> {
+            DataSource source = jta(other)
+                    .database("orders", intercepted(DataSource.class, databases.pool("orders"), method -> {
                         if (method.equals("cancel")) {
                             throw new IllegalStateException("the statement is closed");
                         }

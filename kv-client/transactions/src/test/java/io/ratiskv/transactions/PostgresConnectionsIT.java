@@ -49,7 +49,8 @@ final class PostgresConnectionsIT extends ConnectionsFixture {
     }
 
     @OnEachFrontEnd
-    void every_route_through_the_driver_back_to_the_connection_commits_only_with_the_whole(FrontEnd frontEnd) throws Exception {
+    void every_route_through_the_driver_back_to_the_connection_commits_only_with_the_whole(FrontEnd frontEnd)
+            throws Exception {
         select(frontEnd);
         assertCommitsOnlyWithTheWhole(List.of(
                 c -> c.getMetaData().getSchemas().getStatement().getConnection(),
@@ -146,7 +147,8 @@ final class PostgresConnectionsIT extends ConnectionsFixture {
     }
 
     @OnEachFrontEnd
-    void a_statement_that_the_driver_has_cached_works_in_schemas_with_different_column_types(FrontEnd frontEnd) throws Exception {
+    void a_statement_that_the_driver_has_cached_works_in_schemas_with_different_column_types(FrontEnd frontEnd)
+            throws Exception {
         select(frontEnd);
         Databases.execute(
                 databases.pool("orders"),

@@ -174,7 +174,12 @@ class WholeOutcomeIT extends DatabaseFixture {
             }
         };
         router.setTargetDataSources(Map.of(
-                "orders", databases.pool("orders"), "reader", databases.pool("orders"), "stock", databases.pool("stock")));
+                "orders",
+                databases.pool("orders"),
+                "reader",
+                databases.pool("orders"),
+                "stock",
+                databases.pool("stock")));
         router.afterPropertiesSet();
 
         for (DataSource pool : List.of(router, new LazyConnectionDataSourceProxy(router))) {

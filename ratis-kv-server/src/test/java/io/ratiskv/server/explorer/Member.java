@@ -128,7 +128,8 @@ final class Member {
         Thread.getAllStackTraces().forEach((thread, stack) -> {
             if (status == Status.REMOVED
                     && thread.getName().equals(leader)
-                    && Arrays.stream(stack).anyMatch(frame -> frame.getMethodName().equals("shutdownAndWait"))) {
+                    && Arrays.stream(stack)
+                            .anyMatch(frame -> frame.getMethodName().equals("shutdownAndWait"))) {
                 thread.interrupt();
             }
         });

@@ -238,8 +238,9 @@ public final class SyncCommand extends CommandGroup {
 
         @Option(
                 names = "--discard",
-                description = "Delete the outbox's rows in doubt, although some may never have been sent. The follower of a"
-                        + " queue continues without the rows that its database has lost.")
+                description =
+                        "Delete the outbox's rows in doubt, although some may never have been sent. The follower of a"
+                                + " queue continues without the rows that its database has lost.")
         private boolean discards;
 
         Resume(Session session) {
@@ -275,7 +276,10 @@ public final class SyncCommand extends CommandGroup {
                     session.output(Format.SIMPLE)
                             .one(
                                     new Row().text("job", name).number("discarded", discarded),
-                                    "job " + name + " needs no further decision; " + (type == Job.Type.FOLLOW ? "rows that its database has lost stay missing" : "rows discarded: " + discarded));
+                                    "job " + name + " needs no further decision; "
+                                            + (type == Job.Type.FOLLOW
+                                                    ? "rows that its database has lost stay missing"
+                                                    : "rows discarded: " + discarded));
                     return ExitCode.OK;
                 });
             }

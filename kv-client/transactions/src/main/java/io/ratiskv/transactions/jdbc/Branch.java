@@ -1,6 +1,5 @@
 package io.ratiskv.transactions.jdbc;
 
-import javax.sql.DataSource;
 import io.ratiskv.transactions.jdbc.LocalTransaction.Work;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -10,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
+import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -292,7 +292,8 @@ final class BranchConnection implements InvocationHandler, JdbcProxy.Owner {
             boolean hasEarlierWork = branch.beforeLocalTransaction(isolation);
             boolean needsSavepoint = hasEarlierWork && !(autoCommit && branch.keepsPartialWork());
             // Like the driver, this ignores the read-only mode while auto-commit is on.
-            local = new LocalTransaction(branch, session, needsSavepoint || becomesReadOnly, readOnly && !autoCommit, settings);
+            local = new LocalTransaction(
+                    branch, session, needsSavepoint || becomesReadOnly, readOnly && !autoCommit, settings);
         }
         return local;
     }

@@ -16,8 +16,9 @@ import org.jspecify.annotations.Nullable;
  * transaction, and to skip the question whether a branch has written. No branch is left out because of its text.
  */
 public final class GlobalEnlistment extends Enlistment implements Participant {
-    static final String NO_SAVEPOINTS = "a global transaction has no savepoints, because a rollback to one would not undo"
-            + " its other parts: remove the savepoint or the nested transaction";
+    static final String NO_SAVEPOINTS =
+            "a global transaction has no savepoints, because a rollback to one would not undo"
+                    + " its other parts: remove the savepoint or the nested transaction";
 
     private static final String NO_TRANSACTION_CONTROL =
             "SQL text cannot begin or end a transaction inside a JTA transaction: remove the statement";
@@ -61,7 +62,8 @@ public final class GlobalEnlistment extends Enlistment implements Participant {
 
     @Override
     public boolean runsAt(int isolation) throws SQLException {
-        return session == null || session().sql().effective(isolation) == session().sql().isolation();
+        return session == null
+                || session().sql().effective(isolation) == session().sql().isolation();
     }
 
     @Override
@@ -77,7 +79,8 @@ public final class GlobalEnlistment extends Enlistment implements Participant {
         for (SqlCommand command : commands) {
             switch (command.kind()) {
                 case REFUSED ->
-                    throw refuse(command.equals(SqlCommand.TRANSACTION_CONTROL) ? NO_TRANSACTION_CONTROL : command.name());
+                    throw refuse(
+                            command.equals(SqlCommand.TRANSACTION_CONTROL) ? NO_TRANSACTION_CONTROL : command.name());
                 case UNSUPPORTED -> throw refuse(command.name());
                 case SAVEPOINT, ROLLBACK_TO, RELEASE -> throw refuse(NO_SAVEPOINTS);
                 case WRITE -> hasWritten = true;
@@ -123,7 +126,8 @@ public final class GlobalEnlistment extends Enlistment implements Participant {
     }
 
     private String readSchema() throws SQLException {
-        return session().connection().getCatalog() + "." + session().connection().getSchema();
+        return session().connection().getCatalog() + "."
+                + session().connection().getSchema();
     }
 
     /**

@@ -76,7 +76,9 @@ public final class LocalEnlistment extends Enlistment {
 
     @Override
     public boolean runsAt(int isolation) throws SQLException {
-        return connection == null || isolation == terms.isolation() || isolation == connection.getTransactionIsolation();
+        return connection == null
+                || isolation == terms.isolation()
+                || isolation == connection.getTransactionIsolation();
     }
 
     @Override

@@ -29,7 +29,12 @@ final class LocalTransaction {
 
     /** The state at one of the application's savepoints. */
     private record Mark(
-            @Nullable Savepoint savepoint, @Nullable String name, Work work, Activity activity, LocalScopes.Scope scope, Map<String, @Nullable String> settings) {}
+            @Nullable Savepoint savepoint,
+            @Nullable String name,
+            Work work,
+            Activity activity,
+            LocalScopes.Scope scope,
+            Map<String, @Nullable String> settings) {}
 
     private final Branch branch;
     private final BranchSession session;
@@ -49,7 +54,11 @@ final class LocalTransaction {
     private boolean mayBeAborted;
 
     LocalTransaction(
-            Branch branch, BranchSession session, boolean usesSavepoint, boolean readOnly, Map<String, @Nullable String> settings)
+            Branch branch,
+            BranchSession session,
+            boolean usesSavepoint,
+            boolean readOnly,
+            Map<String, @Nullable String> settings)
             throws SQLException {
         this.branch = branch;
         this.session = session;

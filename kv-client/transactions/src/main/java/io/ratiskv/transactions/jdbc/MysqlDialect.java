@@ -112,7 +112,9 @@ final class MysqlDialect implements Dialect {
 
     /** Closing a session must end its transaction. A driver that replays it would return it to the pool still open. */
     private void checkDriver(Connection session) throws SQLException {
-        if (REPLAYING_URL.matcher(String.valueOf(session.getMetaData().getURL())).find()) {
+        if (REPLAYING_URL
+                .matcher(String.valueOf(session.getMetaData().getURL()))
+                .find()) {
             throw database.cannotTakePart(
                     "its driver replays transactions on a new connection, also those that have timed out: remove the"
                             + " option transactionReplay",

@@ -1,6 +1,5 @@
 package io.ratiskv.transactions.jdbc;
 
-import java.util.HashMap;
 import io.ratiskv.transactions.jdbc.SqlCommand.Kind;
 import java.lang.System.Logger.Level;
 import java.nio.charset.StandardCharsets;
@@ -15,6 +14,7 @@ import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
@@ -53,9 +53,10 @@ final class MysqlSession implements SharedSession {
             + " 'Com_commit', 'Com_rollback', 'Com_truncate', 'Com_lock_tables', 'Com_create_table', 'Com_alter_table',"
             + " 'Com_drop_table', 'Com_rename_table', 'Com_create_index', 'Com_drop_index')";
 
-    private static final String HIDDEN_REFUSAL = "a stored procedure has tried START TRANSACTION, COMMIT, ROLLBACK, LOCK"
-            + " TABLES or DDL, which cannot take effect here, and has continued: remove that from the procedure, or call it"
-            + " outside the distributed transaction";
+    private static final String HIDDEN_REFUSAL =
+            "a stored procedure has tried START TRANSACTION, COMMIT, ROLLBACK, LOCK"
+                    + " TABLES or DDL, which cannot take effect here, and has continued: remove that from the procedure, or call it"
+                    + " outside the distributed transaction";
 
     private final String database;
     private final Connection connection;

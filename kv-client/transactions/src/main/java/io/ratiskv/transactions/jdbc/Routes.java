@@ -58,7 +58,8 @@ final class Routes {
     private static Optional<Method> method(Object object, String... names) {
         return types(object)
                 .flatMap(type -> Stream.of(type.getDeclaredMethods()))
-                .filter(method -> method.getParameterCount() == 0 && Set.of(names).contains(method.getName()))
+                .filter(method ->
+                        method.getParameterCount() == 0 && Set.of(names).contains(method.getName()))
                 .filter(Method::trySetAccessible)
                 .findFirst();
     }

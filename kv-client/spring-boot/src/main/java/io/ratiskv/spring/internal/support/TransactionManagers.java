@@ -1,8 +1,8 @@
 package io.ratiskv.spring.internal.support;
 
-import java.util.Collection;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -64,7 +64,8 @@ public final class TransactionManagers {
     public static void stopFlushing() {
         for (Object session : sessions()) {
             call(session, "getHibernateFlushMode").ifPresent(mode -> {
-                Method setter = ReflectionUtils.findMethod(session.getClass(), "setHibernateFlushMode", mode.getClass());
+                Method setter =
+                        ReflectionUtils.findMethod(session.getClass(), "setHibernateFlushMode", mode.getClass());
                 Object manual = Stream.of(mode.getClass().getEnumConstants())
                         .filter(each -> each.toString().equals(MANUAL))
                         .findFirst()

@@ -1,12 +1,12 @@
 package io.ratiskv.spring.internal.sync;
 
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.List;
 import io.ratiskv.spring.internal.support.EnlistingManager;
 import io.ratiskv.spring.internal.support.TransactionManagers;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.config.BeanPostProcessor;

@@ -1,6 +1,5 @@
 package io.ratiskv.spring.internal.sync;
 
-import java.sql.Connection;
 import io.micrometer.observation.Observation;
 import io.micrometer.observation.ObservationRegistry;
 import io.micrometer.observation.transport.Kind;
@@ -11,6 +10,7 @@ import io.ratiskv.spring.KvJson;
 import io.ratiskv.spring.KvOutbox;
 import io.ratiskv.spring.internal.support.Payloads;
 import io.ratiskv.sync.Outbox;
+import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Map;

@@ -1,9 +1,9 @@
 package io.ratiskv.spring.internal.transaction;
 
-import io.ratiskv.transactions.JtaTransactions;
 import io.ratiskv.client.InvalidArgumentException;
 import io.ratiskv.spring.KvProperties;
 import io.ratiskv.spring.KvSetupException;
+import io.ratiskv.transactions.JtaTransactions;
 import io.ratiskv.transactions.NotPreparableException;
 import io.ratiskv.transactions.Transactions;
 import java.util.List;
@@ -52,7 +52,9 @@ final class DataSourceEnlister
                 .bind(DATABASES, Bindable.mapOf(String.class, String.class))
                 .orElse(Map.of());
         inboxTable = Binder.get(environment).bind(INBOX_TABLE, String.class).orElse(DEFAULTS.inboxTable());
-        usesJta = Binder.get(environment).bind(TransactionConfiguration.JTA, Boolean.class).orElse(false);
+        usesJta = Binder.get(environment)
+                .bind(TransactionConfiguration.JTA, Boolean.class)
+                .orElse(false);
     }
 
     @Override
@@ -92,7 +94,9 @@ final class DataSourceEnlister
         }
         String property = DATABASES + "." + database + "=" + name;
         try {
-            return usesJta ? JtaTransactions.of(transactions).database(database, pool, inboxTable) : transactions.database(database, pool, inboxTable);
+            return usesJta
+                    ? JtaTransactions.of(transactions).database(database, pool, inboxTable)
+                    : transactions.database(database, pool, inboxTable);
         } catch (NotPreparableException unfit) {
             throw new KvSetupException(
                     property + " cannot take part in transactions: " + unfit.getMessage(),

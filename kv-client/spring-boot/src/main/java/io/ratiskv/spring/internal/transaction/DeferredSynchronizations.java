@@ -76,7 +76,8 @@ final class DeferredSynchronizations implements TransactionSynchronization {
 
     private static boolean isDataAccess(TransactionSynchronization synchronization) {
         return synchronization instanceof Immediate
-                || DATA_ACCESS_PACKAGES.stream().anyMatch(synchronization.getClass().getName()::startsWith);
+                || DATA_ACCESS_PACKAGES.stream()
+                        .anyMatch(synchronization.getClass().getName()::startsWith);
     }
 
     @Override

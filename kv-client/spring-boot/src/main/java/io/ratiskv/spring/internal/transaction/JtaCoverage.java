@@ -34,9 +34,11 @@ final class JtaCoverage implements SmartInitializingSingleton {
             if (pools(source).allMatch(JtaCoverage::takesPart)) {
                 return;
             }
-            String problem = "The DataSource '" + name + "', or one of its targets, does not take part in JTA transactions,"
-                    + " so its statements commit on their own in @Transactional methods.";
-            String remedy = "Set " + DataSourceEnlister.DATABASES + ".NAME=" + name + ", or register each of its targets";
+            String problem =
+                    "The DataSource '" + name + "', or one of its targets, does not take part in JTA transactions,"
+                            + " so its statements commit on their own in @Transactional methods.";
+            String remedy =
+                    "Set " + DataSourceEnlister.DATABASES + ".NAME=" + name + ", or register each of its targets";
             if (source.equals(primary)) {
                 throw new KvSetupException(problem, remedy + ", or remove " + TransactionConfiguration.JTA + ".", null);
             }
@@ -75,7 +77,9 @@ final class JtaCoverage implements SmartInitializingSingleton {
                             call(source, "getResolvedDefaultDataSource").stream())
                     .flatMap(JtaCoverage::pools);
         }
-        return call(source, "getTargetDataSource").map(JtaCoverage::pools).orElseGet(() -> Stream.of((DataSource) source));
+        return call(source, "getTargetDataSource")
+                .map(JtaCoverage::pools)
+                .orElseGet(() -> Stream.of((DataSource) source));
     }
 
     private static boolean takesPart(DataSource source) {

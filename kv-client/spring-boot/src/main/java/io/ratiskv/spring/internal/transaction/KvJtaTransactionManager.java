@@ -126,8 +126,9 @@ final class KvJtaTransactionManager extends JtaTransactionManager implements Enl
 
     private void checkJoin(DefaultTransactionStatus status, TransactionDefinition definition) {
         if (definition instanceof Global && transactions.current().isEmpty()) {
-            throw new IllegalStateException("a global transaction cannot start within a @Transactional method, whose work"
-                    + " would commit independently: put @KvTransactional on the outer method");
+            throw new IllegalStateException(
+                    "a global transaction cannot start within a @Transactional method, whose work"
+                            + " would commit independently: put @KvTransactional on the outer method");
         }
         if (!status.isNewSynchronization() && !TransactionSynchronizationManager.isActualTransactionActive()) {
             throw new IllegalTransactionStateException("a transaction was begun inside a method with the propagation"
@@ -213,7 +214,9 @@ final class KvJtaTransactionManager extends JtaTransactionManager implements Enl
             boolean goesOn = each instanceof DeferredSynchronizations || !jta.getRollbackOnly();
             TransactionSynchronizationUtils.invokeAfterCompletion(
                     List.of(each),
-                    goesOn ? TransactionSynchronization.STATUS_COMMITTED : TransactionSynchronization.STATUS_ROLLED_BACK);
+                    goesOn
+                            ? TransactionSynchronization.STATUS_COMMITTED
+                            : TransactionSynchronization.STATUS_ROLLED_BACK);
         }
     }
 

@@ -1,6 +1,5 @@
 package io.ratiskv.spring.internal.transaction;
 
-import org.springframework.transaction.support.TransactionSynchronizationManager;
 import io.ratiskv.transactions.jdbc.LocalScopes;
 import java.util.Collections;
 import java.util.Map;
@@ -8,6 +7,7 @@ import java.util.WeakHashMap;
 import org.jspecify.annotations.Nullable;
 import org.springframework.transaction.TransactionExecution;
 import org.springframework.transaction.TransactionExecutionListener;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
  * Reports the rollbacks of a transaction manager to the global transaction. The connection does not see all of them,

@@ -1,11 +1,9 @@
 package io.ratiskv.spring.internal.transaction;
 
-import org.springframework.transaction.support.TransactionSynchronizationManager;
-import org.springframework.transaction.support.TransactionSynchronization;
-import org.apache.ibatis.cache.Cache;
 import io.ratiskv.transactions.GlobalTransaction;
 import io.ratiskv.transactions.jdbc.BranchDataSource;
 import java.util.Optional;
+import org.apache.ibatis.cache.Cache;
 import org.apache.ibatis.executor.Executor;
 import org.apache.ibatis.mapping.MappedStatement;
 import org.apache.ibatis.plugin.Interceptor;
@@ -15,6 +13,8 @@ import org.apache.ibatis.plugin.Plugin;
 import org.apache.ibatis.plugin.Signature;
 import org.apache.ibatis.session.SqlSessionFactory;
 import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /** Refuses a write of a MyBatis mapper that has a cache, inside a global transaction; see {@link SharedCaches}. */
 final class MybatisCacheGuard implements BeanPostProcessor {
@@ -52,7 +52,9 @@ final class MybatisCacheGuard implements BeanPostProcessor {
     private final class Writes implements Interceptor {
         @Override
         public Object plugin(Object target) {
-            return target instanceof Executor && (usesJta || current.get().isPresent()) ? Plugin.wrap(target, this) : target;
+            return target instanceof Executor && (usesJta || current.get().isPresent())
+                    ? Plugin.wrap(target, this)
+                    : target;
         }
 
         @Override

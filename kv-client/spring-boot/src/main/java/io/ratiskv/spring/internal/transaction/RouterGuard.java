@@ -1,6 +1,5 @@
 package io.ratiskv.spring.internal.transaction;
 
-import org.springframework.aop.support.AopUtils;
 import io.ratiskv.spring.internal.support.TransactionManagers;
 import io.ratiskv.transactions.GlobalTransaction;
 import io.ratiskv.transactions.NotPreparableException;
@@ -14,6 +13,7 @@ import java.util.Optional;
 import javax.sql.DataSource;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.springframework.aop.framework.ProxyFactory;
+import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.util.ReflectionUtils;
 
@@ -58,8 +58,8 @@ final class RouterGuard implements BeanPostProcessor {
             ReflectionUtils.makeAccessible(setter);
             TransactionManagers.call(wrapper, "getTargetDataSource")
                     .filter(target -> !AopUtils.isAopProxy(target))
-                    .ifPresent(target ->
-                            ReflectionUtils.invokeMethod(setter, wrapper, postProcessAfterInitialization(target, name)));
+                    .ifPresent(target -> ReflectionUtils.invokeMethod(
+                            setter, wrapper, postProcessAfterInitialization(target, name)));
         }
     }
 
@@ -71,8 +71,9 @@ final class RouterGuard implements BeanPostProcessor {
             if (global.isPresent()
                     && Statement.class.isAssignableFrom(call.getMethod().getReturnType())
                     && !Objects.equals(target, ReflectionUtils.invokeMethod(route, router))) {
-                String reason = "the DataSource '" + name + "' now routes to another database, but Spring keeps its first"
-                        + " connection for the whole transaction: use the DataSource of each database directly";
+                String reason =
+                        "the DataSource '" + name + "' now routes to another database, but Spring keeps its first"
+                                + " connection for the whole transaction: use the DataSource of each database directly";
                 global.get().rollBack(reason);
                 throw new SQLException(reason, "25000", new NotPreparableException(reason, null));
             }

@@ -1,11 +1,5 @@
 package io.ratiskv.spring.internal.transaction;
 
-import java.time.temporal.ChronoUnit;
-import org.springframework.boot.convert.DurationStyle;
-import org.springframework.boot.context.properties.bind.Binder;
-import org.springframework.transaction.jta.JtaTransactionManager;
-import io.ratiskv.transactions.JtaTransactions;
-import org.apache.ibatis.session.SqlSessionFactory;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.ratiskv.client.InvalidArgumentException;
 import io.ratiskv.client.KvClient;
@@ -17,13 +11,16 @@ import io.ratiskv.spring.internal.support.ManagedResources;
 import io.ratiskv.spring.internal.support.StartupOutage;
 import io.ratiskv.telemetry.SagaMeters;
 import io.ratiskv.telemetry.TransactionMeters;
+import io.ratiskv.transactions.JtaTransactions;
 import io.ratiskv.transactions.TransactionMetrics;
 import io.ratiskv.transactions.Transactions;
 import io.ratiskv.transactions.saga.Saga;
 import io.ratiskv.transactions.saga.SagaMetrics;
 import io.ratiskv.transactions.saga.Sagas;
 import jakarta.servlet.Filter;
+import java.time.temporal.ChronoUnit;
 import java.util.Objects;
+import org.apache.ibatis.session.SqlSessionFactory;
 import org.springframework.aop.config.AopConfigUtils;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
@@ -37,6 +34,8 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingClas
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandidate;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnWebApplication;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.convert.DurationStyle;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
@@ -48,6 +47,7 @@ import org.springframework.http.client.ClientHttpRequestInterceptor;
 import org.springframework.jdbc.datasource.ConnectionHolder;
 import org.springframework.transaction.TransactionExecutionListener;
 import org.springframework.transaction.event.TransactionalEventListener;
+import org.springframework.transaction.jta.JtaTransactionManager;
 import org.springframework.web.filter.OncePerRequestFilter;
 import org.springframework.web.reactive.function.client.WebClient;
 
@@ -113,8 +113,10 @@ public class TransactionConfiguration {
     @ConditionalOnClass({Transactions.class, SqlSessionFactory.class})
     static class Mybatis {
         @Bean
-        static MybatisCacheGuard kvMybatisCacheGuard(ObjectProvider<Transactions> transactions, Environment environment) {
-            return new MybatisCacheGuard(new CurrentGlobalTransaction(transactions), environment.getProperty(JTA, Boolean.class, false));
+        static MybatisCacheGuard kvMybatisCacheGuard(
+                ObjectProvider<Transactions> transactions, Environment environment) {
+            return new MybatisCacheGuard(
+                    new CurrentGlobalTransaction(transactions), environment.getProperty(JTA, Boolean.class, false));
         }
     }
 

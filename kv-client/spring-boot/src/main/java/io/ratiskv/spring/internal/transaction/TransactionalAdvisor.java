@@ -1,10 +1,5 @@
 package io.ratiskv.spring.internal.transaction;
 
-import java.util.concurrent.Callable;
-import java.util.Optional;
-import org.springframework.util.ClassUtils;
-import org.slf4j.LoggerFactory;
-import org.slf4j.Logger;
 import io.ratiskv.spring.KvTransactional;
 import io.ratiskv.spring.internal.support.AsyncResults;
 import io.ratiskv.transactions.Transactions;
@@ -12,6 +7,8 @@ import java.lang.reflect.Method;
 import java.lang.reflect.UndeclaredThrowableException;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.function.Supplier;
@@ -19,6 +16,8 @@ import org.aopalliance.aop.Advice;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.aop.Pointcut;
 import org.springframework.aop.PointcutAdvisor;
 import org.springframework.aop.support.AopUtils;
@@ -26,6 +25,7 @@ import org.springframework.aop.support.StaticMethodMatcherPointcut;
 import org.springframework.beans.factory.config.ConfigurableBeanFactory;
 import org.springframework.core.Ordered;
 import org.springframework.core.annotation.AnnotationUtils;
+import org.springframework.util.ClassUtils;
 import org.springframework.util.function.SingletonSupplier;
 
 /** Runs the methods with {@link KvTransactional} in a global transaction. */
@@ -66,7 +66,9 @@ final class TransactionalAdvisor implements PointcutAdvisor, Ordered {
         this.beans = beans;
         // Advisors are created before all ordinary beans.
         this.transactions = SingletonSupplier.of(() -> beans.getBean(Transactions.class));
-        this.jta = SingletonSupplier.of(() -> beans.containsBean(JTA_METHODS) ? Optional.of(beans.getBean(JTA_METHODS, JtaMethods.class)) : Optional.empty());
+        this.jta = SingletonSupplier.of(() -> beans.containsBean(JTA_METHODS)
+                ? Optional.of(beans.getBean(JTA_METHODS, JtaMethods.class))
+                : Optional.empty());
     }
 
     @Override
@@ -95,7 +97,8 @@ final class TransactionalAdvisor implements PointcutAdvisor, Ordered {
         Optional<Duration> timeout = method.timeout(beans);
         Result[] result = {new Result(null, null)};
         Callable<Result> body = () -> result[0] = proceed(call, method);
-        try (RunningMethod running = RunningMethod.enter(ClassUtils.getQualifiedMethodName(call.getMethod(), beanClass))) {
+        try (RunningMethod running =
+                RunningMethod.enter(ClassUtils.getQualifiedMethodName(call.getMethod(), beanClass))) {
             if (jta.get().isPresent()) {
                 jta.get().get().run(method, beanClass, running, timeout.orElse(Duration.ZERO), body);
             } else {

@@ -124,7 +124,8 @@ final class TransactionalChecks implements BeanPostProcessor, PriorityOrdered, S
                 .filter(MergedAnnotation::isPresent)
                 .flatMap(local -> local.getValue("propagation").or(() -> local.getValue("value")).stream())
                 .map(Object::toString)
-                .filter(propagation -> !List.of("REQUIRED", "SUPPORTS", "MANDATORY").contains(propagation))
+                .filter(propagation ->
+                        !List.of("REQUIRED", "SUPPORTS", "MANDATORY").contains(propagation))
                 .findFirst()
                 .ifPresent(propagation -> {
                     throw transactional.refusal(
