@@ -7,6 +7,7 @@ import io.ratiskv.jepsen.cluster.ClusterSpec;
 import io.ratiskv.jepsen.cluster.LocalCluster;
 import io.ratiskv.jepsen.cluster.Member;
 import io.ratiskv.jepsen.workload.Clients;
+import io.ratiskv.transactions.JtaTransactions;
 import io.ratiskv.transactions.Transactions;
 import io.ratiskv.transactions.testing.PostgresServer;
 import java.io.IOException;
@@ -85,9 +86,9 @@ public final class DecisionRun implements AutoCloseable {
             config.setMaximumPoolSize(threads + 4);
             pools.add(new HikariDataSource(config));
         }
+        JtaTransactions manager = JtaTransactions.of(transactions);
         writer = new NumberWriter(
-                transactions,
-                List.of(transactions.database("a", pools.get(0)), transactions.database("b", pools.get(1))));
+                transactions, List.of(manager.database("a", pools.get(0)), manager.database("b", pools.get(1))));
         writer.start(threads);
     }
 
