@@ -42,6 +42,8 @@ final class TransactionMaintenance implements AutoCloseable {
     /** How long the decisions of terminated processes are kept. */
     private static final Duration DEAD_RETENTION = Duration.ofDays(1);
 
+    private static final Duration WAIT_MIN = Duration.ofMillis(200);
+
     private static final int DELETE_BATCH_SIZE = 1_000;
 
     private static final Duration MARK_INTERVAL = Duration.ofMinutes(1);
@@ -237,8 +239,10 @@ final class TransactionMaintenance implements AutoCloseable {
     }
 
     private static boolean awaitDeletion(OpenTransaction t, WatchStream watch) throws InterruptedException {
+        // A transaction that was decided at its deadline still looks whether the others have committed.
+        long endMillis = Math.max(t.context().deadlineMillis(), System.currentTimeMillis() + WAIT_MIN.toMillis());
         while (true) {
-            long left = t.context().deadlineMillis() - System.currentTimeMillis();
+            long left = endMillis - System.currentTimeMillis();
             Optional<WatchItem> item = left <= 0 ? Optional.empty() : watch.poll(Duration.ofMillis(left));
             if (item.isEmpty() || isGone(item.get())) {
                 return item.isPresent();
