@@ -44,7 +44,9 @@ class InterruptedFillIT {
     private Load writes;
 
     private void start(ClusterSpec spec) {
-        cluster = LocalCluster.start(spec.setting("raft.election-timeout-min", "3s")
+        // The tests read messages that the logging configuration on their class path omits.
+        cluster = LocalCluster.start(spec.jvm("-Dlogback.configurationFile=logback.xml")
+                .setting("raft.election-timeout-min", "3s")
                 .setting("raft.election-timeout-max", "6s")
                 .setting("raft.log-segment-bytes", "8MiB"));
         client = scenario.client(cluster);
