@@ -465,7 +465,7 @@ class FrameworksIT {
 
     @Test
     void a_failed_method_that_has_written_to_the_store_is_not_undone_alone() {
-        JdbcTransactionManager lazy = new JdbcTransactionManager(new LazyConnectionDataSourceProxy(sql.getDataSource()));
+        JdbcTransactionManager lazy = new JdbcTransactionManager(new LazyConnectionDataSourceProxy(shop.getBean(DataSource.class)));
         shop.getAutowireCapableBeanFactory().initializeBean(lazy, "lazy");
         Consumer<Runnable> withoutConnection = work -> new TransactionTemplate(lazy).executeWithoutResult(s -> work.run());
 

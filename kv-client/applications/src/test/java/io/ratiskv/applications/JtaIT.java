@@ -100,8 +100,8 @@ class JtaIT {
     private static Service warehouse;
 
     private final Engine engine;
-    private final Boundaries in = shop.in();
-    private final Boundaries guest = warehouse.in();
+    private final Boundaries in;
+    private final Boundaries guest;
     private final List<String> told = new CopyOnWriteArrayList<>();
 
     @Configuration
@@ -266,6 +266,8 @@ class JtaIT {
 
     JtaIT(Engine engine) {
         this.engine = engine;
+        this.in = shop.in();
+        this.guest = warehouse.in();
     }
 
     @BeforeParameterizedClassInvocation

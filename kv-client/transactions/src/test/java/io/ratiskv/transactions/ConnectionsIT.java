@@ -46,7 +46,7 @@ class ConnectionsIT extends ConnectionsFixture {
     @OnEachFrontEnd
     void the_schema_of_a_tenant_applies_to_no_other_connection(FrontEnd frontEnd) throws Exception {
         select(frontEnd);
-        String tenant = "tenant" + frontEnd.ordinal();
+        String tenant = "tenant" + frontEnd.suffix();
         admin.createSchema("stock", tenant);
         databases.createTable("stock", tenant + ".account", "(amount int)");
         TransactionBlock<SQLException> sell = t -> {

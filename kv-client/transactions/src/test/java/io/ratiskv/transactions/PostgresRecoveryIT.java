@@ -162,8 +162,8 @@ final class PostgresRecoveryIT extends RecoveryFixture {
 
     @OnEachFrontEnd
     void work_under_another_role_is_prepared_by_the_pools_role(FrontEnd frontEnd) throws Exception {
-        String name = "tenants" + frontEnd.ordinal();
-        String clerk = "clerk" + frontEnd.ordinal();
+        String name = "tenants" + frontEnd.suffix();
+        String clerk = "clerk" + frontEnd.suffix();
         DataSource pool = databases.create(name);
         server.execute("CREATE ROLE " + clerk, "GRANT " + clerk + " TO shop");
         execute(databases.asSuperuser(name), "GRANT ALL ON account TO " + clerk);

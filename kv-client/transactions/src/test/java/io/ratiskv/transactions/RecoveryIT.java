@@ -338,7 +338,7 @@ class RecoveryIT extends RecoveryFixture {
     @OnEachFrontEnd
     void work_in_the_common_pool_during_a_transaction_commits_independently_and_is_warned_of(FrontEnd frontEnd)
             throws Exception {
-        String name = "parallel" + frontEnd.ordinal();
+        String name = "parallel" + frontEnd.suffix();
         DataSource pool = databases.create(name);
         Transactions service = instance();
         DataSource source = frontEnd.database(service, name, pool);
