@@ -494,12 +494,14 @@ class JtaIT {
     }
 
     @Test
-    void an_entity_that_one_method_inserts_and_the_next_reads_is_not_cached_after_a_rollback() {
+    void an_entity_that_one_method_inserts_and_the_next_reads_is_not_cached_before_the_decision() {
         List<Long> ids = new CopyOnWriteArrayList<>();
 
         cancel(this::block, () -> {
             in.local(() -> ids.add(shop.add("lost")));
             in.readOnly(() -> assertThat(shop.find(ids.get(0))).isNotNull());
+            assertThat(shop.bean(EntityManagerFactory.class).getCache().contains(Note.class, ids.get(0)))
+                    .isFalse();
         });
 
         assertThat(shop.find(ids.get(0))).isNull();

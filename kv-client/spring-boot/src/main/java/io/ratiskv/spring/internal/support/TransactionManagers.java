@@ -1,5 +1,7 @@
 package io.ratiskv.spring.internal.support;
 
+import org.springframework.transaction.CannotCreateTransactionException;
+import java.util.Map;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -18,6 +20,7 @@ public final class TransactionManagers {
     /** The managers for JDBC, JPA and Hibernate all have this method, but no common type. */
     private static final String DATA_SOURCE = "getDataSource";
 
+    private static final String JPA = "jakarta.persistence.";
     private static final String MANUAL = "MANUAL";
 
     private TransactionManagers() {}
@@ -75,13 +78,28 @@ public final class TransactionManagers {
         }
     }
 
-    /** Returns an action that empties the second-level caches of this thread's Hibernate sessions, on any thread. */
-    public static Runnable secondLevelCacheEviction() {
-        List<Object> caches = sessions().stream()
-                .flatMap(session -> call(session, "getFactory").stream())
-                .flatMap(factory -> call(factory, "getCache").stream())
+    /** Returns an action that opens sessions of this thread's factories in a later scope, which put nothing into a cache. */
+    public static Runnable sessionsWithoutCaching() {
+        List<Object> factories = TransactionSynchronizationManager.getResourceMap().entrySet().stream()
+                .filter(resource -> call(resource.getValue(), "getEntityManager").isPresent())
+                .map(Map.Entry::getKey)
                 .toList();
-        return () -> caches.forEach(cache -> call(cache, "evictAllRegions"));
+        return () -> factories.forEach(TransactionManagers::openWithoutCaching);
+    }
+
+    private static void openWithoutCaching(Object factory) {
+        ClassLoader loader = factory.getClass().getClassLoader();
+        try {
+            Object session = Class.forName("org.springframework.orm.jpa.EntityManagerFactoryUtils", true, loader)
+                    .getMethod("getTransactionalEntityManager", Class.forName(JPA + "EntityManagerFactory", true, loader))
+                    .invoke(null, factory);
+            Object bypass = Class.forName(JPA + "CacheStoreMode", true, loader).getField("BYPASS").get(null);
+            Class.forName(JPA + "EntityManager", true, loader)
+                    .getMethod("setProperty", String.class, Object.class)
+                    .invoke(session, JPA + "cache.storeMode", bypass);
+        } catch (ReflectiveOperationException e) {
+            throw new CannotCreateTransactionException("Cannot keep uncommitted entities out of the cache", e);
+        }
     }
 
     private static List<Object> sessions() {

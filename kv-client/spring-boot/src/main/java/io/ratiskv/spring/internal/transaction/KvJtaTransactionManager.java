@@ -5,7 +5,6 @@ import io.ratiskv.spring.internal.support.TransactionManagers;
 import io.ratiskv.transactions.GlobalTransaction;
 import io.ratiskv.transactions.JtaTransactions;
 import io.ratiskv.transactions.NotPreparableException;
-import io.ratiskv.transactions.TransactionOutcome;
 import io.ratiskv.transactions.Transactions;
 import io.ratiskv.transactions.jdbc.BranchDataSource;
 import jakarta.transaction.NotSupportedException;
@@ -40,7 +39,7 @@ import org.springframework.transaction.support.TransactionSynchronizationUtils;
 final class KvJtaTransactionManager extends JtaTransactionManager implements EnlistingManager {
     private static final long serialVersionUID = 1;
 
-    /** The key of a transaction's resource: how to evict the second-level caches that a guest has written to. */
+    /** The key of a transaction's resource: how to bypass the second-level caches that a guest has written to. */
     private static final Object CHANGED_CACHES = new Object();
 
     private final transient Transactions transactions;
@@ -108,19 +107,10 @@ final class KvJtaTransactionManager extends JtaTransactionManager implements Enl
         super.prepareSynchronization(status, definition);
         if (isGuest(status)) {
             TransactionSynchronizationManager.registerSynchronization(new DeferredSynchronizations(global(), status));
-            evictCachesUnlessCommitted();
-        }
-    }
-
-    /** A guest's session takes the rows that an earlier guest has inserted for committed ones, and caches them. */
-    private void evictCachesUnlessCommitted() {
-        if (jta.getResource(CHANGED_CACHES) instanceof Runnable eviction) {
-            jta.putResource(CHANGED_CACHES, null);
-            global().afterCompletion(outcome -> {
-                if (outcome != TransactionOutcome.COMMITTED) {
-                    eviction.run();
-                }
-            });
+            // A session would take the rows that an earlier guest has inserted for committed ones, and cache them.
+            if (jta.getResource(CHANGED_CACHES) instanceof Runnable openSessions) {
+                openSessions.run();
+            }
         }
     }
 
@@ -183,7 +173,7 @@ final class KvJtaTransactionManager extends JtaTransactionManager implements Enl
             // The session stays open until the transaction ends, and would store later changes to its entities.
             TransactionManagers.stopFlushing();
             if (TransactionManagers.changesSecondLevelCache()) {
-                jta.putResource(CHANGED_CACHES, TransactionManagers.secondLevelCacheEviction());
+                jta.putResource(CHANGED_CACHES, TransactionManagers.sessionsWithoutCaching());
             }
         }
 
