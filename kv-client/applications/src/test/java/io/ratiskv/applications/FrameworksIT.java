@@ -9,14 +9,6 @@ import static org.jooq.impl.DSL.field;
 import static org.jooq.impl.DSL.groupConcat;
 import static org.jooq.impl.DSL.table;
 
-import org.springframework.transaction.support.TransactionSynchronizationManager;
-import org.springframework.transaction.support.TransactionSynchronization;
-import org.springframework.transaction.support.TransactionTemplate;
-import org.springframework.transaction.interceptor.TransactionAspectSupport;
-import org.springframework.orm.jpa.JpaTransactionManager;
-import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
-import org.apache.ibatis.annotations.CacheNamespace;
-import java.util.function.BiConsumer;
 import com.zaxxer.hikari.HikariDataSource;
 import io.ratiskv.client.Message;
 import io.ratiskv.junit.KvCluster;
@@ -42,9 +34,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import javax.sql.DataSource;
+import org.apache.ibatis.annotations.CacheNamespace;
 import org.apache.ibatis.annotations.Insert;
 import org.apache.ibatis.annotations.Options;
 import org.apache.ibatis.annotations.Select;
@@ -82,7 +76,9 @@ import org.springframework.dao.DuplicateKeyException;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.core.simple.SimpleJdbcInsert;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
 import org.springframework.jdbc.support.JdbcTransactionManager;
+import org.springframework.orm.jpa.JpaTransactionManager;
 import org.springframework.orm.jpa.LocalContainerEntityManagerFactoryBean;
 import org.springframework.orm.jpa.SharedEntityManagerCreator;
 import org.springframework.orm.jpa.persistenceunit.PersistenceManagedTypes;
@@ -90,6 +86,10 @@ import org.springframework.orm.jpa.vendor.HibernateJpaVendorAdapter;
 import org.springframework.transaction.annotation.Isolation;
 import org.springframework.transaction.annotation.Propagation;
 import org.springframework.transaction.annotation.Transactional;
+import org.springframework.transaction.interceptor.TransactionAspectSupport;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.transaction.support.TransactionTemplate;
 
 /**
  * One application on JPA, MyBatis, jOOQ and JDBC, in global transactions on each database. Its pool has the default
@@ -465,13 +465,15 @@ class FrameworksIT {
 
     @Test
     void a_failed_method_that_has_written_to_the_store_is_not_undone_alone() {
-        JdbcTransactionManager lazy = new JdbcTransactionManager(new LazyConnectionDataSourceProxy(shop.getBean(DataSource.class)));
+        JdbcTransactionManager lazy =
+                new JdbcTransactionManager(new LazyConnectionDataSourceProxy(shop.getBean(DataSource.class)));
         shop.getAutowireCapableBeanFactory().initializeBean(lazy, "lazy");
-        Consumer<Runnable> withoutConnection = work -> new TransactionTemplate(lazy).executeWithoutResult(s -> work.run());
+        Consumer<Runnable> withoutConnection =
+                work -> new TransactionTemplate(lazy).executeWithoutResult(s -> work.run());
 
         for (Consumer<Runnable> method : List.<Consumer<Runnable>>of(in::local, withoutConnection)) {
-            assertThatThrownBy(() -> in.global(() -> cancel(
-                            method, () -> shop.getBean(KvTemplate.class).put("half", "1"))))
+            assertThatThrownBy(() -> in.global(() ->
+                            cancel(method, () -> shop.getBean(KvTemplate.class).put("half", "1"))))
                     .hasMessageContaining("contained a write to the store");
         }
 
@@ -497,7 +499,8 @@ class FrameworksIT {
 
     @Test
     void a_mapper_with_a_cache_can_read_but_not_write() {
-        CachedMapper cached = new SqlSessionTemplate(shop.getBean(SqlSessionFactory.class)).getMapper(CachedMapper.class);
+        CachedMapper cached =
+                new SqlSessionTemplate(shop.getBean(SqlSessionFactory.class)).getMapper(CachedMapper.class);
         cached.insert("outside");
 
         in.global(() -> assertThat(cached.count()).isOne());
@@ -532,7 +535,10 @@ class FrameworksIT {
     @Test
     void an_entity_in_the_second_level_cache_can_be_read_but_not_written() {
         Map<String, ?> caching = Map.of(
-                "hibernate.cache.region.factory_class", new MapRegions(), "jakarta.persistence.sharedCache.mode", "ALL");
+                "hibernate.cache.region.factory_class",
+                new MapRegions(),
+                "jakarta.persistence.sharedCache.mode",
+                "ALL");
         add("stored");
         long id = requireNonNull(outside.queryForObject("SELECT id FROM note", Long.class));
 
@@ -555,15 +561,21 @@ class FrameworksIT {
             pool.setMaximumPoolSize(4);
             try (Transactions tx = Transactions.of(cluster.client(), "test")) {
                 List<Long> ids = new ArrayList<>();
-                withEntities(tx.database(engine.name().toLowerCase(Locale.ROOT), pool), TableNote.class, late, (own, local) -> {
-                    for (int i = 0; i < 2; i++) {
-                        cancel(work -> tx.run(t -> work.run()), () -> local.accept(() -> {
-                            TableNote note = new TableNote();
-                            own.persist(note);
-                            ids.add(note.id());
-                        }));
-                    }
-                });
+                withEntities(
+                        tx.database(engine.name().toLowerCase(Locale.ROOT), pool),
+                        TableNote.class,
+                        late,
+                        (own, local) -> {
+                            for (int i = 0; i < 2; i++) {
+                                cancel(
+                                        work -> tx.run(t -> work.run()),
+                                        () -> local.accept(() -> {
+                                            TableNote note = new TableNote();
+                                            own.persist(note);
+                                            ids.add(note.id());
+                                        }));
+                            }
+                        });
                 assertThat(ids).hasSize(2).doesNotHaveDuplicates();
             }
         }

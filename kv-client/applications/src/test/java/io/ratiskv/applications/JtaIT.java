@@ -238,8 +238,9 @@ class JtaIT {
 
         /** Whether the second-level cache answers, which it does not while the entry is locked. */
         boolean isCached(long id) {
-            Statistics statistics =
-                    bean(EntityManagerFactory.class).unwrap(SessionFactory.class).getStatistics();
+            Statistics statistics = bean(EntityManagerFactory.class)
+                    .unwrap(SessionFactory.class)
+                    .getStatistics();
             find(id);
             long hits = statistics.getSecondLevelCacheHitCount();
             find(id);
@@ -365,7 +366,8 @@ class JtaIT {
             assertThat(told).isEmpty();
         });
 
-        awaitCallbacks("after commit ordered", "completed ordered [ordered]", "after commit taken", "completed taken [taken]");
+        awaitCallbacks(
+                "after commit ordered", "completed ordered [ordered]", "after commit taken", "completed taken [taken]");
         assertThat(shop.bean(TransactionsIT.Outcomes.class).told()).containsExactly("committed ordered 1");
         await().atMost(LIMIT)
                 .untilAsserted(() -> assertThat(
@@ -404,13 +406,14 @@ class JtaIT {
     void a_transaction_exception_from_a_before_commit_listener_rolls_back() {
         Runnable work = () -> {
             shop.insert("lost");
-            shop.context().publishEvent(new BeforeCommit(() -> with(Propagation.NEVER).accept(() -> {})));
+            shop.context()
+                    .publishEvent(new BeforeCommit(() -> with(Propagation.NEVER).accept(() -> {})));
         };
 
         assertThatThrownBy(() -> in.local(work)).isInstanceOf(IllegalTransactionStateException.class);
         assertThatThrownBy(() -> in.global(work)).isInstanceOf(IllegalTransactionStateException.class);
-        assertThatThrownBy(() -> block(() -> assertThatThrownBy(() -> in.local(work))
-                        .isInstanceOf(IllegalTransactionStateException.class)))
+        assertThatThrownBy(() -> block(() ->
+                        assertThatThrownBy(() -> in.local(work)).isInstanceOf(IllegalTransactionStateException.class)))
                 .isInstanceOf(RolledBackException.class);
         in.local(() -> shop.insert("next"));
 
@@ -451,7 +454,10 @@ class JtaIT {
         in.global(() -> {
             call(() -> guest.readOnly(() -> {
                 warehouse.find(id);
-                warehouse.entities().unwrap(Session.class).addEventListeners(new Completion(() -> told.add("completed")));
+                warehouse
+                        .entities()
+                        .unwrap(Session.class)
+                        .addEventListeners(new Completion(() -> told.add("completed")));
             }));
             assertThat(told).containsExactly("completed");
         });
@@ -683,7 +689,8 @@ class JtaIT {
                 .requestInterceptor(shop.bean(KvTransactionInterceptor.class))
                 .build()
                 .post()
-                .uri("http://127.0.0.1:" + warehouse.context().getEnvironment().getProperty("local.server.port") + "/work")
+                .uri("http://127.0.0.1:" + warehouse.context().getEnvironment().getProperty("local.server.port")
+                        + "/work")
                 .retrieve()
                 .toBodilessEntity();
     }
@@ -704,7 +711,8 @@ class JtaIT {
     /** Adds a row, and publishes an event and registers callbacks that report the committed rows. */
     private void announce(Service service, String label) {
         service.add(label);
-        service.context().publishEvent(new Sold(label, () -> (long) service.labels().size()));
+        service.context()
+                .publishEvent(new Sold(label, () -> (long) service.labels().size()));
         TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
             @Override
             public void afterCommit() {

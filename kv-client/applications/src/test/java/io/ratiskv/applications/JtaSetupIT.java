@@ -5,14 +5,6 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import org.springframework.transaction.support.TransactionSynchronizationManager;
-import org.springframework.transaction.support.TransactionSynchronization;
-import org.springframework.orm.jpa.vendor.HibernateJpaVendorAdapter;
-import org.springframework.orm.jpa.persistenceunit.PersistenceManagedTypes;
-import org.springframework.orm.jpa.LocalContainerEntityManagerFactoryBean;
-import org.springframework.transaction.jta.JtaTransactionManager;
-import org.springframework.jms.config.DefaultJmsListenerContainerFactory;
-import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
 import io.ratiskv.applications.FrameworksIT.Boundaries;
 import io.ratiskv.applications.FrameworksIT.TableNote;
 import io.ratiskv.applications.JtaIT.Service;
@@ -40,10 +32,18 @@ import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Primary;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
 import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
+import org.springframework.jms.config.DefaultJmsListenerContainerFactory;
+import org.springframework.orm.jpa.LocalContainerEntityManagerFactoryBean;
+import org.springframework.orm.jpa.persistenceunit.PersistenceManagedTypes;
+import org.springframework.orm.jpa.vendor.HibernateJpaVendorAdapter;
 import org.springframework.transaction.annotation.EnableTransactionManagement;
 import org.springframework.transaction.annotation.Propagation;
 import org.springframework.transaction.annotation.Transactional;
+import org.springframework.transaction.jta.JtaTransactionManager;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /** What an application on the JTA manager needs, and which configurations are refused. */
 class JtaSetupIT {
@@ -207,9 +207,11 @@ class JtaSetupIT {
 
     @Test
     void jms_listeners_keep_their_transacted_sessions() {
-        application.withUserConfiguration(Listeners.class).run(context -> assertThat(context.getBean("listeners"))
-                .hasFieldOrPropertyWithValue("transactionManager", null)
-                .hasFieldOrPropertyWithValue("sessionTransacted", true));
+        application
+                .withUserConfiguration(Listeners.class)
+                .run(context -> assertThat(context.getBean("listeners"))
+                        .hasFieldOrPropertyWithValue("transactionManager", null)
+                        .hasFieldOrPropertyWithValue("sessionTransacted", true));
     }
 
     @Test
@@ -236,10 +238,11 @@ class JtaSetupIT {
                             }))
                             .hasMessageContaining("now routes to another database");
                     JdbcTemplate lazy = new JdbcTemplate(context.getBean("lazy", DataSource.class));
-                    assertThatThrownBy(() -> in.global(() -> Stream.of("east", "west").forEach(target -> {
-                                shard.set(target);
-                                lazy.update("INSERT INTO note VALUES ('lost')");
-                            })))
+                    assertThatThrownBy(() ->
+                                    in.global(() -> Stream.of("east", "west").forEach(target -> {
+                                        shard.set(target);
+                                        lazy.update("INSERT INTO note VALUES ('lost')");
+                                    })))
                             .hasMessageContaining("now routes to another database");
                     in.global(() -> {
                         add.accept("west", "routed");

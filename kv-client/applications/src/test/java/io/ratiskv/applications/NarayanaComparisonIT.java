@@ -128,7 +128,9 @@ class NarayanaComparisonIT {
                     .map(store -> BeanPopulator.getNamedInstance(ObjectStoreEnvironmentBean.class, store))
                     .forEach(store -> store.setObjectStoreType(VolatileStore.class.getName()));
             arjPropertyManager.getObjectStoreEnvironmentBean().setObjectStoreType(VolatileStore.class.getName());
-            arjPropertyManager.getCoreEnvironmentBean().setProcessImplementationClassName(UuidProcessId.class.getName());
+            arjPropertyManager
+                    .getCoreEnvironmentBean()
+                    .setProcessImplementationClassName(UuidProcessId.class.getName());
             arjPropertyManager.getCoordinatorEnvironmentBean().setTransactionStatusManagerEnable(false);
             arjPropertyManager.getCoordinatorEnvironmentBean().setDefaultTimeout(300);
         }
@@ -149,12 +151,11 @@ class NarayanaComparisonIT {
 
         @Bean
         DataSource second(@Value("${second}") String url, @Value("${engine}") Engine engine) throws SQLException {
-            String driver =
-                    switch (engine) {
-                        case POSTGRESQL -> "org.postgresql.xa.PGXADataSource";
-                        case MYSQL -> "com.mysql.cj.jdbc.MysqlXADataSource";
-                        case MARIADB -> "org.mariadb.jdbc.MariaDbDataSource";
-                    };
+            String driver = switch (engine) {
+                case POSTGRESQL -> "org.postgresql.xa.PGXADataSource";
+                case MYSQL -> "com.mysql.cj.jdbc.MysqlXADataSource";
+                case MARIADB -> "org.mariadb.jdbc.MariaDbDataSource";
+            };
             return AgroalDataSource.from(new AgroalDataSourceConfigurationSupplier()
                     .connectionPoolConfiguration(pool -> pool.maxSize(10)
                             .acquisitionTimeout(Duration.ofMinutes(1))
@@ -268,7 +269,9 @@ class NarayanaComparisonIT {
                 late++;
                 continue;
             }
-            assertThat(actual.run().trace()).as(description).isEqualTo(expected.run().trace());
+            assertThat(actual.run().trace())
+                    .as(description)
+                    .isEqualTo(expected.run().trace());
             assertThat(actual.notes()).as(description).isEqualTo(expected.notes());
             assertThat(actual.ledgers()).as(description).isEqualTo(expected.ledgers());
             assertThat(actual.cached()).as(description).isEqualTo(expected.cached());
@@ -291,7 +294,8 @@ class NarayanaComparisonIT {
                 run,
                 outside.get(0).queryForList("SELECT label FROM note ORDER BY id", String.class),
                 outside.stream()
-                        .flatMap(each -> each.queryForList("SELECT label FROM ledger ORDER BY id", String.class).stream())
+                        .flatMap(each ->
+                                each.queryForList("SELECT label FROM ledger ORDER BY id", String.class).stream())
                         .toList(),
                 application.cachedLabels());
     }

@@ -36,14 +36,16 @@ class OptionalLibrariesIT {
             ClassLoader loader = Starter.class.getClassLoader();
             Class<?>[] configurations = ImportCandidates.load(AutoConfiguration.class, loader).getCandidates().stream()
                     .filter(name -> name.startsWith("io.ratiskv."))
-                    // It is for Spring Integration, which needs spring-tx. This runner would load it despite its condition.
+                    // It is for Spring Integration, which needs spring-tx. This runner would load it despite its
+                    // condition.
                     .filter(name -> !name.endsWith(".KvLocksAutoConfiguration"))
                     .map(name -> ClassUtils.resolveClassName(name, loader))
                     .toArray(Class<?>[]::new);
             new ApplicationContextRunner()
                     .withConfiguration(AutoConfigurations.of(configurations))
                     .withPropertyValues(properties)
-                    .run(context -> assertThat(context.getBean(KvTemplate.class)).isNotNull());
+                    .run(context ->
+                            assertThat(context.getBean(KvTemplate.class)).isNotNull());
         }
     }
 
@@ -87,8 +89,9 @@ class OptionalLibrariesIT {
             Thread.currentThread().setContextClassLoader(loader);
             Object starter =
                     loader.loadClass(Starter.class.getName()).getConstructor().newInstance();
-            ((Consumer<String[]>) starter)
-                    .accept(new String[] {"ratis-kv.endpoints=" + String.join(",", cluster.endpoints()), property});
+            ((Consumer<String[]>) starter).accept(new String[] {
+                "ratis-kv.endpoints=" + String.join(",", cluster.endpoints()), property
+            });
         } finally {
             Thread.currentThread().setContextClassLoader(before);
         }

@@ -110,7 +110,8 @@ final class ProgramRunner {
             return new Database(
                     new JdbcTemplate(source),
                     DSL.using(new TransactionAwareDataSourceProxy(source), dialect),
-                    new SqlSessionTemplate(new SqlSessionFactoryBuilder().build(mybatis)).getMapper(LedgerMapper.class));
+                    new SqlSessionTemplate(new SqlSessionFactoryBuilder().build(mybatis))
+                            .getMapper(LedgerMapper.class));
         }
     }
 

@@ -89,13 +89,12 @@ final class TransactionProgram {
                     case GLOBAL -> 20;
                 });
         Propagation propagation = isGlobal ? Propagation.REQUIRED : pick(PROPAGATIONS);
-        Scope scope =
-                switch (propagation) {
-                    case REQUIRED, NESTED -> outer != Scope.NONE ? outer : isGlobal ? Scope.GLOBAL : Scope.LOCAL;
-                    case REQUIRES_NEW -> Scope.LOCAL;
-                    case SUPPORTS, MANDATORY -> outer;
-                    case NOT_SUPPORTED, NEVER -> Scope.NONE;
-                };
+        Scope scope = switch (propagation) {
+            case REQUIRED, NESTED -> outer != Scope.NONE ? outer : isGlobal ? Scope.GLOBAL : Scope.LOCAL;
+            case REQUIRES_NEW -> Scope.LOCAL;
+            case SUPPORTS, MANDATORY -> outer;
+            case NOT_SUPPORTED, NEVER -> Scope.NONE;
+        };
         boolean suspends = propagation == Propagation.REQUIRES_NEW || propagation == Propagation.NOT_SUPPORTED;
         int row = suspends && outer != Scope.NONE ? outerRow + 1 : outerRow;
         List<Step> body = new ArrayList<>();

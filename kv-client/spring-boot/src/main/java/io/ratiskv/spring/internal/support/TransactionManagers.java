@@ -1,15 +1,15 @@
 package io.ratiskv.spring.internal.support;
 
-import org.springframework.transaction.CannotCreateTransactionException;
-import java.util.Map;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
+import org.springframework.transaction.CannotCreateTransactionException;
 import org.springframework.transaction.TransactionExecutionListener;
 import org.springframework.transaction.support.AbstractPlatformTransactionManager;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
@@ -81,7 +81,8 @@ public final class TransactionManagers {
     /** Returns an action that opens sessions of this thread's factories in a later scope, which put nothing into a cache. */
     public static Runnable sessionsWithoutCaching() {
         List<Object> factories = TransactionSynchronizationManager.getResourceMap().entrySet().stream()
-                .filter(resource -> call(resource.getValue(), "getEntityManager").isPresent())
+                .filter(resource ->
+                        call(resource.getValue(), "getEntityManager").isPresent())
                 .map(Map.Entry::getKey)
                 .toList();
         return () -> factories.forEach(TransactionManagers::openWithoutCaching);
@@ -91,9 +92,12 @@ public final class TransactionManagers {
         ClassLoader loader = factory.getClass().getClassLoader();
         try {
             Object session = Class.forName("org.springframework.orm.jpa.EntityManagerFactoryUtils", true, loader)
-                    .getMethod("getTransactionalEntityManager", Class.forName(JPA + "EntityManagerFactory", true, loader))
+                    .getMethod(
+                            "getTransactionalEntityManager", Class.forName(JPA + "EntityManagerFactory", true, loader))
                     .invoke(null, factory);
-            Object bypass = Class.forName(JPA + "CacheStoreMode", true, loader).getField("BYPASS").get(null);
+            Object bypass = Class.forName(JPA + "CacheStoreMode", true, loader)
+                    .getField("BYPASS")
+                    .get(null);
             Class.forName(JPA + "EntityManager", true, loader)
                     .getMethod("setProperty", String.class, Object.class)
                     .invoke(session, JPA + "cache.storeMode", bypass);
