@@ -61,6 +61,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
 import org.springframework.dao.DataAccessException;
+import org.springframework.dao.DataIntegrityViolationException;
 import org.springframework.http.client.SimpleClientHttpRequestFactory;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
@@ -603,6 +604,31 @@ class JtaIT {
         }
 
         assertThat(shop.labels()).containsExactlyInAnyOrder("new", "suspended", "new", "suspended");
+    }
+
+    @Test
+    void requires_new_in_a_global_transaction_takes_its_keys_with_it() {
+        KvTemplate kv = shop.bean(KvTemplate.class);
+        String kept = "new/kept/" + engine;
+        String lost = "new/lost/" + engine;
+
+        cancel(in::global, () -> {
+            with(Propagation.REQUIRES_NEW).accept(() -> kv.put(kept, "1"));
+            cancel(with(Propagation.REQUIRES_NEW), () -> kv.put(lost, "1"));
+        });
+
+        assertThat(cluster.client().get(kept)).isPresent();
+        assertThat(cluster.client().get(lost)).isEmpty();
+    }
+
+    @Test
+    void a_change_that_the_database_rejects_at_the_end_of_a_global_method_has_its_usual_exception() {
+        long id = shop.stored("short");
+
+        assertThatThrownBy(() -> in.global(() -> shop.find(id).label = "long".repeat(100)))
+                .isInstanceOf(DataIntegrityViolationException.class);
+
+        assertThat(shop.labels()).containsExactly("short");
     }
 
     @Test

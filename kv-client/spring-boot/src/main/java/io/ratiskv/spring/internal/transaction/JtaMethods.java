@@ -1,5 +1,6 @@
 package io.ratiskv.spring.internal.transaction;
 
+import io.ratiskv.spring.internal.support.TransactionManagers;
 import io.ratiskv.transactions.TransactionException;
 import java.time.Duration;
 import java.util.concurrent.Callable;
@@ -46,6 +47,13 @@ final class JtaMethods implements EmbeddedValueResolverAware {
         }
         try {
             body.call();
+            // In the commit, a violated constraint would arrive as a rollback that invites a retry.
+            if (status.isNewTransaction()
+                    && !status.isRollbackOnly()
+                    && !status.isReadOnly()
+                    && !TransactionManagers.flushesManually()) {
+                status.flush();
+            }
         } catch (Exception | Error failure) {
             rollBackAfter(failure, status);
             throw failure;

@@ -7,6 +7,7 @@ import io.ratiskv.transactions.JtaTransactions;
 import io.ratiskv.transactions.NotPreparableException;
 import io.ratiskv.transactions.Transactions;
 import io.ratiskv.transactions.jdbc.BranchDataSource;
+import jakarta.transaction.InvalidTransactionException;
 import jakarta.transaction.NotSupportedException;
 import jakarta.transaction.Status;
 import jakarta.transaction.SystemException;
@@ -15,6 +16,7 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
 import org.springframework.transaction.CannotCreateTransactionException;
 import org.springframework.transaction.IllegalTransactionStateException;
 import org.springframework.transaction.InvalidIsolationLevelException;
@@ -45,7 +47,11 @@ final class KvJtaTransactionManager extends JtaTransactionManager implements Enl
     private final transient Transactions transactions;
     private final transient JtaTransactions jta;
 
-    /** Asks for a global transaction. Any other definition begins a local one. */
+    /** Whether the transaction that this thread has just suspended is global. */
+    @SuppressWarnings("ThreadLocalUsage") // Each manager tracks its own transactions.
+    private final transient ThreadLocal<Boolean> suspendedGlobal = ThreadLocal.withInitial(() -> false);
+
+    /** Asks for a global transaction. Any other definition begins a local one, except REQUIRES_NEW in a global one. */
     static final class Global extends DefaultTransactionDefinition {
         private static final long serialVersionUID = 1;
 
@@ -89,8 +95,27 @@ final class KvJtaTransactionManager extends JtaTransactionManager implements Enl
         Duration timeout = definition instanceof Global global && !global.duration.isZero()
                 ? global.duration
                 : Duration.ofSeconds(Math.max(0, determineTimeout(definition)));
+        // Otherwise the method's messages and calls would take effect whether or not it commits.
+        boolean replacesGlobal = definition.getPropagationBehavior() == TransactionDefinition.PROPAGATION_REQUIRES_NEW
+                && suspendedGlobal.get();
         jta.begin(new JtaTransactions.Options(
-                definition instanceof Global, isolation(definition), definition.isReadOnly(), timeout));
+                definition instanceof Global || replacesGlobal,
+                isolation(definition),
+                definition.isReadOnly(),
+                timeout));
+    }
+
+    @Override
+    protected Object doJtaSuspend(JtaTransactionObject transaction) throws SystemException {
+        suspendedGlobal.set(transactions.current().isPresent());
+        return super.doJtaSuspend(transaction);
+    }
+
+    @Override
+    protected void doJtaResume(@Nullable JtaTransactionObject transaction, Object suspended)
+            throws InvalidTransactionException, SystemException {
+        suspendedGlobal.remove();
+        super.doJtaResume(transaction, suspended);
     }
 
     private static int isolation(TransactionDefinition definition) {
@@ -101,6 +126,7 @@ final class KvJtaTransactionManager extends JtaTransactionManager implements Enl
     /** This is the only call in which a manager sees the definition of a scope that joins a transaction. */
     @Override
     protected void prepareSynchronization(DefaultTransactionStatus status, TransactionDefinition definition) {
+        suspendedGlobal.remove();
         if (status.hasTransaction() && !status.isNewTransaction()) {
             checkJoin(status, definition);
         }
