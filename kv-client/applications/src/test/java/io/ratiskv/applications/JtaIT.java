@@ -531,11 +531,23 @@ class JtaIT {
 
     @Test
     void the_isolation_level_applies_to_one_transaction() {
-        for (Consumer<Runnable> outer : List.<Consumer<Runnable>>of(Runnable::run, in::global)) {
+        for (Consumer<Runnable> outer : List.<Consumer<Runnable>>of(Runnable::run, this::block)) {
             assertThat(seesConcurrentCommit(outer, in::readCommitted)).isTrue();
             assertThat(seesConcurrentCommit(outer, in::local)).isEqualTo(engine == Engine.POSTGRESQL);
             assertThat(seesConcurrentCommit(outer, in::repeatableRead)).isFalse();
             assertThat(seesConcurrentCommit(outer, in::local)).isEqualTo(engine == Engine.POSTGRESQL);
+        }
+    }
+
+    @Test
+    void an_inner_method_can_choose_a_stricter_isolation_level_than_the_pool_has_but_no_weaker_one() {
+        assertThat(seesConcurrentCommit(in::global, in::repeatableRead)).isFalse();
+
+        if (engine == Engine.POSTGRESQL) {
+            assertThat(seesConcurrentCommit(in::global, in::readCommitted)).isTrue();
+        } else {
+            assertThatThrownBy(() -> seesConcurrentCommit(in::global, in::readCommitted))
+                    .hasStackTraceContaining("relies on the stricter level");
         }
     }
 
