@@ -567,9 +567,11 @@ class JtaIT {
     @Test
     void a_read_only_transaction_cannot_write() {
         long id = shop.stored("kept");
+        Consumer<Runnable> global = shop.bean(Methods.class)::globalReadOnly;
 
+        // A local transaction leaves the mode to the driver, and not every version of MariaDB's enforces it.
         for (Consumer<Runnable> transaction :
-                List.<Consumer<Runnable>>of(in::readOnly, shop.bean(Methods.class)::globalReadOnly)) {
+                engine == Engine.MARIADB ? List.of(global) : List.<Consumer<Runnable>>of(in::readOnly, global)) {
             transaction.accept(() -> shop.find(id).label = "lost");
             assertThatThrownBy(() -> transaction.accept(() -> shop.insert("lost")))
                     .isInstanceOf(DataAccessException.class);
