@@ -90,7 +90,7 @@ class EarlyBeansTest {
     void a_manager_that_a_post_processor_depends_on_defers_its_callbacks() {
         try (AnnotationConfigApplicationContext context = start("pool", NeedsManager.class)) {
             assertThat(context.getBean(DataSourceTransactionManager.class).getTransactionExecutionListeners())
-                    .hasSize(1);
+                    .hasSize(2);
         }
     }
 
