@@ -13,6 +13,7 @@ import io.ratiskv.jepsen.cluster.MemberHeap;
 import io.ratiskv.jepsen.cluster.Poll;
 import io.ratiskv.jepsen.load.Load;
 import io.ratiskv.jepsen.load.NumberedEvents;
+import io.ratiskv.jepsen.wire.Frames;
 import io.ratiskv.jepsen.wire.WireConnection;
 import io.ratiskv.jepsen.workload.Clients;
 import io.ratiskv.protocol.Request;
@@ -58,14 +59,15 @@ class WatchResourcesIT {
             writePhase(writer, 1, "without stalled watchers");
             long heapBefore = MemberHeap.afterCollection(member.process());
 
-            Request.Builder watch = Request.newBuilder()
+            byte[] watch = Frames.frame(Request.newBuilder()
+                    .setRequestId(7)
                     .setWatch(WatchRequest.newBuilder()
                             .setKey(ByteString.copyFromUtf8(PREFIX))
-                            .setRangeEnd(ByteString.copyFromUtf8("watched0")));
+                            .setRangeEnd(ByteString.copyFromUtf8("watched0")))
+                    .build());
             for (int i = 0; i < STALLED_WATCHERS; i++) {
                 stalled.add(member.connect(TIMEOUT));
-                // Reads only the confirmation, so that a rejection is reported with its cause.
-                stalled.get(i).callOrThrow(watch);
+                stalled.get(i).sendRaw(watch);
             }
             awaitWatches(cluster, WATCHES + STALLED_WATCHERS);
             writePhase(writer, 2, "while their windows fill");
@@ -152,14 +154,11 @@ class WatchResourcesIT {
 
     /** A client spreads its watches over the members that it has discovered. */
     private static void awaitWatches(LocalCluster cluster, int count) {
-        Poll.until(
-                count + " watches",
-                TIMEOUT,
-                () -> Optional.of(cluster.members().stream()
-                                .flatMap(member -> member.status().stream())
-                                .mapToLong(status -> status.getWatches())
-                                .sum())
-                        .filter(open -> open >= count));
+        Poll.until(count + " watches", TIMEOUT, () -> Optional.of(cluster.members().stream()
+                        .flatMap(member -> member.status().stream())
+                        .mapToLong(status -> status.getWatches())
+                        .sum())
+                .filter(open -> open >= count));
     }
 
     private void writePhase(KvClient writer, long phase, String description) {
