@@ -154,11 +154,14 @@ class WatchResourcesIT {
 
     /** A client spreads its watches over the members that it has discovered. */
     private static void awaitWatches(LocalCluster cluster, int count) {
-        Poll.until(count + " watches", TIMEOUT, () -> Optional.of(cluster.members().stream()
-                        .flatMap(member -> member.status().stream())
-                        .mapToLong(status -> status.getWatches())
-                        .sum())
-                .filter(open -> open >= count));
+        Poll.until(
+                count + " watches",
+                TIMEOUT,
+                () -> Optional.of(cluster.members().stream()
+                                .flatMap(member -> member.status().stream())
+                                .mapToLong(status -> status.getWatches())
+                                .sum())
+                        .filter(open -> open >= count));
     }
 
     private void writePhase(KvClient writer, long phase, String description) {
