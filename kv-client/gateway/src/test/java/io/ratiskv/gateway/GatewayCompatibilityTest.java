@@ -80,6 +80,22 @@ class GatewayCompatibilityTest {
     }
 
     @Test
+    void a_probe_accepts_every_released_method() throws Exception {
+        Surface probes = new Surface("probes");
+        for (String path : Surface.literals("io/ratiskv/gateway/probes", "/[a-z/]+")) {
+            for (String method : List.of("GET", "HEAD")) {
+                // With this parameter, a probe does not wait for the member.
+                int status = send(method, path + "?serializable=true").statusCode();
+                if (status == 200 || status == 503) {
+                    probes.add(method + " " + path);
+                }
+            }
+        }
+
+        probes.assertCompatible();
+    }
+
+    @Test
     void a_gateway_has_every_released_metric_and_label() throws Exception {
         // The first request of each API registers its timer.
         send("GET", "/v1/openapi.json");

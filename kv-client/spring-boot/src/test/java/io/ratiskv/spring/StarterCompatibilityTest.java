@@ -2,19 +2,27 @@ package io.ratiskv.spring;
 
 import io.ratiskv.protocol.compat.Surface;
 import java.io.IOException;
+import java.lang.reflect.Parameter;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.bind.Name;
 import org.springframework.util.ClassUtils;
 
 class StarterCompatibilityTest {
+    private static final String METER = "ratis\\.kv\\.[a-z.]+";
+
     @Test
-    void the_starter_binds_every_released_property() throws IOException {
+    void the_starter_binds_every_released_property() throws Exception {
         Surface properties = new Surface("properties");
         add(
                 properties,
@@ -28,20 +36,69 @@ class StarterCompatibilityTest {
     @Test
     void the_starter_has_every_released_meter() throws IOException {
         Surface meters = new Surface("meters");
-        Surface.literals("io/ratiskv/spring", "ratis\\.kv\\.[a-z.]+").forEach(meters::add);
+        Surface.literals("io/ratiskv/spring", METER).forEach(meters::add);
 
         meters.assertCompatible();
     }
 
-    private static void add(Surface properties, String name, Type type) {
+    /** A statement with tags describes the meter or the binder that it names, or else the meter of its file. */
+    @Test
+    void the_meters_of_the_starter_have_every_released_type_and_tag() throws IOException {
+        Surface tags = new Surface("meter-tags");
+        try (Stream<Path> files = Files.walk(Path.of("src", "main", "java"))) {
+            for (Path file : files.filter(Files::isRegularFile).toList()) {
+                String source = Files.readString(file);
+                for (String statement : source.split(";\\R", -1)) {
+                    addTypeAndTags(tags, statement, source);
+                }
+            }
+        }
+
+        tags.assertCompatible();
+    }
+
+    private static void addTypeAndTags(Surface tags, String statement, String source) {
+        List<String> types = matches(statement, "(\\w+)\\.builder\\(\\s*\"" + METER);
+        if (types.isEmpty()
+                && matches(statement, "(Tags\\.of|\\.tags?|lowCardinalityKeyValues?)\\(")
+                        .isEmpty()) {
+            return;
+        }
+        String name = "\"(" + METER + ")\"";
+        String meter = Stream.of(
+                        matches(statement, name), matches(statement, "(\\w+Metrics)\\("), matches(source, name))
+                .flatMap(List::stream)
+                .findFirst()
+                .orElseThrow(() -> new AssertionError("no meter has the tags in " + statement));
+        tags.addMetric(
+                meter,
+                types.isEmpty() ? "source of meters" : types.get(0),
+                matches(statement, "\"(?!ratis\\.kv\\.)([a-z][\\w.]*)\","));
+    }
+
+    private static List<String> matches(String text, String regex) {
+        return Pattern.compile(regex)
+                .matcher(text)
+                .results()
+                .map(match -> match.group(1))
+                .toList();
+    }
+
+    private static void add(Surface properties, String name, Type type) throws NoSuchMethodException {
         if (type instanceof ParameterizedType generic && generic.getRawType().equals(Map.class)) {
             add(properties, name + ".*", generic.getActualTypeArguments()[1]);
         } else if (type instanceof ParameterizedType list) {
             add(properties, name + "[]", list.getActualTypeArguments()[0]);
         } else if (type instanceof Class<?> group && group.isRecord()) {
-            for (RecordComponent component : group.getRecordComponents()) {
-                String word = component.getName().replaceAll("([A-Z])", "-$1").toLowerCase(Locale.ROOT);
-                add(properties, name + "." + word, component.getGenericType());
+            RecordComponent[] components = group.getRecordComponents();
+            Class<?>[] types =
+                    Stream.of(components).map(RecordComponent::getType).toArray(Class<?>[]::new);
+            Parameter[] parameters = group.getDeclaredConstructor(types).getParameters();
+            for (int i = 0; i < components.length; i++) {
+                Name renamed = parameters[i].getAnnotation(Name.class);
+                String bound = renamed == null ? components[i].getName() : renamed.value();
+                String word = bound.replaceAll("([A-Z])", "-$1").toLowerCase(Locale.ROOT);
+                add(properties, name + "." + word, components[i].getGenericType());
             }
         } else if (type instanceof Class<?> choice && choice.isEnum()) {
             Stream.of(choice.getEnumConstants()).forEach(constant -> properties.add(name + " accepts " + constant));
