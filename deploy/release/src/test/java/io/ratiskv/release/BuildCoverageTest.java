@@ -102,6 +102,17 @@ class BuildCoverageTest {
             class ATest { @Tag("slow") @Test void holds() {} }                   | the tag slow
             @Tag("smoke") class ATest { @Test void holds() {} }                  | the tag smoke
             @Tag("soak") @Tag("alone") class AnIT { @Test void holds() {} }      | the tag alone
+            class ATest { @Test boolean holds() {} }                             | must return void
+            class ATest { @TestFactory void all() {} }                           | must return its tests
+            class ATest { @Nested class In { @Property void a() {} } }           | In needs @Group
+            class ATest { @Group class In { @Test void a() {} } }                | In needs @Nested
+            class ATest { @Group class A { @Nested class B { @Test void a() {} } } } | A needs @Nested
+            class ATest { @Disabled("later") @Test void holds() {} }             | is disabled
+            class ATest { @EnabledIfSystemProperty(named = "a") @Test void a() {} } | is disabled
+            @DisabledOnOs(OS.LINUX) class ATest { @Test void holds() {} }        | is disabled
+            @EnabledOnOs(OS.AIX) class ATest { @Test void holds() {} }           | is disabled
+            @Tag(value = "alone") class AnIT { @Test void holds() {} }           | the tag alone
+            @Tags({@Tag("slow")}) class AnIT { @Test void holds() {} }           | the tag slow
             """)
     void a_test_that_would_be_lost_is_reported(String source, String problem, @TempDir Path directory)
             throws IOException {

@@ -3,7 +3,6 @@ package io.ratiskv.release;
 import com.sun.source.tree.AnnotationTree;
 import com.sun.source.tree.ClassTree;
 import com.sun.source.tree.CompilationUnitTree;
-import com.sun.source.tree.LiteralTree;
 import com.sun.source.tree.MethodTree;
 import com.sun.source.tree.ModifiersTree;
 import com.sun.source.tree.Tree;
@@ -17,6 +16,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javax.lang.model.element.Modifier;
 import javax.tools.JavaCompiler;
@@ -27,11 +27,17 @@ import org.jspecify.annotations.Nullable;
 /**
  * Finds tests that no command would run, by parsing their sources. The tiers in {@code pom.xml} divide the classes named
  * {@code *Test} and {@code *IT} among them, so a test is lost only if its class has another name, JUnit does not discover
- * it, or its tags are wrong.
+ * it, an annotation disables it, or its tags are wrong.
  */
 final class TestSelection {
     private static final Set<String> UNIT_TAGS = Set.of("extended", "soak");
     private static final Set<String> INTEGRATION_TAGS = Set.of("smoke", "soak", "alone");
+    private static final Pattern TAG = Pattern.compile("[@.]Tag\\((?:value = )?\"([^\"]*)\"\\)");
+
+    /** The conditions that a supported machine meets: Linux, JDK 21, and an installed server. */
+    private static final Pattern MET_CONDITION = Pattern.compile("@(EnabledOnOs\\((value = )?OS\\.LINUX"
+            + "|EnabledForJreRange\\(min = JRE\\.JAVA_21"
+            + "|EnabledIf\\((value = )?\"isInstalled\")(, disabledReason = .*)?\\)");
 
     private record Type(Path file, ClassTree tree, @Nullable Type outer) {
         String name() {
@@ -57,11 +63,21 @@ final class TestSelection {
                     .filter(MethodTree.class::isInstance)
                     .map(MethodTree.class::cast);
         }
+
+        Stream<Type> withOuterTypes() {
+            return Stream.concat(Stream.of(this), Stream.ofNullable(outer).flatMap(Type::withOuterTypes));
+        }
+
+        /** Returns the modifiers of the class and of its methods. */
+        Stream<ModifiersTree> modifiers() {
+            return Stream.concat(Stream.of(tree.getModifiers()), methods().map(MethodTree::getModifiers));
+        }
     }
 
     private final List<Type> types = new ArrayList<>();
     private final Set<String> testAnnotations = new HashSet<>(
             Set.of("Test", "ParameterizedTest", "RepeatedTest", "TestFactory", "TestTemplate", "Property", "Example"));
+    private final Set<String> jqwikAnnotations = new HashSet<>(Set.of("Property", "Example"));
 
     TestSelection(List<Path> sources) throws IOException {
         JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
@@ -75,6 +91,9 @@ final class TestSelection {
         for (Type type : types) {
             if (type.tree.getKind() == Tree.Kind.ANNOTATION_TYPE && has(type.tree.getModifiers(), testAnnotations)) {
                 testAnnotations.add(type.name());
+                if (has(type.tree.getModifiers(), jqwikAnnotations)) {
+                    jqwikAnnotations.add(type.name());
+                }
             }
         }
     }
@@ -93,10 +112,12 @@ final class TestSelection {
     List<String> problems() {
         List<String> problems = new ArrayList<>();
         for (Type type : types) {
-            if (hasTests(type)) {
-                Stream.concat(whyNotSelected(type).stream(), Stream.concat(ignoredMethods(type), wrongTags(type)))
-                        .forEach(problem -> problems.add(type.file.getFileName() + ": " + problem));
-            }
+            Stream<String> found = hasTests(type)
+                    ? Stream.of(whyNotSelected(type).stream(), ignoredMethods(type), wrongGroups(type), wrongTags(type))
+                            .flatMap(some -> some)
+                    : Stream.empty();
+            Stream.concat(disabled(type), found)
+                    .forEach(problem -> problems.add(type.file.getFileName() + ": " + problem));
         }
         return problems;
     }
@@ -137,9 +158,6 @@ final class TestSelection {
     }
 
     private Optional<String> whyNotSelected(Type type) {
-        if (has(type.tree.getModifiers(), Set.of("Disabled"))) {
-            return Optional.of(type.name() + " is disabled; repair or delete it");
-        }
         if (type.isAbstract()) {
             boolean isExtended =
                     types.stream().anyMatch(other -> other.supertypeNames().anyMatch(type.name()::equals));
@@ -160,12 +178,52 @@ final class TestSelection {
                 : Optional.of(type.name() + " must be an inner class with @Nested or @Group");
     }
 
+    /** An override may be disabled, which removes an inherited test from one subclass. */
+    private static Stream<String> disabled(Type type) {
+        return type.modifiers()
+                .flatMap(modifiers -> modifiers.getAnnotations().stream()
+                        .filter(annotation -> simpleName(annotation.getAnnotationType())
+                                .matches(has(modifiers, Set.of("Override")) ? "(En|Dis)abled.+" : "(En|Dis)abled.*")))
+                .filter(annotation ->
+                        !MET_CONDITION.matcher(annotation.toString()).matches())
+                .map(annotation ->
+                        "a test of " + type.name() + " is disabled by " + annotation + "; repair or delete it");
+    }
+
     private Stream<String> ignoredMethods(Type type) {
         return type.methods()
                 .filter(method -> has(method.getModifiers(), testAnnotations))
-                .filter(method -> method.getModifiers().getFlags().contains(Modifier.PRIVATE)
-                        || method.getModifiers().getFlags().contains(Modifier.STATIC))
-                .map(method -> method.getName() + " must be neither private nor static");
+                .flatMap(method -> whyIgnored(method).map(reason -> method.getName() + reason).stream());
+    }
+
+    private Optional<String> whyIgnored(MethodTree method) {
+        ModifiersTree modifiers = method.getModifiers();
+        if (modifiers.getFlags().contains(Modifier.PRIVATE)
+                || modifiers.getFlags().contains(Modifier.STATIC)) {
+            return Optional.of(" must be neither private nor static");
+        }
+        boolean isVoid = String.valueOf(method.getReturnType()).equals("void");
+        if (has(modifiers, Set.of("TestFactory"))) {
+            return isVoid ? Optional.of(" must return its tests") : Optional.empty();
+        }
+        return isVoid || has(modifiers, jqwikAnnotations) ? Optional.empty() : Optional.of(" must return void");
+    }
+
+    /** Jupiter looks only into classes with {@code @Nested}, and jqwik only into those with {@code @Group}. */
+    private Stream<String> wrongGroups(Type type) {
+        return testMethods(type)
+                .map(method -> has(method.getModifiers(), jqwikAnnotations) ? "Group" : "Nested")
+                .distinct()
+                .flatMap(needed -> type.withOuterTypes()
+                        .filter(group -> group.outer != null && isGroup(group.tree))
+                        .filter(group -> !has(group.tree.getModifiers(), Set.of(needed)))
+                        .map(group -> group.name() + " needs @" + needed + " for the tests of " + type.name()));
+    }
+
+    private Stream<MethodTree> testMethods(Type type) {
+        return Stream.concat(
+                type.methods().filter(method -> has(method.getModifiers(), testAnnotations)),
+                supertypes(type).flatMap(this::testMethods));
     }
 
     private static Stream<String> wrongTags(Type type) {
@@ -186,12 +244,9 @@ final class TestSelection {
 
     /** Returns the literal tags of a class and its methods. A tag that is a constant is private to the tests that use it. */
     private static Stream<String> tags(Type type) {
-        return Stream.concat(Stream.of(type.tree.getModifiers()), type.methods().map(MethodTree::getModifiers))
-                .flatMap(modifiers -> modifiers.getAnnotations().stream())
-                .filter(annotation -> simpleName(annotation.getAnnotationType()).equals("Tag"))
-                .flatMap(annotation -> annotation.getArguments().stream())
-                .filter(LiteralTree.class::isInstance)
-                .map(literal -> ((LiteralTree) literal).getValue().toString());
+        return type.modifiers()
+                .flatMap(modifiers -> TAG.matcher(modifiers.toString()).results())
+                .map(tag -> tag.group(1));
     }
 
     private static String module(Type type) {
