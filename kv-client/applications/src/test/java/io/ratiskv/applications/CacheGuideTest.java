@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 class CacheGuideTest {
     @Test
-    void the_examples_of_the_page_are_those_that_compile() throws IOException {
+    void the_examples_in_the_guide_match_the_compiled_source() throws IOException {
         Path page = Path.of("../../../docs/spring-cache.md");
         Path source = Path.of("../src/test/java/io/ratiskv/applications/CacheGuide.java");
 

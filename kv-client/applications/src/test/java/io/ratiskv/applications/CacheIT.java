@@ -251,7 +251,7 @@ class CacheIT {
     }
 
     @Test
-    void a_long_key_is_cached_and_a_key_with_only_an_identity_is_not() {
+    void a_long_key_is_cached_but_a_key_with_identity_equality_is_not() {
         Catalogue catalogue = application.getBean(Catalogue.class);
         List<UUID> ids = Stream.generate(UUID::randomUUID).limit(1_000).toList();
         Object identity = new Object();
@@ -265,7 +265,7 @@ class CacheIT {
     }
 
     @Test
-    void more_entries_and_bytes_than_one_lease_or_one_delete_takes_are_stored_and_cleared(KvClient db)
+    void a_cache_that_exceeds_the_limits_of_one_lease_or_one_delete_is_stored_and_cleared(KvClient db)
             throws Exception {
         Cache many = cache("many");
         Cache large = cache("large");
@@ -307,7 +307,7 @@ class CacheIT {
     }
 
     @Test
-    void an_entry_of_another_class_record_or_type_is_a_counted_miss(KvClient db) {
+    void an_entry_with_a_different_class_record_component_or_type_counts_as_a_miss(KvClient db) {
         Catalogue catalogue = application.getBean(Catalogue.class);
         catalogue.price("apples");
 
@@ -345,7 +345,7 @@ class CacheIT {
     }
 
     @Test
-    void a_value_that_cannot_be_stored_is_returned_and_removes_the_old_one() {
+    void a_value_that_cannot_be_stored_is_returned_and_evicts_the_previous_value() {
         assertThat(application.getBean(Catalogue.class).report(2 << 20)).hasSize(2 << 20);
         Cache cache = cache("replaced");
 
@@ -519,7 +519,7 @@ class CacheIT {
     }
 
     @Test
-    void what_a_rolled_back_transaction_has_put_or_loaded_is_not_served() {
+    void values_put_or_loaded_by_a_rolled_back_transaction_are_not_served() {
         Cache cache = cache("rollback");
 
         new TransactionTemplate(new EmptyTransactions()).executeWithoutResult(status -> {

@@ -284,7 +284,7 @@ class ConfigIT {
     }
 
     @Test
-    void beans_get_what_a_restart_gives_them_including_deletions_and_placeholders() {
+    void a_live_update_rebinds_beans_including_deleted_keys_and_placeholders() {
         commit("host=a", "shop.url=http://${host}", "shop.id=${random.uuid}", "shop.workers=9", "shop.mail.sender=ann");
         commit("shop.hosts[0]=a", "shop.hosts[1]=b", "shop.partners.x=1", "shop.partners.y=2", "support.sender=bob");
         commit("proxied.text=stored");
@@ -308,7 +308,7 @@ class ConfigIT {
     }
 
     @Test
-    void initialization_takes_effect_once_as_after_a_restart() {
+    void bean_initialization_is_not_applied_cumulatively_after_live_updates() {
         commit("api.url=a", "api.hosts[0]=x");
         start(List.of());
         Api api = application().getBean(Api.class);
@@ -321,7 +321,7 @@ class ConfigIT {
     }
 
     @Test
-    void a_change_that_a_restart_would_refuse_changes_nothing_and_is_reported_without_its_values() {
+    void an_invalid_change_is_rejected_as_a_whole_and_reported_without_its_values() {
         commit("shop.url=old");
         start(List.of());
         List<String> log = new CopyOnWriteArrayList<>();
@@ -358,7 +358,7 @@ class ConfigIT {
     }
 
     @Test
-    void a_bean_that_cannot_take_a_change_keeps_all_its_values_and_is_reported() {
+    void a_bean_that_cannot_apply_a_change_keeps_its_values_and_is_reported_as_requiring_a_restart() {
         commit("limits.orders=1", "pool.maximum-pool-size=3", "pool.username=ann");
         start(List.of());
         Pool pool = (Pool) application().getBean(HikariDataSource.class);
@@ -419,7 +419,7 @@ class ConfigIT {
     }
 
     @Test
-    void an_optional_import_arrives_when_the_cluster_is_back() {
+    void an_optional_import_is_loaded_when_the_cluster_becomes_reachable() {
         commit("shop.url=stored");
         cluster.kill("n1");
         try {

@@ -345,7 +345,7 @@ class FrameworksIT {
 
     @ParameterizedTest
     @ValueSource(classes = {Note.class, AutoNote.class, SequenceNote.class, TableNote.class})
-    void jpa_follows_the_outcome_and_never_reuses_an_id(Class<? extends Labeled> type) {
+    void jpa_writes_follow_the_global_outcome_and_never_reuse_an_id(Class<? extends Labeled> type) {
         List<Long> ids = new ArrayList<>();
 
         assertFollowsOutcome(type.getAnnotation(Entity.class).name(), label -> {
@@ -361,7 +361,7 @@ class FrameworksIT {
 
     @ParameterizedTest
     @EnumSource
-    void mybatis_follows_the_outcome_with_each_executor(ExecutorType executor) {
+    void mybatis_writes_follow_the_global_outcome_with_each_executor_type(ExecutorType executor) {
         NoteMapper notes = mapper(executor);
 
         assertFollowsOutcome(NOTES, label -> {
@@ -379,12 +379,12 @@ class FrameworksIT {
     }
 
     @Test
-    void mybatis_follows_the_outcome_without_a_transactional_method() {
+    void mybatis_writes_follow_the_global_outcome_without_a_transactional_method() {
         assertFollowsOutcome(NOTES, label -> mapper(ExecutorType.SIMPLE).insert(new HashMap<>(Map.of("label", label))));
     }
 
     @Test
-    void jooq_follows_the_outcome_with_returned_keys_batches_and_its_own_transactions() {
+    void jooq_writes_follow_the_global_outcome_with_returned_keys_batches_and_jooq_transactions() {
         assertFollowsOutcome(NOTES, label -> {
             long id = jooq.insertInto(NOTE)
                     .set(LABEL, "draft")
@@ -421,7 +421,7 @@ class FrameworksIT {
     }
 
     @Test
-    void an_insert_that_reads_the_metadata_follows_the_outcome() {
+    void a_simple_jdbc_insert_that_reads_metadata_follows_the_global_outcome() {
         assertFollowsOutcome(
                 NOTES,
                 label -> in.jdbc(() -> new SimpleJdbcInsert(sql)
@@ -431,7 +431,7 @@ class FrameworksIT {
     }
 
     @Test
-    void a_method_that_fails_is_undone_alone_with_its_usual_exception() {
+    void a_failed_local_method_throws_its_usual_exception_and_rolls_back_only_its_own_work() {
         Runnable duplicate = () -> {
             add("lost");
             sql.update("INSERT INTO note (id) SELECT max(id) FROM note");
@@ -445,7 +445,7 @@ class FrameworksIT {
     }
 
     @Test
-    void a_method_that_rolls_itself_back_takes_its_global_transaction_with_it() {
+    void a_method_that_sets_rollback_only_rolls_back_its_global_transaction() {
         KvTemplate kv = shop.getBean(KvTemplate.class);
 
         assertThat(in.declined(() -> {
@@ -464,7 +464,7 @@ class FrameworksIT {
     }
 
     @Test
-    void a_failed_method_that_has_written_to_the_store_is_not_undone_alone() {
+    void a_failed_local_method_that_wrote_to_the_store_fails_the_global_transaction() {
         JdbcTransactionManager lazy =
                 new JdbcTransactionManager(new LazyConnectionDataSourceProxy(shop.getBean(DataSource.class)));
         shop.getAutowireCapableBeanFactory().initializeBean(lazy, "lazy");
@@ -553,7 +553,7 @@ class FrameworksIT {
     }
 
     @Test
-    void a_generator_keeps_its_ids_after_a_rollback_also_if_hibernate_connects_late() {
+    void a_table_generator_repeats_no_id_after_a_rollback_even_if_hibernate_acquires_its_connection_late() {
         Map<String, ?> late = Map.of("hibernate.connection.provider_disables_autocommit", "true");
         try (HikariDataSource pool = new HikariDataSource()) {
             pool.setJdbcUrl(url);
@@ -601,7 +601,7 @@ class FrameworksIT {
     }
 
     @Test
-    void a_nested_method_is_undone_alone_or_follows_the_outcome() {
+    void a_nested_method_rolls_back_to_its_savepoint_or_follows_the_global_outcome() {
         assertFollowsOutcome(
                 NOTES,
                 label -> in.jdbc(() -> {
@@ -640,7 +640,7 @@ class FrameworksIT {
     }
 
     @Test
-    void another_isolation_level_is_possible_only_at_first() {
+    void the_isolation_level_cannot_change_after_the_first_use_of_the_database() {
         assertFollowsOutcome(NOTES, label -> {
             in.serializable(() -> assertThat(sql.queryForObject("SELECT count(*) FROM truck", Long.class))
                     .isNotNull());
@@ -661,7 +661,7 @@ class FrameworksIT {
     }
 
     @Test
-    void an_outbox_message_follows_the_outcome() {
+    void an_outbox_message_is_sent_only_if_the_global_transaction_commits() {
         String queue = engine.name();
         Consumer<String> send = body ->
                 shop.getBean(KvOutbox.class).send(Message.to(queue).group("all").body(body));

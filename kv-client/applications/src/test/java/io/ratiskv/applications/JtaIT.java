@@ -336,7 +336,7 @@ class JtaIT {
     }
 
     @Test
-    void a_method_that_rolls_itself_back_returns_its_result() {
+    void a_method_that_sets_rollback_only_returns_its_result_and_commits_nothing() {
         assertThat(in.declined(() -> buy("lost"))).isEqualTo("declined");
 
         assertNothingIsBought();
@@ -600,7 +600,7 @@ class JtaIT {
     }
 
     @Test
-    void each_propagation_joins_leaves_or_refuses_the_running_transaction() {
+    void each_propagation_joins_suspends_or_rejects_the_running_transaction() {
         for (Consumer<Runnable> transaction : localAndGlobal()) {
             cancel(transaction, () -> {
                 for (Propagation joining : List.of(Propagation.REQUIRED, Propagation.SUPPORTS, Propagation.MANDATORY)) {
@@ -621,7 +621,7 @@ class JtaIT {
     }
 
     @Test
-    void requires_new_in_a_global_transaction_takes_its_keys_with_it() {
+    void store_writes_under_requires_new_follow_the_outcome_of_the_inner_transaction() {
         KvTemplate kv = shop.bean(KvTemplate.class);
         String kept = "new/kept/" + engine;
         String lost = "new/lost/" + engine;
@@ -636,7 +636,7 @@ class JtaIT {
     }
 
     @Test
-    void a_change_that_the_database_rejects_at_the_end_of_a_global_method_has_its_usual_exception() {
+    void a_failed_flush_at_the_end_of_a_global_method_throws_data_integrity_violation_exception() {
         long id = shop.stored("short");
 
         assertThatThrownBy(() -> in.global(() -> shop.find(id).label = "long".repeat(100)))

@@ -215,12 +215,12 @@ class JtaSetupIT {
     }
 
     @Test
-    void a_global_method_cannot_leave_its_own_transaction() {
+    void a_global_method_with_requires_new_fails_the_startup() {
         assertRefused(application.withBean(Leaves.class), "has @Transactional with REQUIRES_NEW");
     }
 
     @Test
-    void a_router_between_registered_databases_never_writes_to_the_wrong_one() {
+    void a_routing_data_source_is_rejected_if_it_switches_databases_within_a_transaction() {
         application
                 .withUserConfiguration(Shards.class)
                 .withPropertyValues(DATABASES + "east=east", DATABASES + "west=west")

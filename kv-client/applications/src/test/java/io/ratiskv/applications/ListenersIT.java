@@ -95,7 +95,7 @@ class ListenersIT {
     }
 
     @Test
-    void a_message_is_acknowledged_only_if_its_work_succeeds_and_the_reason_names_what_was_thrown(KvClient db) {
+    void a_message_is_acknowledged_only_on_success_and_its_dead_letter_reason_names_the_exception(KvClient db) {
         List<String> queues = List.of("stage", "mono", "async", "plain");
         for (String queue : queues) {
             db.queues().define(QueueSpec.of(queue).failuresMax(1));
@@ -136,7 +136,7 @@ class ListenersIT {
     }
 
     @Test
-    void a_listener_in_a_lazy_bean_runs_although_nothing_asks_for_the_bean(KvClient db) {
+    void a_listener_in_a_lazy_bean_starts_although_the_bean_is_never_requested(KvClient db) {
         db.queues().declare(QueueSpec.of("slow"));
 
         run(
@@ -163,7 +163,7 @@ class ListenersIT {
     }
 
     @Test
-    void an_application_with_a_listener_in_a_bean_that_is_no_singleton_does_not_start() {
+    void a_listener_in_a_non_singleton_bean_fails_the_startup() {
         for (Class<?> configuration : List.of(PrototypeBean.class, ScopedProxy.class)) {
             assertThatThrownBy(() -> run(configuration, application -> {}))
                     .isInstanceOf(KvSetupException.class)
@@ -331,7 +331,7 @@ class ListenersIT {
     }
 
     @Test
-    void listeners_have_a_retry_policy_extension_batches_and_the_routing_key(KvClient db) {
+    void listeners_support_retry_policies_handler_time_extension_batches_and_routing_keys(KvClient db) {
         db.queues().define(QueueSpec.of("invalid").failuresMax(1_000));
         Stream.of("later", "batches", "routed")
                 .forEach(queue -> db.queues().define(QueueSpec.of(queue).failuresMax(1)));

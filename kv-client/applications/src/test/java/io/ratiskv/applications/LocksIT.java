@@ -90,7 +90,7 @@ class LocksIT {
     }
 
     @Test
-    void only_the_interruptible_methods_give_way_to_an_interrupt() {
+    void only_the_interruptible_lock_methods_throw_on_an_interrupt() {
         KvLock lock = registry.obtain("interrupted");
 
         Thread.currentThread().interrupt();
@@ -109,7 +109,7 @@ class LocksIT {
     }
 
     @Test
-    void a_job_is_locked_until_it_ends_for_any_duration() {
+    void a_job_lock_of_any_duration_is_exclusive_until_it_is_unlocked() {
         for (Duration atMost : new Duration[] {ofHours(1), ofDays(3)}) {
             SimpleLock lock = lockJob("import", atMost, ZERO).orElseThrow();
             assertThat(lockJob("import", atMost, ZERO)).isEmpty();

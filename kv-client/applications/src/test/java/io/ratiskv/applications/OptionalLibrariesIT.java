@@ -79,7 +79,7 @@ class OptionalLibrariesIT {
         SPRING + "io.ratiskv.transactions. jakarta.transaction., ratis-kv.cache.prefix=cache/"
     })
     @SuppressWarnings("unchecked") // Starter has this type
-    void the_starter_works_without(String packages, String property) throws Exception {
+    void the_starter_works_without_each_optional_library(String packages, String property) throws Exception {
         List<URL> path = new ArrayList<>();
         for (String entry : System.getProperty("java.class.path").split(File.pathSeparator)) {
             path.add(Path.of(entry).toUri().toURL());

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 class OutboxGuideTest {
     @Test
-    void the_examples_of_the_page_are_those_that_compile() throws IOException {
+    void the_examples_in_the_guide_match_the_compiled_source() throws IOException {
         Path page = Path.of("../../../docs/spring-outbox.md");
         Path source = Path.of("../src/test/java/io/ratiskv/applications/OutboxGuide.java");
 

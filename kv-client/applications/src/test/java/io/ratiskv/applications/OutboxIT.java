@@ -538,7 +538,7 @@ class OutboxIT {
     }
 
     @Test
-    void properties_keep_a_copy_of_a_table_in_another_database_until_the_application_stops() throws Exception {
+    void jobs_configured_by_properties_copy_a_table_to_another_database_and_stop_with_the_application() throws Exception {
         String source = postgresUrl("source");
         String target = mariadbUrl("target");
         new JdbcTemplate(new DriverManagerDataSource(source))

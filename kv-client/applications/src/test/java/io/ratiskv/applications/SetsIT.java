@@ -335,7 +335,7 @@ class SetsIT {
         "true, callback",
         "true, global"
     })
-    void a_call_after_a_commit_waits_for_it(boolean usesJta, String write) {
+    void a_remote_call_after_a_commit_waits_until_the_copy_has_reached_its_position(boolean usesJta, String write) {
         ConfigurableApplicationContext app = usesJta ? jta : shop;
         Writer writer = app.getBean(Writer.class);
         AtomicReference<String> header = new AtomicReference<>();
@@ -364,7 +364,7 @@ class SetsIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"WebClient", "Feign", "middle"})
-    void other_clients_and_a_middle_service_carry_the_position(String client) {
+    void web_client_feign_and_an_intermediate_service_propagate_the_position(String client) {
         Supplier<String> call = () -> switch (client) {
             case "WebClient" ->
                 requireNonNull(WebClient.builder()
@@ -394,7 +394,7 @@ class SetsIT {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void only_a_write_costs_a_position_and_only_one(boolean usesJta) {
+    void a_request_obtains_a_position_only_after_a_write_and_only_once(boolean usesJta) {
         ConfigurableApplicationContext app = usesJta ? jta : shop;
         Supplier<String> header = () -> positions(app).header().orElse("none");
         Supplier<String> query = () -> String.valueOf(sql(app).queryForList("SELECT id FROM order_lines WHERE id < 0"));
@@ -421,7 +421,7 @@ class SetsIT {
         "true, entity",
         "true, global"
     })
-    void a_call_inside_a_transaction_does_not_pretend_to_include_the_writes(boolean usesJta, String write) {
+    void a_call_inside_a_transaction_that_has_written_is_rejected_until_the_commit(boolean usesJta, String write) {
         ConfigurableApplicationContext app = usesJta ? jta : shop;
         Writer writer = app.getBean(Writer.class);
         Supplier<String> call = () -> read(app, billing, "lines");
@@ -478,7 +478,7 @@ class SetsIT {
     }
 
     @Test
-    void a_wait_is_refused_in_a_snapshot_unless_it_has_already_happened() throws Exception {
+    void a_wait_under_repeatable_read_is_rejected_unless_the_position_was_already_awaited() throws Exception {
         String header = in(shop, () -> insert(shop) + positions(shop).header().orElseThrow());
         Reader reader = billing.getBean(Reader.class);
 
@@ -495,7 +495,7 @@ class SetsIT {
     }
 
     @Test
-    void malformed_and_foreign_headers_get_a_status_with_the_cause() throws Exception {
+    void a_malformed_or_foreign_position_header_gets_an_error_status_with_the_cause() throws Exception {
         assertThat(readWith("<script>")).startsWith("400 MALFORMED").doesNotContain("script");
         assertThat(readWith("a.open,".repeat(700))).startsWith("400 MALFORMED").contains("4096 characters");
         assertThat(readWith("shop.00000000.1")).startsWith("409 OTHER_SOURCE").contains("another cluster");

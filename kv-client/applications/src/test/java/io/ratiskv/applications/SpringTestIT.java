@@ -72,7 +72,7 @@ class SpringTestIT {
     }
 
     @Test
-    void settings_are_imported_from_the_cluster_of_the_test_and_followed_there(KvClient client) throws Exception {
+    void settings_are_imported_from_the_test_cluster_and_follow_its_changes(KvClient client) throws Exception {
         for (WithImport test : List.of(new WithImport(), new WithTwoClusters())) {
             client.put("config/greeting", "hello");
             TestContextManager spring = new TestContextManager(test.getClass());

@@ -202,7 +202,7 @@ class StarterIT {
     }
 
     @Test
-    void health_follows_the_cluster(KvClient test) {
+    void health_is_down_while_the_cluster_is_down_and_up_after_its_restart(KvClient test) {
         test.queues().define(QueueSpec.of("orders"));
         try (ConfigurableApplicationContext shop = run(endpoints())) {
             Object health = shop.getBean("ratisKvHealthIndicator");
@@ -215,7 +215,7 @@ class StarterIT {
     }
 
     @Test
-    void an_application_that_is_set_up_wrongly_names_the_property_and_what_helps() {
+    void missing_endpoints_fail_the_startup_with_the_property_name_and_a_remedy() {
         assertThatThrownBy(StarterIT::run).satisfies(thrown -> {
             KvSetupException reason = setupIn(thrown);
             assertThat(reason).hasMessageContaining("ratis-kv.endpoints");
@@ -233,7 +233,7 @@ class StarterIT {
     }
 
     @Test
-    void an_application_of_a_version_that_does_not_fit_reads_what_to_upgrade() throws Exception {
+    void an_incompatible_protocol_version_fails_the_startup_and_says_what_to_upgrade() throws Exception {
         try (ServerSocket member = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             CompletableFuture<Void> refused = CompletableFuture.runAsync(() -> refuseVersion(member));
 
@@ -289,7 +289,7 @@ class StarterIT {
     }
 
     @Test
-    void listeners_are_called_though_beans_are_made_when_they_are_needed(KvClient test) {
+    void listeners_are_called_under_lazy_initialization(KvClient test) {
         test.queues().define(QueueSpec.of("orders"));
         try (ConfigurableApplicationContext shop = run(endpoints(), "--spring.main.lazy-initialization=true")) {
             test.queues().send(Message.to("orders").body("plums"));
@@ -324,14 +324,14 @@ class StarterIT {
     }
 
     @Test
-    void an_application_whose_client_is_a_mock_starts_and_ends() {
+    void an_application_with_a_mock_client_starts_and_stops() {
         try (ConfigurableApplicationContext shop = run(new Class<?>[] {Mocked.class})) {
             assertThat(shop.getBean(KvClient.class)).hasToString("mock");
         }
     }
 
     @Test
-    void an_application_that_starts_before_the_cluster_works_once_that_is_there(KvClient test) {
+    void an_application_that_starts_before_the_cluster_receives_messages_once_the_cluster_is_up(KvClient test) {
         test.queues().define(QueueSpec.of("orders"));
         db.kill("n1");
         try (ConfigurableApplicationContext shop =

@@ -441,7 +441,7 @@ class TransactionsIT {
     }
 
     @Test
-    void what_transactional_methods_of_two_services_do_happens_together_or_not_at_all(KvClient db) {
+    void transactional_methods_of_two_services_commit_or_roll_back_together(KvClient db) {
         long before = orders.count();
         buy("apple");
 
@@ -602,7 +602,7 @@ class TransactionsIT {
     }
 
     @Test
-    void an_exception_that_a_called_service_answers_with_status_200_rolls_everything_back() {
+    void an_exception_that_a_called_service_maps_to_status_200_rolls_everything_back() {
         long before = orders.count();
 
         assertThatThrownBy(() -> tx.run(t -> {
@@ -620,7 +620,7 @@ class TransactionsIT {
     }
 
     @Test
-    void a_pool_that_takes_part_follows_live_settings_and_survives_a_refresh(KvClient db) throws Exception {
+    void a_registered_pool_applies_live_settings_and_survives_a_context_refresh(KvClient db) throws Exception {
         HikariDataSource pool = warehouse.getBean(DataSource.class).unwrap(HikariDataSource.class);
 
         db.put("warehouse/spring.datasource.hikari.maximum-pool-size", "17");
@@ -632,7 +632,7 @@ class TransactionsIT {
     }
 
     @Test
-    void synchronizations_wait_for_the_decision_with_their_resources_unless_their_commit_is_independent() {
+    void synchronizations_run_after_the_global_decision_unless_their_transaction_is_independent() {
         List<String> told = told(shop);
         TransactionTemplate local = shop.getBean(TransactionTemplate.class);
 
@@ -733,7 +733,7 @@ class TransactionsIT {
     }
 
     @Test
-    void what_a_called_service_has_done_is_undone_with_the_whole() {
+    void the_work_of_a_called_service_is_rolled_back_with_the_global_transaction() {
         assertThatThrownBy(() -> tx.run(t -> {
                     buy("apple");
                     throw new IllegalStateException("changed my mind");
@@ -746,7 +746,7 @@ class TransactionsIT {
     }
 
     @Test
-    void services_called_by_a_web_client_take_part_whichever_threads_send_the_requests() {
+    void services_called_by_a_web_client_join_the_transaction_regardless_of_the_sending_thread() {
         stock.update("INSERT INTO stock VALUES ('pear', 1)");
         assertThatThrownBy(() -> tx.run(t -> {
                     Mono.when(taken("apple"), taken("pear")).block();
@@ -770,7 +770,7 @@ class TransactionsIT {
     }
 
     @Test
-    void a_request_that_follows_an_answer_takes_part_if_it_names_the_transaction() {
+    void a_chained_web_client_request_joins_the_transaction_that_its_attributes_name() {
         stock.update("INSERT INTO stock VALUES ('pear', 1)");
         assertThatThrownBy(() -> tx.run(t -> {
                     taken("apple")
@@ -789,7 +789,7 @@ class TransactionsIT {
     }
 
     @Test
-    void a_redirect_cannot_take_part() {
+    void a_redirected_request_in_a_transaction_fails_and_changes_nothing() {
         for (String uri : List.of("/see-other/apple", "/redirect/apple")) {
             assertThatThrownBy(() -> tx.run(t -> shop.getBean(RestClient.class)
                             .post()
@@ -811,7 +811,7 @@ class TransactionsIT {
     }
 
     @Test
-    void a_reactive_application_refuses_to_join_transactions_that_its_requests_would_not_be_part_of() {
+    void a_reactive_application_with_transactions_join_enabled_fails_to_start() {
         assertThatThrownBy(() -> run(
                                 Warehouse.class,
                                 "warehouse",
@@ -824,7 +824,7 @@ class TransactionsIT {
     }
 
     @Test
-    void sagas_run_as_long_as_the_application(KvClient db) throws InterruptedException {
+    void the_application_starts_a_runner_for_each_saga_bean(KvClient db) throws InterruptedException {
         Saga<?> greeting = shop.getBean(Saga.class);
         assertThat(db.queues().find("saga.greeting." + greeting.version()).map(QueueInfo::consumers))
                 .contains(1);

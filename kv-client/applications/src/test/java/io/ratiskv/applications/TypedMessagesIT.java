@@ -86,7 +86,7 @@ class TypedMessagesIT {
     }
 
     @Test
-    void an_object_travels_with_the_mapper_of_the_application_and_the_message_does_not_choose_its_type(KvClient db) {
+    void objects_are_serialized_with_the_applications_mapper_and_a_type_header_is_ignored(KvClient db) {
         application.withBean(Shipping.class).run(context -> {
             KvTemplate kv = context.getBean(KvTemplate.class);
             kv.send("orders", APPLES);
@@ -279,7 +279,7 @@ class TypedMessagesIT {
     }
 
     @Test
-    void an_error_handler_chooses_the_fate_of_each_message_and_cannot_swallow_a_failure(KvClient db) {
+    void an_error_handler_decides_between_retry_and_dead_letter_and_cannot_swallow_a_failure(KvClient db) {
         Duration delay = Duration.ofMillis(1);
         db.queues().define(QueueSpec.of("failing").failuresMax(2).backoff(delay, delay, 1));
         Stream.of("1", "2", "3", "x")
@@ -348,7 +348,7 @@ class TypedMessagesIT {
     }
 
     @Test
-    void beans_and_properties_create_what_is_missing_and_keep_what_an_operator_has_set(KvClient db) {
+    void beans_and_properties_declare_missing_queues_and_bindings_and_keep_operator_settings(KvClient db) {
         db.queues().define(QueueSpec.of("tuned").failuresMax(77));
         db.queues().bind("shop", "tuned", "by.operator");
 
@@ -447,7 +447,7 @@ class TypedMessagesIT {
     }
 
     @Test
-    void mistakes_in_the_setup_stop_the_application() {
+    void an_invalid_listener_or_queue_configuration_fails_the_startup() {
         assertRefused(withoutMapper.withBean(Shipping.class), "no Jackson mapper");
         assertRefused(withoutMapper.withBean(Watching.class), "no Jackson mapper");
         assertRefused(withoutMapper.withBean(UnknownHandler.class), "error handler 'typo'");

@@ -79,7 +79,7 @@ class EarlyBeansTest {
     }
 
     @Test
-    void a_pool_that_a_post_processor_depends_on_takes_part() {
+    void a_pool_that_a_post_processor_depends_on_is_wrapped_as_a_branch_data_source() {
         try (AnnotationConfigApplicationContext context = start("pool", NeedsManager.class)) {
             assertThat(context.getBean(DataSourceTransactionManager.class).getDataSource())
                     .isInstanceOf(BranchDataSource.class);
@@ -87,7 +87,7 @@ class EarlyBeansTest {
     }
 
     @Test
-    void a_manager_that_a_post_processor_depends_on_defers_its_callbacks() {
+    void a_transaction_manager_that_a_post_processor_depends_on_gets_its_execution_listeners() {
         try (AnnotationConfigApplicationContext context = start("pool", NeedsManager.class)) {
             assertThat(context.getBean(DataSourceTransactionManager.class).getTransactionExecutionListeners())
                     .hasSize(2);
@@ -102,7 +102,7 @@ class EarlyBeansTest {
     }
 
     @Test
-    void a_pool_that_is_named_by_an_alias_takes_part() {
+    void a_pool_that_is_named_by_an_alias_is_wrapped_as_a_branch_data_source() {
         try (AnnotationConfigApplicationContext context = start("alias", SeesPools.class)) {
             assertThat(context.getBean(DataSource.class)).isInstanceOf(BranchDataSource.class);
         }

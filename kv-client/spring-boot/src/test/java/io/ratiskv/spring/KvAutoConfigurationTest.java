@@ -79,7 +79,7 @@ class KvAutoConfigurationTest {
     }
 
     @Test
-    void a_job_that_only_starts_sagas_has_nothing_that_keeps_it_running() {
+    void no_saga_runners_are_created_if_sagas_are_disabled() {
         try (ConfigurableApplicationContext job = run(WithSaga.class, "--ratis-kv.sagas.enabled=false")) {
             assertThat(job.containsBean("kvSagaRunners")).isFalse();
         }

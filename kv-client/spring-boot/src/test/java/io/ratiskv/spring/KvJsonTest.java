@@ -55,7 +55,7 @@ class KvJsonTest {
 
     @ParameterizedTest
     @MethodSource("versions")
-    void a_type_that_cannot_be_constructed_is_not_blamed_on_the_input(KvJson json) {
+    void a_type_that_cannot_be_constructed_causes_an_illegal_state_exception(KvJson json) {
         assertThatThrownBy(() -> json.read("{}".getBytes(UTF_8), Runnable.class))
                 .isInstanceOf(IllegalStateException.class);
     }

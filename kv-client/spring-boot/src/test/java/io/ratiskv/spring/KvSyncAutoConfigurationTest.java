@@ -166,7 +166,7 @@ class KvSyncAutoConfigurationTest {
             NamedWait   | sync.follow-sets.copy.source=shop name=soon | which is not a duration
             NamedWait   | sync.follow-sets.copy.source=shop name=1h   | has the timeout PT1H
             """)
-    void a_method_that_could_not_wait_stops_the_startup(String bean, String properties, String problem)
+    void a_read_your_writes_method_that_cannot_wait_fails_the_startup(String bean, String properties, String problem)
             throws Exception {
         Class<?> type = Class.forName(getClass().getName() + "$" + bean);
 

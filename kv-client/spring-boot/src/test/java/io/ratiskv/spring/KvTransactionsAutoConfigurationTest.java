@@ -30,7 +30,7 @@ class KvTransactionsAutoConfigurationTest {
     }
 
     @Test
-    void an_application_of_two_clusters_without_sagas_need_not_say_which_one_they_are_in() {
+    void an_application_with_two_clients_and_no_sagas_starts_without_a_primary_client() {
         try (AnnotationConfigApplicationContext context =
                 new AnnotationConfigApplicationContext(TwoClusters.class, KvTransactionsAutoConfiguration.class)) {
             assertThat(context.getBeansOfType(KvClient.class)).hasSize(2);

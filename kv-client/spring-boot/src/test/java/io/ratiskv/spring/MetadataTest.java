@@ -17,7 +17,7 @@ class MetadataTest {
     private static final Pattern NAME = Pattern.compile("\"name\": \"(ratis-kv\\.[a-z.-]+)\",\\s+\"type\"");
 
     @Test
-    void editors_know_every_property() throws IOException {
+    void the_configuration_metadata_lists_exactly_the_bound_properties() throws IOException {
         Set<String> properties = new TreeSet<>();
         add(KvProperties.class, "ratis-kv.", properties);
 

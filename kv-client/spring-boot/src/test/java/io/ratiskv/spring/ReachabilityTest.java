@@ -9,7 +9,7 @@ import org.springframework.beans.factory.support.DefaultListableBeanFactory;
 
 class ReachabilityTest {
     @Test
-    void a_question_for_health_makes_no_client() {
+    void a_health_check_does_not_instantiate_a_prototype_client() {
         DefaultListableBeanFactory beans = new DefaultListableBeanFactory();
         beans.registerBeanDefinition(
                 "each",

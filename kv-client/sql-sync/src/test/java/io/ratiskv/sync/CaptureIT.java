@@ -117,7 +117,7 @@ final class CaptureIT {
     }
 
     @OnEachServer
-    void changes_are_repaired_that_were_made_while_the_triggers_were_missing(Engine engine) throws Exception {
+    void changes_made_while_the_triggers_were_missing_are_repaired(Engine engine) throws Exception {
         SyncedTables tables = SyncedTables.on(fixture, engine, ITEMS);
         SteppedJob capture = tables.stepped(tables.capture()).drain();
 
@@ -388,7 +388,7 @@ final class CaptureIT {
     }
 
     @Test
-    void a_prefix_with_keys_is_replaced_only_after_resume() throws Exception {
+    void existing_keys_under_the_prefix_block_the_capture_until_resume_replaces_them() throws Exception {
         SyncedTables tables = SyncedTables.on(fixture, Engine.POSTGRESQL, ITEMS);
         tables.put("9", "precious");
         SteppedJob capture = tables.stepped(tables.capture());
@@ -407,7 +407,7 @@ final class CaptureIT {
     }
 
     @Test
-    void a_changed_prefix_is_filled_after_resume_and_stops_a_process_with_the_old_one() throws Exception {
+    void a_changed_prefix_is_loaded_after_resume_and_blocks_a_process_with_the_old_prefix() throws Exception {
         SyncedTables tables = SyncedTables.on(fixture, Engine.POSTGRESQL, ITEMS);
         SteppedJob old = tables.stepped(tables.capture()).drain();
         String prefix = "moved/" + tables.prefix();

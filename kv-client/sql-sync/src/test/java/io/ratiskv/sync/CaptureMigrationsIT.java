@@ -136,7 +136,7 @@ final class CaptureMigrationsIT {
     }
 
     @OnEachServer
-    void after_the_statements_for_a_migration_a_key_column_can_be_renamed_under_writes(Engine engine) throws Exception {
+    void after_the_pre_migration_ddl_a_key_column_can_be_renamed_without_failing_writes(Engine engine) throws Exception {
         SyncedTables tables = SyncedTables.on(fixture, engine, ITEMS);
         Capture job = tables.capture().columns("n");
         SteppedJob capture = tables.stepped(job).drain();
@@ -226,7 +226,7 @@ final class CaptureMigrationsIT {
     }
 
     @Test
-    void the_continuous_comparison_keeps_its_pace_and_reports_only_real_differences_for_a_while() throws Exception {
+    void the_continuous_comparison_is_rate_limited_and_counts_real_differences_until_they_expire() throws Exception {
         SyncedTables tables = SyncedTables.on(fixture, Engine.POSTGRESQL, ITEMS);
         Capture job = tables.capture();
         SteppedJob capture = compared(job).drain();
@@ -303,7 +303,7 @@ final class CaptureMigrationsIT {
     }
 
     @Test
-    void keys_of_an_earlier_type_leave_the_copy_also_if_the_capture_was_stopped() throws Exception {
+    void keys_of_a_previous_key_type_are_deleted_even_if_the_capture_was_stopped_during_the_migration() throws Exception {
         SyncedTables tables = SyncedTables.on(
                 fixture,
                 Engine.POSTGRESQL,
@@ -322,7 +322,7 @@ final class CaptureMigrationsIT {
     }
 
     @OnEachServer
-    void a_column_that_joins_the_primary_key_replaces_the_captures_keys_and_no_others(Engine engine) throws Exception {
+    void extending_the_primary_key_replaces_only_the_keys_that_the_capture_wrote(Engine engine) throws Exception {
         SyncedTables tables = SyncedTables.on(fixture, engine, ITEMS);
         tables.execute("CREATE TABLE copies (id INT PRIMARY KEY, n INT)");
         SteppedJob capture = tables.stepped(tables.capture()).drain();
@@ -348,7 +348,7 @@ final class CaptureMigrationsIT {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void keys_from_before_the_first_recorded_primary_key_wait_for_a_decision(boolean areOwn) throws Exception {
+    void keys_from_an_unrecorded_earlier_primary_key_block_the_capture_until_an_operator_decides(boolean areOwn) throws Exception {
         SyncedTables tables = SyncedTables.on(fixture, Engine.POSTGRESQL, ITEMS);
         tables.execute("CREATE TABLE lines (id INT PRIMARY KEY)", "INSERT INTO lines VALUES (1)");
         tables.stepped(tables.capture()).drain().close();

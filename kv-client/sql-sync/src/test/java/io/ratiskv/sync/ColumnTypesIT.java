@@ -258,7 +258,7 @@ final class ColumnTypesIT {
     }
 
     @OnEachServer
-    void odd_keys_are_loaded_changed_and_deleted(Engine engine) throws Exception {
+    void primary_keys_with_special_characters_and_mixed_types_are_loaded_updated_and_deleted(Engine engine) throws Exception {
         String columns = " (name " + exactText(engine) + ", big BIGINT, bin "
                 + (engine.isPostgres() ? "BYTEA" : "VARBINARY(9)") + ", price DECIMAL(6, 2), due "
                 + (engine.isPostgres() ? "TIMESTAMP" : "DATETIME(6)")
@@ -364,7 +364,7 @@ final class ColumnTypesIT {
     }
 
     @Test
-    void a_large_row_can_move_to_another_key_while_a_second_one_takes_its_place() throws Exception {
+    void a_large_row_can_change_its_key_while_another_large_row_reuses_the_old_key() throws Exception {
         SyncedTables tables =
                 SyncedTables.on(fixture, Engine.POSTGRESQL, "CREATE TABLE items (id INT PRIMARY KEY, body TEXT)");
         SteppedJob capture = tables.stepped(tables.capture()).drain();

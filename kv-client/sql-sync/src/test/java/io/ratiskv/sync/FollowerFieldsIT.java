@@ -61,7 +61,7 @@ final class FollowerFieldsIT {
     }
 
     @Test
-    void a_field_in_camel_case_reaches_its_column_and_the_ignored_ones_are_named() throws Exception {
+    void a_camel_case_field_is_mapped_to_its_column_and_ignored_fields_are_reported() throws Exception {
         create(Engine.POSTGRESQL, ORDERS);
         tables.put("1", "{'customerId':'ann','note':'x'}");
         List<String> notes = List.of("ignored fields: note");
@@ -120,7 +120,7 @@ final class FollowerFieldsIT {
     }
 
     @Test
-    void jobs_of_an_earlier_release_report_such_fields_and_continue() throws Exception {
+    void jobs_of_an_earlier_release_report_unmapped_fields_and_lossy_conversions_without_blocking() throws Exception {
         create(Engine.POSTGRESQL, "CREATE TABLE copies (id INT PRIMARY KEY, total INT, photo BYTEA, ratio REAL)");
         Follow follow = tables.follow().columns("total", "photo");
         tables.repair(follow);
@@ -141,7 +141,7 @@ final class FollowerFieldsIT {
     }
 
     @OnEachServer
-    void text_and_bytes_are_converted_into_each_other_only_if_the_job_says_so(Engine engine) throws Exception {
+    void text_and_binary_columns_are_converted_only_if_the_job_declares_base64(Engine engine) throws Exception {
         String binary = engine.isPostgres() ? "BYTEA" : "VARBINARY(9)";
         create(
                 engine,
@@ -166,7 +166,7 @@ final class FollowerFieldsIT {
     }
 
     @Test
-    void a_binary_column_without_a_capture_needs_a_declaration() throws Exception {
+    void a_binary_column_without_a_capture_requires_a_base64_declaration() throws Exception {
         create(Engine.POSTGRESQL, "CREATE TABLE copies (id INT PRIMARY KEY, name BYTEA)");
         assertThat(tables.sync().check(ledger())).singleElement().asString().contains("column name", "base64");
         tables.put("1", "{'name':'john'}");
@@ -229,7 +229,7 @@ final class FollowerFieldsIT {
     }
 
     @Test
-    void an_empty_prefix_is_equal_only_if_a_capture_writes_it() throws Exception {
+    void verification_of_an_empty_prefix_is_incomplete_unless_a_capture_writes_it() throws Exception {
         create(Engine.POSTGRESQL, ORDERS, ORDERS.replace("copies", "items"));
         SteppedJob follower = tables.stepped(tables.follow()).load();
 
@@ -294,7 +294,7 @@ final class FollowerFieldsIT {
     }
 
     @Test
-    void a_job_of_an_earlier_release_keeps_rounding_and_converting_and_says_so() throws Exception {
+    void a_job_of_an_earlier_release_keeps_rounding_and_converting_values_and_reports_both() throws Exception {
         create(
                 Engine.MYSQL,
                 "CREATE TABLE items (id INT PRIMARY KEY, photo VARBINARY(9), doc TEXT)",

@@ -130,7 +130,7 @@ final class FollowerRestoreIT {
     }
 
     @OnEachServer
-    void a_change_right_after_the_table_was_emptied_does_not_hide_that(Engine engine) throws Exception {
+    void an_emptied_table_is_detected_and_reloaded_even_if_a_change_follows_immediately(Engine engine) throws Exception {
         load(engine);
 
         tables.execute("TRUNCATE TABLE copies");
@@ -174,7 +174,7 @@ final class FollowerRestoreIT {
     }
 
     @Test
-    void a_known_follower_creates_no_bookmark_until_an_operator_repairs_it() throws Exception {
+    void a_missing_bookmark_table_blocks_an_existing_follower_until_an_operator_repairs_it() throws Exception {
         load(Engine.POSTGRESQL);
 
         tables.execute("DROP TABLE kv_bookmarks");
@@ -300,7 +300,7 @@ final class FollowerRestoreIT {
     }
 
     @OnEachServer
-    void the_cleanup_keeps_the_row_of_the_last_message_and_time_does_not_hide_its_loss(Engine engine) throws Exception {
+    void the_inbox_cleanup_keeps_the_last_message_row_so_that_its_loss_is_detected_after_a_week(Engine engine) throws Exception {
         Follow follow = ledger(engine);
         follower.close();
         String witness = fixture.db()
@@ -322,7 +322,7 @@ final class FollowerRestoreIT {
     }
 
     @OnEachServer
-    void an_idle_follower_of_release_0_3_notices_a_loss_and_so_does_one_that_was_resumed(Engine engine)
+    void lost_inbox_rows_are_detected_by_an_idle_follower_of_release_0_3_and_after_resume(Engine engine)
             throws Exception {
         Follow follow = ledger(engine);
         send(2);
@@ -345,7 +345,7 @@ final class FollowerRestoreIT {
     }
 
     @Test
-    void a_known_follower_waits_for_its_inbox_and_for_the_primary_key_that_a_restore_adds_last() throws Exception {
+    void an_existing_follower_blocks_until_a_restore_has_recreated_its_inbox_and_the_primary_key() throws Exception {
         Follow follow = ledger(Engine.POSTGRESQL);
 
         tables.execute("DROP TABLE kv_sync_inbox");

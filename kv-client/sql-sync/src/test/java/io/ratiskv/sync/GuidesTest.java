@@ -17,7 +17,7 @@ final class GuidesTest {
     /** The module kv-transactions compiles the other examples of the shared pages. */
     @ParameterizedTest
     @CsvSource({"docs/outbox.md, false", "docs/table-sync.md, false", "README.md, true", "docs/choosing.md, true"})
-    void the_examples_of_a_page_are_those_that_compile(String page, boolean isShared) throws IOException {
+    void the_examples_in_each_guide_match_the_compiled_source(String page, boolean isShared) throws IOException {
         String compiled = code(Files.readString(Path.of("src/test/java/io/ratiskv/sync/Guides.java")));
 
         List<String> examples = EXAMPLE.matcher(Files.readString(Path.of("../..", page)))

@@ -11,7 +11,7 @@ final class HoldsTest {
     private final Holds.Lane points = lane("points", null);
 
     @Test
-    void a_held_destination_leaves_out_its_own_held_groups_only() {
+    void the_filter_for_a_held_destination_excludes_only_the_held_groups_of_that_destination() {
         holds.reject(null, lane("ann", points), "malformed");
         holds.reject(null, lane("bob", lane("mails", null)), "malformed");
         holds.reject(null, points, "full");
@@ -21,7 +21,7 @@ final class HoldsTest {
     }
 
     @Test
-    void above_a_hundred_held_groups_their_destination_is_held() {
+    void more_than_100_held_groups_hold_their_whole_destination() {
         for (int group = 0; group < 150; group++) {
             holds.reject(null, lane("group" + group, points), "malformed");
         }
@@ -30,7 +30,7 @@ final class HoldsTest {
     }
 
     @Test
-    void above_a_thousand_lanes_the_relay_is_blocked_with_the_reason() {
+    void more_than_1000_held_lanes_block_the_relay_with_the_reason() {
         for (int queue = 0; queue < 1_000; queue++) {
             holds.reject(null, lane("queue" + queue, null), "missing");
         }
@@ -41,7 +41,7 @@ final class HoldsTest {
     }
 
     @Test
-    void a_lane_whose_rows_are_accepted_again_is_no_problem_but_keeps_its_own_rounds() {
+    void an_accepted_lane_reports_no_problem_but_is_still_relayed_in_separate_rounds() {
         holds.reject(null, points, "full");
 
         holds.accept(points);
@@ -52,7 +52,7 @@ final class HoldsTest {
     }
 
     @Test
-    void up_to_ten_reasons_are_named_and_those_of_destinations_first() {
+    void at_most_ten_reasons_are_reported_with_those_of_destinations_first() {
         for (int group = 10; group < 30; group++) {
             holds.reject(null, lane("group" + group, points), "a malformed row " + group);
         }

@@ -107,7 +107,7 @@ final class LogicalRestoreIT {
         "MYSQL, true",
         "MYSQL, false"
     })
-    void nothing_is_sent_twice_whichever_table_is_loaded_first(Engine engine, boolean isBookmarkFirst)
+    void no_message_is_sent_twice_whether_the_bookmark_or_the_outbox_table_is_restored_first(Engine engine, boolean isBookmarkFirst)
             throws Exception {
         dumpAndRelay(engine);
         shop.execute("INSERT INTO dump_kv_outbox SELECT 9, created_us, destination, is_topic, message_group,"
@@ -133,7 +133,7 @@ final class LogicalRestoreIT {
 
     @ParameterizedTest
     @CsvSource({"true, SEND", "true, DISCARD", "false, SEND", "false, DISCARD"})
-    void rows_that_are_older_than_the_history_wait_for_a_decision(
+    void restored_rows_older_than_the_compacted_history_block_the_relay_until_an_operator_decides(
             boolean isBookmarkFirst, TableSync.RowsInDoubt decision) throws Exception {
         dumpAndRelay(Engine.POSTGRESQL);
         fixture.db().admin().compact(fixture.db().put(shop.name(), "").revision());
@@ -162,7 +162,7 @@ final class LogicalRestoreIT {
     }
 
     @Test
-    void a_service_that_starts_during_a_restore_creates_nothing_and_sends_after_it() throws Exception {
+    void a_service_that_starts_during_a_restore_creates_no_tables_and_sends_after_the_restore() throws Exception {
         dumpAndRelay(Engine.POSTGRESQL);
         shop.execute("DROP TABLE kv_outbox, kv_bookmarks");
 
@@ -182,7 +182,7 @@ final class LogicalRestoreIT {
     }
 
     @Test
-    void an_outbox_that_has_sent_nothing_gets_its_tables_again_only_from_resume() throws Exception {
+    void the_dropped_tables_of_an_unused_outbox_are_recreated_only_by_resume_with_send() throws Exception {
         shop = fixture.database(Engine.POSTGRESQL);
         outbox = OutboxTable.of(shop.name(), shop.pool());
         relay = SteppedJob.of(fixture, new OutboxWorker(fixture.db(), outbox)).drain();
@@ -242,7 +242,7 @@ final class LogicalRestoreIT {
     }
 
     @Test
-    void a_capture_waits_for_its_change_table_and_for_the_primary_key_of_that() throws Exception {
+    void a_capture_blocks_until_its_change_table_exists_and_has_a_primary_key() throws Exception {
         SyncedTables tables = SyncedTables.on(fixture, Engine.POSTGRESQL, "CREATE TABLE items (id INT PRIMARY KEY)");
         SteppedJob capture = tables.stepped(tables.capture()).drain();
         String changes = "kv_changes_" + tables.capture().name();

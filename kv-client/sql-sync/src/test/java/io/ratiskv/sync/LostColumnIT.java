@@ -124,7 +124,7 @@ final class LostColumnIT {
     }
 
     @Test
-    void the_decision_that_a_database_replaces_another_does_not_accept_a_lost_column() throws Exception {
+    void resuming_after_a_database_replacement_does_not_also_accept_a_lost_column() throws Exception {
         load(Engine.POSTGRESQL);
         tables.execute("DELETE FROM kv_bookmarks", "ALTER TABLE items DROP n");
         assertThat(capture.inspect().blocked()).contains("another database");

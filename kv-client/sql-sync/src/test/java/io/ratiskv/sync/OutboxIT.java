@@ -274,7 +274,7 @@ final class OutboxIT {
     }
 
     @Test
-    void a_relay_that_has_reached_the_limit_of_held_destinations_continues_once_they_are_gone() throws Exception {
+    void a_relay_at_the_limit_of_held_rows_continues_once_those_rows_are_deleted() throws Exception {
         prepare(Engine.POSTGRESQL);
         shop.execute("INSERT INTO kv_outbox (destination, body, options) SELECT 'queue' || n / 100, '', '{'"
                 + " FROM generate_series(0, 1000) n ORDER BY n");
@@ -585,7 +585,7 @@ final class OutboxIT {
     }
 
     @OnEachServer
-    void a_pool_of_one_connection_is_enough_and_gets_it_back_unchanged(Engine engine) throws Exception {
+    void a_pool_of_one_connection_suffices_and_the_connection_settings_are_restored(Engine engine) throws Exception {
         prepare(engine);
         DataSource single = shop.newPool(config -> {
             config.setMaximumPoolSize(1);

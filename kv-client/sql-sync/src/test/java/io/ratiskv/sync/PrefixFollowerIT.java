@@ -102,7 +102,7 @@ final class PrefixFollowerIT {
     }
 
     @Test
-    void a_database_that_loses_commits_during_a_load_or_afterwards_gets_them_again() throws Exception {
+    void a_follower_reapplies_commits_that_its_database_loses_during_or_after_a_load() throws Exception {
         SyncedTables tables = SyncedTables.on(fixture, Engine.POSTGRESQL, COPIES);
         String restore = "UPDATE kv_bookmarks b SET revision = o.revision, moved_us = o.moved_us FROM backup o";
         tables.put("1", "{'n':1}");
@@ -159,7 +159,7 @@ final class PrefixFollowerIT {
     }
 
     @OnEachServer
-    void a_value_that_does_not_fit_blocks_until_it_changes(Engine engine) throws Exception {
+    void a_value_that_does_not_fit_its_column_blocks_the_follower_until_the_value_changes(Engine engine) throws Exception {
         SyncedTables tables = SyncedTables.on(
                 fixture,
                 engine,

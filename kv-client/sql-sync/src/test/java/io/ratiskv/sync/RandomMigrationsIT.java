@@ -53,7 +53,7 @@ final class RandomMigrationsIT {
 
     @OnEachServer
     @SuppressWarnings("EnumOrdinal") // Any distribution of the events will do.
-    void a_short_sequence_with_a_restore_of_each_database(Engine engine) throws Exception {
+    void the_copy_stays_correct_through_a_short_sequence_of_migrations_and_restores(Engine engine) throws Exception {
         List<Event> events = new ArrayList<>(List.of(Event.RESTORE_SOURCE, Event.RESTORE_TARGET));
         // The three servers share the other events between them.
         Stream.of(Event.values())
@@ -65,7 +65,7 @@ final class RandomMigrationsIT {
 
     @OnEachServer
     @Tag("soak")
-    void long_sequences_of_migrations_and_restores(Engine engine) throws Exception {
+    void the_copy_stays_correct_through_long_random_sequences_of_migrations_and_restores(Engine engine) throws Exception {
         long first = Long.getLong("migrations.seed", new Random().nextInt());
         for (int i = 0; i < Integer.getInteger("migrations.seeds", 10); i++) {
             run(

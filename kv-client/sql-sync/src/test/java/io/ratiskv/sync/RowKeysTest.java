@@ -38,7 +38,7 @@ final class RowKeysTest {
     }
 
     @Property
-    void a_key_returns_the_texts_that_it_was_made_of(@ForAll("texts") String first, @ForAll("texts") String second) {
+    void decoding_a_key_returns_the_texts_that_were_encoded(@ForAll("texts") String first, @ForAll("texts") String second) {
         Bytes key = TEXTS.encode(List.of(first, second));
 
         assertThat(TEXTS.texts(key)).containsExactly(first, second);
@@ -46,7 +46,7 @@ final class RowKeysTest {
     }
 
     @Property
-    void a_key_is_accepted_only_in_the_spelling_that_its_row_has(@ForAll("texts") String rest) {
+    void a_key_is_accepted_only_in_its_canonical_encoding(@ForAll("texts") String rest) {
         Bytes key = Bytes.of("p/a/" + rest);
 
         if (rest.matches("([^/%\\p{Cntrl}]|%25|%2F)*")) {

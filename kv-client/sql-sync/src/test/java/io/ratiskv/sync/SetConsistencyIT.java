@@ -30,7 +30,7 @@ final class SetConsistencyIT {
     @EnumSource(
             value = Engine.class,
             names = {"POSTGRESQL", "MARIADB"})
-    void a_transaction_that_does_not_fit_into_memory_arrives_as_one(Engine engine) throws Exception {
+    void a_transaction_that_does_not_fit_into_memory_is_applied_atomically(Engine engine) throws Exception {
         SyncedSet set = SyncedSet.shop(fixture, engine);
         set.both("CREATE TABLE notes (id INT PRIMARY KEY, order_id INT NOT NULL, body TEXT,"
                 + " FOREIGN KEY (order_id) REFERENCES orders (id))");
@@ -56,7 +56,7 @@ final class SetConsistencyIT {
     }
 
     @Test
-    void the_target_does_not_move_while_the_store_has_part_of_a_transaction() throws Exception {
+    void the_target_is_not_updated_while_the_store_has_only_part_of_a_transaction() throws Exception {
         SyncedSet set = SyncedSet.shop(fixture, Engine.POSTGRESQL);
         set.both("CREATE TABLE files (id INT PRIMARY KEY, body TEXT)").copyAfterMigration();
         set.commit(
@@ -104,7 +104,7 @@ final class SetConsistencyIT {
     }
 
     @Test
-    void a_position_exceeds_the_copy_although_the_clock_has_gone_back() throws Exception {
+    void a_new_position_is_ahead_of_the_copy_even_if_the_clock_has_gone_back() throws Exception {
         SyncedSet set = SyncedSet.shop(fixture, Engine.POSTGRESQL);
         set.source.execute("UPDATE kv_positions SET number = number + 3600000000");
         set.copy();
@@ -119,7 +119,7 @@ final class SetConsistencyIT {
     }
 
     @Test
-    void a_wait_ends_with_the_cause_if_the_position_is_foreign_or_the_time_is_up() throws Exception {
+    void await_fails_with_the_cause_on_a_timeout_or_a_foreign_position() throws Exception {
         SyncedSet set = SyncedSet.shop(fixture, Engine.POSTGRESQL);
         Position position = set.sync.position(set.captureSet());
 
@@ -153,7 +153,7 @@ final class SetConsistencyIT {
     }
 
     @Test
-    void a_new_process_withdraws_the_problem_of_an_earlier_one_before_it_writes() throws Exception {
+    void a_new_process_clears_the_previously_recorded_problem_before_it_writes_rows() throws Exception {
         SyncedSet set = new SyncedSet(fixture, Engine.POSTGRESQL, Engine.POSTGRESQL);
         set.source.execute(
                 "CREATE TABLE items (id INT PRIMARY KEY, name TEXT)", "INSERT INTO items VALUES (1, 'long')");

@@ -118,7 +118,7 @@ final class SetConstraintsIT {
     }
 
     @Test
-    void an_exchange_without_an_order_blocks_with_an_alter_statement_that_helps() throws Exception {
+    void a_swap_of_unique_values_with_no_valid_order_blocks_and_suggests_a_working_alter_statement() throws Exception {
         SyncedSet set = new SyncedSet(fixture, Engine.POSTGRESQL, Engine.POSTGRESQL)
                 .both(
                         "CREATE TABLE seats (id INT PRIMARY KEY, place INT NOT NULL UNIQUE)",
@@ -172,7 +172,7 @@ final class SetConstraintsIT {
     }
 
     @OnEachServer
-    void a_constraint_that_only_the_target_has_blocks_all_tables_and_ends_the_waits(Engine engine) throws Exception {
+    void a_violated_target_only_constraint_blocks_all_tables_and_fails_await(Engine engine) throws Exception {
         SyncedSet set = new SyncedSet(fixture, engine, engine)
                 .both(
                         "CREATE TABLE parents (id INT PRIMARY KEY)",

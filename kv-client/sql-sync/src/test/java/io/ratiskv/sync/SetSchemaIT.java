@@ -69,7 +69,7 @@ final class SetSchemaIT {
     }
 
     @Test
-    void a_table_that_leaves_the_set_or_its_name_for_a_while_is_copied_again() throws Exception {
+    void a_table_that_was_temporarily_renamed_or_excluded_is_copied_again() throws Exception {
         SyncedSet set = SyncedSet.shop(fixture, Engine.POSTGRESQL);
         FollowSet whole = set.followSet();
 

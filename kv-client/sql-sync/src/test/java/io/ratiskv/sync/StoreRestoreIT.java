@@ -124,7 +124,7 @@ final class StoreRestoreIT {
     }
 
     @OnEachServer
-    void after_restores_to_an_earlier_a_later_and_a_sibling_point_the_queue_has_each_row_once_and_in_order(
+    void the_queue_has_each_row_once_and_in_order_after_restores_to_earlier_later_and_sibling_backups(
             Engine engine) throws Exception {
         prepare(engine);
         table = OutboxTable.of("orders", shop.newLimitedPool())
@@ -155,7 +155,7 @@ final class StoreRestoreIT {
     }
 
     @OnEachServer
-    void several_relays_send_many_rows_again_before_new_ones_and_then_prune_them(Engine engine) throws Exception {
+    void concurrent_relays_resend_kept_rows_before_new_rows_and_then_prune_them(Engine engine) throws Exception {
         prepare(engine);
         List<String> bodies = IntStream.range(0, 1_300).mapToObj(i -> "m" + i).toList();
         relay(bodies.subList(0, 1_290).toArray(String[]::new));
@@ -179,7 +179,7 @@ final class StoreRestoreIT {
     }
 
     @Test
-    void copies_that_wait_are_not_pruned_and_are_withdrawn_if_the_next_store_has_their_rows() throws Exception {
+    void rows_pending_a_resend_are_not_pruned_and_are_not_resent_if_a_restored_store_has_them() throws Exception {
         prepare(Engine.POSTGRESQL);
         relay("a1", "a2");
         Path end = store.backUp();
@@ -200,7 +200,7 @@ final class StoreRestoreIT {
     }
 
     @Test
-    void a_round_whose_relay_failed_before_it_told_the_database_is_not_sent_again_to_a_store_that_has_it()
+    void a_round_that_the_relay_failed_to_record_is_not_resent_to_a_restored_store_that_has_it()
             throws Exception {
         prepare(Engine.POSTGRESQL);
         relay("a1");
@@ -220,7 +220,7 @@ final class StoreRestoreIT {
     }
 
     @Test
-    void a_restore_to_before_the_period_is_noted_until_an_operator_accepts_it() throws Exception {
+    void a_restore_to_before_the_keep_relayed_period_reports_possible_loss_until_an_operator_accepts_it() throws Exception {
         prepare(Engine.POSTGRESQL);
         relay("a1");
         Path early = store.backUp();
@@ -244,7 +244,7 @@ final class StoreRestoreIT {
     }
 
     @Test
-    void rows_that_a_relay_has_not_kept_are_noted_as_lost_only_if_the_store_lacks_them() throws Exception {
+    void rows_relayed_without_keep_relayed_are_reported_as_lost_only_if_the_restored_store_lacks_them() throws Exception {
         prepare(Engine.POSTGRESQL);
         OutboxTable plain = table.keepRelayed(Duration.ZERO);
         send("a1");
@@ -268,7 +268,7 @@ final class StoreRestoreIT {
     }
 
     @Test
-    void a_row_has_one_origin_in_each_queue_which_a_redrive_keeps_and_no_other_message_gets() throws Exception {
+    void a_row_has_a_unique_origin_id_in_each_queue_that_survives_a_redrive_and_a_resend() throws Exception {
         prepare(Engine.POSTGRESQL);
         Runnable bind = () -> List.of(QUEUE, "audit").forEach(queue -> {
             db().queues().declare(QueueSpec.of(queue));

@@ -70,7 +70,7 @@ final class VerificationIT {
     /** On MySQL and MariaDB, the source's collation ignores case, and on MariaDB also trailing spaces. */
     @ParameterizedTest
     @CsvSource({"POSTGRESQL, MYSQL", "MYSQL, MARIADB", "MARIADB, POSTGRESQL"})
-    void competing_jobs_load_under_writes_without_a_false_alarm(Engine from, Engine to) throws Exception {
+    void competing_jobs_load_under_concurrent_writes_and_verification_reports_no_false_differences(Engine from, Engine to) throws Exception {
         SyncedTables source = SyncedTables.on(
                 fixture,
                 from,
@@ -208,7 +208,7 @@ final class VerificationIT {
     }
 
     @Test
-    void stopped_jobs_are_not_called_equal_while_they_are_behind() throws Exception {
+    void verification_is_incomplete_while_a_stopped_job_is_behind() throws Exception {
         SyncedTables tables = SyncedTables.on(fixture, Engine.POSTGRESQL, TABLES);
         SteppedJob capture = tables.stepped(tables.capture()).drain();
         SteppedJob follower = tables.stepped(tables.follow()).load();
@@ -233,7 +233,7 @@ final class VerificationIT {
     }
 
     @Test
-    void a_change_that_a_running_job_moves_during_the_verification_is_in_flight() throws Exception {
+    void a_change_that_is_relayed_during_a_verification_counts_as_in_flight() throws Exception {
         SyncedTables tables = SyncedTables.on(fixture, Engine.POSTGRESQL, TABLES);
         SteppedJob capture = tables.stepped(tables.capture()).drain();
         tables.execute("INSERT INTO items VALUES (1, 0)");
@@ -255,7 +255,7 @@ final class VerificationIT {
     }
 
     @Test
-    void loading_jobs_are_not_called_equal() throws Exception {
+    void verification_is_incomplete_while_a_job_is_loading() throws Exception {
         SyncedTables tables = SyncedTables.on(fixture, Engine.POSTGRESQL, TABLES);
         tables.execute("INSERT INTO items VALUES (1, 0)");
         assertThatThrownBy(() -> tables.verify(tables.capture())).hasMessageContaining("has never run");

@@ -93,7 +93,7 @@ class ConnectionsIT extends ConnectionsFixture {
     }
 
     @Test
-    void uncommitted_writes_of_a_second_connection_fail_it_too() throws Exception {
+    void uncommitted_writes_of_a_second_connection_fail_the_whole_transaction() throws Exception {
         assertRefused(UNCOMMITTED, t -> {
             try (Connection first = stock.getConnection()) {
                 new JdbcTemplate(stock).execute(TAKE);
@@ -103,7 +103,7 @@ class ConnectionsIT extends ConnectionsFixture {
     }
 
     @Test
-    void row_locks_that_are_neither_committed_nor_rolled_back_fail_it_too() throws Exception {
+    void row_locks_that_are_neither_committed_nor_rolled_back_fail_the_whole_transaction() throws Exception {
         assertRefused(UNCOMMITTED, t -> {
             Databases.add(orders, 10);
             Databases.one(stock, AMOUNT + " FOR UPDATE");
@@ -143,7 +143,7 @@ class ConnectionsIT extends ConnectionsFixture {
     }
 
     @OnEachFrontEnd
-    void every_route_back_to_the_connection_commits_only_with_the_whole(FrontEnd frontEnd) throws Exception {
+    void a_connection_obtained_through_metadata_statements_or_unwrap_commits_only_with_the_transaction(FrontEnd frontEnd) throws Exception {
         select(frontEnd);
         assertCommitsOnlyWithTheWhole(List.of(
                 c -> c.getMetaData().getConnection(),
@@ -209,7 +209,7 @@ class ConnectionsIT extends ConnectionsFixture {
     }
 
     @OnEachFrontEnd
-    void a_connection_from_before_the_block_fails_the_transaction_even_if_its_error_is_caught(FrontEnd frontEnd)
+    void using_a_connection_opened_before_the_block_fails_the_transaction_even_if_the_error_is_caught(FrontEnd frontEnd)
             throws Exception {
         select(frontEnd);
         try (Connection earlier = orders.getConnection();
@@ -225,7 +225,7 @@ class ConnectionsIT extends ConnectionsFixture {
     }
 
     @OnEachFrontEnd
-    void a_transaction_does_not_begin_inside_a_local_one_that_may_write(FrontEnd frontEnd) throws Exception {
+    void a_global_transaction_cannot_begin_inside_a_writable_local_transaction(FrontEnd frontEnd) throws Exception {
         select(frontEnd);
         try (Connection earlier = stock.getConnection()) {
             assertThatThrownBy(() -> tx.run(t -> Databases.add(orders, 10)))
@@ -267,7 +267,7 @@ class ConnectionsIT extends ConnectionsFixture {
     }
 
     @OnEachFrontEnd
-    void a_second_connection_takes_part_while_the_first_is_idle(FrontEnd frontEnd) throws Exception {
+    void a_second_connection_joins_the_transaction_while_the_first_is_idle(FrontEnd frontEnd) throws Exception {
         select(frontEnd);
         TransactionBlock<Exception> take = t -> {
             try (Connection idle = stock.getConnection()) {
@@ -314,7 +314,7 @@ class ConnectionsIT extends ConnectionsFixture {
     }
 
     @Test
-    void the_first_work_sets_the_isolation_level_until_the_transaction_ends() throws Exception {
+    void the_isolation_level_set_on_first_use_applies_until_the_transaction_ends() throws Exception {
         boolean byDefault = seesConcurrentCommit(connection -> {});
         for (int level : List.of(Connection.TRANSACTION_READ_COMMITTED, Connection.TRANSACTION_REPEATABLE_READ)) {
             assertThat(seesConcurrentCommit(connection -> connection.setTransactionIsolation(level)))

@@ -125,13 +125,13 @@ final class DecisionsTest {
     }
 
     @Test
-    void no_order_of_events_commits_a_part_or_reports_what_is_not_so() {
+    void no_interleaving_of_events_causes_a_partial_commit_or_a_wrongly_reported_outcome() {
         assertThat(search(Set.of())).isEmpty();
     }
 
     @ParameterizedTest
     @EnumSource
-    void each_part_of_the_decision_table_is_needed(Omission omission) {
+    void omitting_any_rule_of_the_decision_table_produces_a_violation(Omission omission) {
         assertThat(search(Set.of(omission))).isPresent();
     }
 

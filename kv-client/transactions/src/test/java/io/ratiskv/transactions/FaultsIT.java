@@ -56,7 +56,7 @@ class FaultsIT extends DatabaseFixture {
     }
 
     @Test
-    void a_root_that_dies_at_any_step_leaves_nothing_prepared_and_nothing_half_done() throws Exception {
+    void a_root_crash_at_any_step_leaves_no_prepared_branch_and_no_partial_commit() throws Exception {
         Set<String> ends = new HashSet<>();
         for (int step = 0; transferUntil(step); step++) {
             awaitNothingPrepared();
@@ -133,7 +133,7 @@ class FaultsIT extends DatabaseFixture {
     }
 
     @Test
-    void a_root_that_was_paused_until_its_databases_gave_up_decides_nothing() throws Exception {
+    void a_root_paused_past_the_transaction_deadline_cannot_commit() throws Exception {
         assertThatThrownBy(() -> transfer(process -> process.before(BEFORE_DECISION, this::awaitNothingPrepared)))
                 .isInstanceOf(RolledBackException.class)
                 .hasMessageContaining("found past its deadline");
@@ -141,7 +141,7 @@ class FaultsIT extends DatabaseFixture {
     }
 
     @Test
-    void a_root_that_was_paused_past_its_lease_decides_nothing_and_continues_under_a_new_name() throws Exception {
+    void a_root_paused_past_the_expiry_of_its_lease_cannot_commit() throws Exception {
         assertThatThrownBy(() -> transfer(process -> process.before(
                         BEFORE_DECISION,
                         () -> db.leases().list().forEach(lease -> db.leases().revoke(lease.id())))))
@@ -152,7 +152,7 @@ class FaultsIT extends DatabaseFixture {
     }
 
     @Test
-    void what_a_dead_root_has_prepared_need_not_wait_for_its_time_to_end() throws Exception {
+    void the_branches_of_a_crashed_root_are_rolled_back_when_its_lease_ends_before_the_deadline() throws Exception {
         assertThatThrownBy(() -> transfer(Duration.ofMinutes(10), process -> process.dieBefore(BEFORE_DECISION)))
                 .isInstanceOf(MortalProcess.Killed.class);
         // The store does this 10 s after the process was killed, or immediately if its client has closed the lease.
@@ -162,14 +162,14 @@ class FaultsIT extends DatabaseFixture {
     }
 
     @Test
-    void sessions_that_end_between_prepare_and_commit_change_nothing() throws Exception {
+    void a_transaction_commits_although_its_sessions_are_terminated_between_prepare_and_commit() throws Exception {
         transfer(AMPLE_TIMEOUT, process -> process.before(AFTER_DECISION, admin::endSessions));
         assertThat(databases.amounts()).isEqualTo("90 110");
         assertThat(databases.prepared()).isZero();
     }
 
     @Test
-    void a_prepare_that_the_driver_calls_failed_counts_if_the_database_lists_it() throws Exception {
+    void a_prepare_that_the_driver_reports_as_failed_counts_if_the_database_lists_the_branch() throws Exception {
         transfer(
                 AMPLE_TIMEOUT,
                 process -> process.before(BEFORE_DECISION - 1, () -> {
@@ -180,7 +180,7 @@ class FaultsIT extends DatabaseFixture {
     }
 
     @Test
-    void a_decision_whose_answer_was_lost_is_found_out() throws Exception {
+    void an_unknown_outcome_of_the_decision_write_is_resolved_to_commit_or_rollback() throws Exception {
         MortalProcess.Event lost = () -> {
             throw new OutcomeUnknownException("no answer", new RequestId("test", 1, 1, 1), List.of(), null);
         };
@@ -223,7 +223,7 @@ class FaultsIT extends DatabaseFixture {
     }
 
     @Test
-    void the_outcome_of_a_plain_commit_whose_database_was_lost_is_found_out_later() throws Exception {
+    void the_outcome_of_a_one_phase_commit_can_be_queried_after_the_connection_was_lost() throws Exception {
         databases.fill();
         MortalProcess process = new MortalProcess();
         try (Transactions tx = Transactions.of(db, "shop")) {
@@ -247,7 +247,7 @@ class FaultsIT extends DatabaseFixture {
     }
 
     @Test
-    void a_branch_that_was_rolled_back_by_hand_is_damage_and_waits_for_an_operator() throws Exception {
+    void a_manually_rolled_back_branch_of_a_committed_transaction_is_reported_as_damaged() throws Exception {
         assertThatThrownBy(() -> transfer(
                         AMPLE_TIMEOUT,
                         process -> process.before(
@@ -326,7 +326,7 @@ class FaultsIT extends DatabaseFixture {
     }
 
     @Test
-    void without_the_store_branches_wait_and_no_outcome_is_guessed() throws Exception {
+    void branches_stay_prepared_while_the_store_is_down_and_are_rolled_back_after_its_restart() throws Exception {
         assertThatThrownBy(() -> transfer(process -> process.before(BEFORE_DECISION, member::stop)))
                 .isInstanceOfAny(RolledBackException.class, DecisionUnknownException.class);
         assertThat(databases.prepared()).isEqualTo(2);

@@ -51,7 +51,7 @@ final class FormatsTest {
     }
 
     @Test
-    void a_branch_name_contains_all_that_another_process_needs() {
+    void a_branch_name_round_trips_through_text_and_stays_below_200_characters() {
         assertThat(BRANCH).hasToString(BRANCH_TEXT);
         assertThat(BranchName.parse(BRANCH_TEXT)).contains(BRANCH);
         assertThat(BranchName.parse("somebody's own")).isEmpty();
@@ -67,7 +67,7 @@ final class FormatsTest {
     }
 
     @Test
-    void a_decision_to_commit_and_what_databases_have_to_do() {
+    void a_commit_decision_and_its_pending_branch_record_have_a_stable_format() {
         Txn commit = DECISIONS.commit(ID, List.of(BRANCH), List.of(), List.of(), 5);
         assertThat(written(commit.success()))
                 .containsExactly(
@@ -76,7 +76,7 @@ final class FormatsTest {
     }
 
     @Test
-    void a_decision_to_abort_and_damage() {
+    void an_abort_decision_and_a_damage_record_have_a_stable_format() {
         Txn abort = DECISIONS.abort(ID, List.of(BRANCH), "why", 5);
         assertThat(written(abort.success()))
                 .containsExactly(
@@ -96,7 +96,7 @@ final class FormatsTest {
     }
 
     @Test
-    void a_call_and_its_vote() {
+    void a_call_header_and_its_vote_have_a_stable_format() {
         RemoteCalls root = new RemoteCalls(new Context("shop/prod", ID, 1_790_000_000_000L, ""));
         String header = root.begin();
         assertThat(header).isEqualTo("1;shop/prod;1f-000000002a;1790000000000;1");
@@ -114,7 +114,7 @@ final class FormatsTest {
     }
 
     @Test
-    void what_is_no_vote_of_this_transaction_lets_nothing_commit() {
+    void a_malformed_or_foreign_vote_is_rejected_and_leaves_the_call_open() {
         RemoteCalls root = new RemoteCalls(new Context("shop/prod", ID, 5, ""));
         root.begin();
         for (String vote : new String[] {
@@ -133,7 +133,7 @@ final class FormatsTest {
     }
 
     @Test
-    void what_names_no_transaction_is_refused() {
+    void a_malformed_transaction_header_is_rejected() {
         for (String header : List.of(
                 "",
                 "x",

@@ -131,7 +131,7 @@ class JtaTransactionsIT extends DatabaseFixture {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void a_handle_cannot_end_its_transaction_even_if_the_error_is_caught(boolean isGlobal) throws Exception {
+    void ending_the_transaction_through_a_connection_marks_it_rollback_only_even_if_the_error_is_caught(boolean isGlobal) throws Exception {
         List<ThrowingConsumer<Connection>> ends =
                 List.of(Connection::commit, Connection::rollback, connection -> connection.setAutoCommit(true));
         for (ThrowingConsumer<Connection> end : ends) {
@@ -149,7 +149,7 @@ class JtaTransactionsIT extends DatabaseFixture {
 
     @ParameterizedTest
     @ValueSource(strings = {"COMMIT", "ROLLBACK", "SAVEPOINT a"})
-    void sql_text_cannot_end_a_part_of_a_global_transaction(String sql) throws SQLException {
+    void transaction_control_in_sql_text_fails_a_global_transaction(String sql) throws SQLException {
         assertThatThrownBy(() -> tx.run(t -> {
                     add(orders, -10);
                     assertThatThrownBy(() -> execute(orders, sql)).isInstanceOf(SQLException.class);
@@ -244,7 +244,7 @@ class JtaTransactionsIT extends DatabaseFixture {
     }
 
     @Test
-    void a_thread_whose_transaction_another_one_has_rolled_back_cannot_continue_without_it() throws Exception {
+    void a_thread_cannot_continue_after_another_thread_has_rolled_back_its_transaction() throws Exception {
         jta.begin();
         add(orders, -10);
         Transaction own = jta.getTransaction();
@@ -288,7 +288,7 @@ class JtaTransactionsIT extends DatabaseFixture {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void the_isolation_level_is_that_of_the_beginning_and_ends_with_the_transaction(boolean isGlobal) throws Exception {
+    void the_isolation_level_is_fixed_on_first_use_and_reset_when_the_transaction_ends(boolean isGlobal) throws Exception {
         boolean byDefault = target == DatabaseTarget.POSTGRESQL;
         int other = byDefault ? Connection.TRANSACTION_REPEATABLE_READ : Connection.TRANSACTION_READ_COMMITTED;
 
@@ -356,7 +356,7 @@ class JtaTransactionsIT extends DatabaseFixture {
     }
 
     @Test
-    void a_connection_works_neither_after_its_transaction_nor_in_a_global_one_that_began_later() throws Exception {
+    void a_connection_is_unusable_after_its_transaction_ends_and_in_a_global_transaction_begun_later() throws Exception {
         begin(false);
         try (Connection kept = orders.getConnection();
                 Statement statement = kept.createStatement()) {
@@ -400,7 +400,7 @@ class JtaTransactionsIT extends DatabaseFixture {
     }
 
     @Test
-    void what_recovery_could_not_reach_is_refused() throws Exception {
+    void a_foreign_xa_resource_and_a_routing_data_source_are_rejected_as_unrecoverable() throws Exception {
         XAResource foreign = (XAResource) Proxy.newProxyInstance(
                 getClass().getClassLoader(), new Class<?>[] {XAResource.class}, (self, method, arguments) -> null);
         jta.begin();

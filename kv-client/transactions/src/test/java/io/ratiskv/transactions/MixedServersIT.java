@@ -24,7 +24,7 @@ final class MixedServersIT extends RecoveryFixture {
     /** The other product's server stands for a second server, with a database of the same name. */
     @ParameterizedTest
     @CsvSource({"MARIADB, MYSQL_WITH_MARIADB_DRIVER", "MYSQL, MARIADB_WITH_MYSQL_DRIVER"})
-    void a_connection_to_another_mysql_server_neither_takes_nor_judges_branches(
+    void a_connection_to_the_wrong_mysql_server_is_rejected_for_both_transactions_and_recovery(
             DatabaseTarget right, DatabaseTarget wrong) throws Exception {
         open(new Databases(right, "bank"));
         DataSource original = databases.pool("bank");

@@ -394,7 +394,7 @@ final class MysqlBranchesIT extends DatabaseFixture {
     }
 
     @Test
-    void use_applies_to_the_statement_that_sent_it_and_to_no_other_connection() throws SQLException {
+    void a_use_statement_changes_the_database_only_for_its_own_connection() throws SQLException {
         select(FrontEnd.DEPRECATED);
         tx.run(t -> {
             execute(
@@ -433,7 +433,7 @@ final class MysqlBranchesIT extends DatabaseFixture {
     }
 
     @Test
-    void a_table_of_the_engine_aria_or_memory_is_not_reported_as_worth_a_retry() throws SQLException {
+    void a_write_to_an_aria_or_memory_table_fails_the_transaction_as_not_preparable() throws SQLException {
         databases.createTable("orders", "notes", "(id int) ENGINE=" + (isMysql() ? "MEMORY" : "Aria"));
 
         assertThatThrownBy(() -> tx.run(t -> {

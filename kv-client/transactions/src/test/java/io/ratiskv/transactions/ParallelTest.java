@@ -22,7 +22,7 @@ final class ParallelTest {
     }
 
     @Test
-    void all_are_at_work_at_the_same_time_and_answer_in_their_order() {
+    void tasks_run_concurrently_and_results_keep_the_input_order() {
         CyclicBarrier all = new CyclicBarrier(3);
         try (Parallel parallel = new Parallel()) {
             assertThat(parallel.map(List.of("a", "b", "c"), name -> meet(all, name)))
@@ -31,7 +31,7 @@ final class ParallelTest {
     }
 
     @Test
-    void what_one_throws_comes_out_once_the_others_have_ended() {
+    void the_exception_of_a_task_is_rethrown_after_the_other_tasks_have_finished() {
         CyclicBarrier all = new CyclicBarrier(2);
         AtomicInteger ended = new AtomicInteger();
         try (Parallel parallel = new Parallel()) {
@@ -49,7 +49,7 @@ final class ParallelTest {
     }
 
     @Test
-    void without_threads_the_caller_does_it_all() {
+    void after_close_all_tasks_run_on_the_calling_thread() {
         Parallel parallel = new Parallel();
         parallel.close();
         Thread caller = Thread.currentThread();

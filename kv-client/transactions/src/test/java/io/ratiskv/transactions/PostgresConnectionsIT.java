@@ -49,7 +49,7 @@ final class PostgresConnectionsIT extends ConnectionsFixture {
     }
 
     @OnEachFrontEnd
-    void every_route_through_the_driver_back_to_the_connection_commits_only_with_the_whole(FrontEnd frontEnd)
+    void a_connection_obtained_through_driver_specific_objects_commits_only_with_the_transaction(FrontEnd frontEnd)
             throws Exception {
         select(frontEnd);
         assertCommitsOnlyWithTheWhole(List.of(
@@ -64,7 +64,7 @@ final class PostgresConnectionsIT extends ConnectionsFixture {
     }
 
     @Test
-    void transaction_control_fails_the_transaction_also_after_a_statement_that_only_fails_itself() throws Exception {
+    void transaction_control_fails_the_transaction_even_after_another_rejected_statement_in_the_same_text() throws Exception {
         for (String control : List.of("RESET ALL; ROLLBACK", "PREPARE TRANSACTION 'own'")) {
             assertRefused("SQL text cannot begin or end a transaction", t -> {
                 Databases.add(orders, 10);
@@ -204,7 +204,7 @@ final class PostgresConnectionsIT extends ConnectionsFixture {
     }
 
     @Test
-    void what_is_copied_past_jdbc_commits_and_rolls_back_like_all_else() throws Exception {
+    void rows_written_with_the_copy_api_follow_commit_and_rollback() throws Exception {
         tx.run(t -> {
             try (Connection connection = stock.getConnection()) {
                 connection.setAutoCommit(true);
@@ -226,7 +226,7 @@ final class PostgresConnectionsIT extends ConnectionsFixture {
     }
 
     @OnEachFrontEnd
-    void what_cannot_be_prepared_is_named_and_rolled_back(FrontEnd frontEnd) throws Exception {
+    void a_transaction_with_a_temporary_table_is_rolled_back_as_not_preparable(FrontEnd frontEnd) throws Exception {
         select(frontEnd);
         assertThatThrownBy(() -> tx.run(t -> {
                     Databases.add(orders, -10);
@@ -243,7 +243,7 @@ final class PostgresConnectionsIT extends ConnectionsFixture {
     }
 
     @OnEachFrontEnd
-    void a_constraint_that_is_checked_at_the_end_rolls_everything_back(FrontEnd frontEnd) throws Exception {
+    void a_violated_deferred_constraint_rolls_everything_back(FrontEnd frontEnd) throws Exception {
         select(frontEnd);
         Databases.execute(
                 databases.pool("stock"),

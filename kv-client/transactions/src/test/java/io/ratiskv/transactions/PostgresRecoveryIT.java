@@ -91,7 +91,7 @@ final class PostgresRecoveryIT extends RecoveryFixture {
     }
 
     @Test
-    void a_copy_of_the_database_neither_takes_nor_judges_branches_until_the_name_is_registered_again()
+    void a_copy_of_the_database_is_rejected_for_transactions_and_recovery_until_it_is_registered_again()
             throws Exception {
         DataSource original = databases.create("original");
         root.run(LONG, t -> prepareAndStop(t, "moved", original, DEPOSIT));
@@ -130,7 +130,7 @@ final class PostgresRecoveryIT extends RecoveryFixture {
     }
 
     @Test
-    void recovery_without_the_service_refuses_another_database_than_the_registered_one() throws Exception {
+    void standalone_recovery_rejects_a_database_other_than_the_registered_database() throws Exception {
         DataSource pool = databases.create("intended");
         root.run(LONG, t -> prepareAndStop(t, "intended", pool, DEPOSIT));
         DataSource unrelated = databases.create("unrelated");

@@ -135,7 +135,7 @@ class RecoveryIT extends RecoveryFixture {
     }
 
     @Test
-    void recovery_without_the_service_finishes_only_what_is_decided() throws Exception {
+    void standalone_recovery_finishes_only_decided_branches() throws Exception {
         DataSource pool = databases.create("orphaned");
         List<RecoveredBranch> listed = new ArrayList<>();
         root.run(LONG, t -> {
@@ -187,7 +187,7 @@ class RecoveryIT extends RecoveryFixture {
     }
 
     @Test
-    void a_branch_that_was_committed_manually_as_decided_is_no_damage_but_one_that_was_rolled_back_is()
+    void a_manually_finished_branch_is_reported_as_damaged_only_if_it_contradicts_the_decision()
             throws Exception {
         DataSource pool = databases.create("operated");
         for (boolean commits : List.of(true, false)) {
@@ -336,7 +336,7 @@ class RecoveryIT extends RecoveryFixture {
     }
 
     @OnEachFrontEnd
-    void work_in_the_common_pool_during_a_transaction_commits_independently_and_is_warned_of(FrontEnd frontEnd)
+    void work_in_the_common_pool_during_a_transaction_commits_independently_and_logs_a_warning(FrontEnd frontEnd)
             throws Exception {
         String name = "parallel" + frontEnd.suffix();
         DataSource pool = databases.create(name);

@@ -11,7 +11,7 @@ final class RemoteCallsTest {
     private static final int CALLS = 20_000;
 
     @Test
-    void votes_of_calls_that_are_made_at_the_same_time_all_count() {
+    void the_votes_of_concurrent_calls_are_all_recorded() {
         TransactionId id = new TransactionId(1, 1);
         RemoteCalls calls = new RemoteCalls(new Context("shop/test", id, 1_790_000_000_000L, ""));
 

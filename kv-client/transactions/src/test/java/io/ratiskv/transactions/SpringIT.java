@@ -266,7 +266,7 @@ class SpringIT extends DatabaseFixture {
     }
 
     @Test
-    void what_transactional_methods_have_committed_is_undone_if_the_block_fails() {
+    void locally_committed_transactional_methods_are_rolled_back_if_the_block_fails() {
         Long[] id = new Long[1];
         assertThatThrownBy(() -> tx.run(t -> {
                     stock.take("apple");
@@ -280,7 +280,7 @@ class SpringIT extends DatabaseFixture {
     }
 
     @Test
-    void a_transactional_method_that_fails_is_undone_alone_if_the_block_continues() {
+    void a_failed_transactional_method_rolls_back_only_its_own_work_if_the_block_continues() {
         tx.run(t -> {
             stock.take("apple");
             assertThatThrownBy(() -> stock.addTwice("pear")).isInstanceOf(DuplicateKeyException.class);
@@ -290,7 +290,7 @@ class SpringIT extends DatabaseFixture {
     }
 
     @Test
-    void requires_new_steps_out_of_the_transaction() {
+    void requires_new_commits_independently_of_the_global_transaction() {
         assertThatThrownBy(() -> tx.run(t -> {
                     stock.takeWithNote("apple", stock);
                     orders.add("apple");
@@ -342,7 +342,7 @@ class SpringIT extends DatabaseFixture {
     }
 
     @Test
-    void a_stricter_isolation_level_must_be_asked_for_at_first() {
+    void a_stricter_isolation_level_is_rejected_after_the_first_use_of_the_database() {
         tx.run(t -> {
             assertThat(stock.amountForCertain("apple")).isEqualTo(10);
             stock.take("apple");
@@ -357,7 +357,7 @@ class SpringIT extends DatabaseFixture {
     }
 
     @Test
-    void without_a_transaction_of_several_databases_nothing_is_different() {
+    void transactional_methods_commit_normally_outside_a_global_transaction() {
         Long id = orders.add("pear");
         stock.take("apple");
         assertThat(orders.item(id)).isEqualTo("pear");

@@ -12,7 +12,7 @@ final class StoreMemberTest {
     Path directory;
 
     @Test
-    void what_was_written_is_there_after_a_restart() throws Exception {
+    void a_written_key_survives_a_restart() throws Exception {
         try (StoreMember store = new StoreMember(directory);
                 KvClient db = store.client()) {
             db.put("a", "1");

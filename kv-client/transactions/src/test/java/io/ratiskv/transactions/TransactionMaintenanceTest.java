@@ -48,7 +48,7 @@ final class TransactionMaintenanceTest {
     }
 
     @Test
-    void a_process_deletes_its_decisions_after_their_time_but_none_that_is_open() {
+    void a_process_deletes_its_expired_decisions_but_not_while_an_earlier_transaction_is_open() {
         Transactions.Timing quick = new Transactions.Timing(Duration.ofSeconds(5), Duration.ofMillis(100));
         try (Transactions tx = new Transactions(db, Namespace.DEFAULT, "shop", TransactionMetrics.NONE, quick)) {
             TransactionId first = begin(tx);
@@ -80,7 +80,7 @@ final class TransactionMaintenanceTest {
     }
 
     @Test
-    void decisions_of_dead_processes_go_when_they_are_old_and_those_of_live_ones_stay() {
+    void only_old_decisions_of_dead_processes_are_deleted_as_orphans() {
         TransactionId live = new TransactionId(0x50, 1);
         TransactionId old = new TransactionId(5, 1);
         TransactionId young = new TransactionId(5, 2);
@@ -100,7 +100,7 @@ final class TransactionMaintenanceTest {
     }
 
     @Test
-    void a_commit_without_a_response_does_not_keep_old_decisions_in_a_full_store() throws Exception {
+    void a_commit_with_an_unknown_outcome_does_not_prevent_deleting_old_decisions_in_a_full_store() throws Exception {
         ProcessLease names = new ProcessLease(db, KEYS, "shop");
         TransactionId old = names.next();
         TransactionId lost = names.next();
@@ -139,7 +139,7 @@ final class TransactionMaintenanceTest {
     }
 
     @Test
-    void a_store_that_is_away_is_reported_once_and_a_client_that_is_closed_never() throws Exception {
+    void an_unreachable_store_logs_one_warning_and_a_closed_client_logs_none() throws Exception {
         List<String> warnings = new CopyOnWriteArrayList<>();
         Logger log = Logger.getLogger(Transactions.LOG.getName());
         log.setFilter(line -> warnings.add(line.getMessage()));
@@ -171,7 +171,7 @@ final class TransactionMaintenanceTest {
     }
 
     @Test
-    void what_databases_have_done_is_deleted_many_at_a_time_and_nothing_that_was_written_since() {
+    void finished_pending_records_are_deleted_in_batches_unless_they_were_modified_since() {
         PendingRecordDeleter done = new PendingRecordDeleter(db);
         for (int i = 1; i <= 100; i++) {
             TransactionId id = new TransactionId(5, i);

@@ -24,7 +24,7 @@ final class TransactionsGuideTest {
         "inbox.md, saga/InboxGuide.java",
         "choosing.md, saga/ChoosingGuide.java"
     })
-    void the_examples_of_a_page_are_those_that_compile(String page, String source) throws IOException {
+    void the_examples_in_each_guide_match_the_compiled_source(String page, String source) throws IOException {
         compare(Files.readAllLines(PAGES.resolve(page)), source);
     }
 

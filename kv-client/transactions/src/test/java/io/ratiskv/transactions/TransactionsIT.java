@@ -59,7 +59,7 @@ class TransactionsIT extends DatabaseFixture {
     }
 
     @Test
-    void two_databases_and_the_store_change_together() throws Exception {
+    void two_databases_and_the_store_commit_together() throws Exception {
         String mail = "mail-" + target;
         db.queues().define(QueueSpec.of(mail));
         String id = tx.call(t -> {
@@ -79,7 +79,7 @@ class TransactionsIT extends DatabaseFixture {
     }
 
     @Test
-    void what_is_over_is_deleted_now_and_then_and_not_by_a_write_for_each_database() throws Exception {
+    void pending_records_are_deleted_in_periodic_batches_instead_of_one_write_per_database() throws Exception {
         long begun = System.nanoTime();
         long before = db.range(Range.prefix("tx/b/")).revision();
         for (int i = 0; i < 20; i++) {
@@ -95,7 +95,7 @@ class TransactionsIT extends DatabaseFixture {
     }
 
     @Test
-    void a_received_message_is_settled_with_the_databases_or_comes_again() throws Exception {
+    void a_received_message_is_settled_atomically_with_the_database_writes_or_is_redelivered() throws Exception {
         String queue = "orders-" + target;
         db.queues().define(QueueSpec.of(queue));
         db.queues().send(Message.to(queue).body("apple"));
@@ -125,7 +125,7 @@ class TransactionsIT extends DatabaseFixture {
     }
 
     @Test
-    void what_the_block_throws_comes_out_and_nothing_has_happened() throws Exception {
+    void an_exception_from_the_block_is_rethrown_and_everything_is_rolled_back() throws Exception {
         assertThatThrownBy(() -> tx.run(t -> {
                     Databases.add(orders, -10);
                     t.put("never", "7");
@@ -137,7 +137,7 @@ class TransactionsIT extends DatabaseFixture {
     }
 
     @Test
-    void a_key_that_was_read_must_not_have_changed() throws Exception {
+    void a_concurrent_change_of_a_key_that_was_read_rolls_the_transaction_back() throws Exception {
         db.put("price", "5");
         assertThatThrownBy(() -> tx.run(t -> {
                     assertThat(t.get("price").orElseThrow().valueText()).isEqualTo("5");
@@ -151,7 +151,7 @@ class TransactionsIT extends DatabaseFixture {
     }
 
     @Test
-    void the_outcome_of_a_commit_whose_row_was_deleted_is_not_guessed() {
+    void the_outcome_of_a_one_phase_commit_is_undecided_once_its_inbox_row_may_have_expired() {
         long weekAgo = System.currentTimeMillis() - Duration.ofDays(7).toMillis();
         TransactionId id = new TransactionId(7, 1);
         assertThat(tx.outcome(new BranchName("shop/test", id, "stock", id, weekAgo).toString()))
@@ -161,7 +161,7 @@ class TransactionsIT extends DatabaseFixture {
     }
 
     @Test
-    void one_database_alone_needs_no_decision() throws Exception {
+    void a_transaction_on_a_single_database_writes_no_decision() throws Exception {
         String id = tx.call(t -> {
             Databases.add(orders, -10);
             return t.id();
@@ -171,7 +171,7 @@ class TransactionsIT extends DatabaseFixture {
     }
 
     @Test
-    void a_block_within_a_transaction_is_part_of_it() throws Exception {
+    void an_exception_in_a_nested_block_rolls_back_the_outer_transaction_even_if_it_is_caught() throws Exception {
         assertThatThrownBy(() -> tx.run(t -> {
                     tx.run(inner -> Databases.add(orders, -10));
                     try {
@@ -188,7 +188,7 @@ class TransactionsIT extends DatabaseFixture {
     }
 
     @Test
-    void another_service_takes_part_by_two_strings() throws Exception {
+    void another_service_joins_the_transaction_through_a_header_and_a_vote() throws Exception {
         tx.run(t -> {
             Databases.add(orders, -10);
             t.vote(addInOtherService(t.header(), 10));
@@ -211,7 +211,7 @@ class TransactionsIT extends DatabaseFixture {
     }
 
     @Test
-    void rows_of_old_transactions_are_deleted_and_those_of_sagas_are_not() throws Exception {
+    void the_inbox_cleanup_deletes_old_transaction_rows_but_keeps_saga_step_rows() throws Exception {
         DataSource pool = databases.pool("stock");
         Databases.execute(
                 pool,
@@ -340,7 +340,7 @@ class TransactionsIT extends DatabaseFixture {
     }
 
     @Test
-    void a_statement_does_not_outlast_the_time_of_its_transaction() throws Exception {
+    void a_running_statement_is_canceled_at_the_transaction_timeout() throws Exception {
         long begun = System.nanoTime();
         assertThatThrownBy(() -> tx.run(Duration.ofMillis(500), t -> {
                     Databases.add(orders, -10);
@@ -366,7 +366,7 @@ class TransactionsIT extends DatabaseFixture {
     }
 
     @Test
-    void a_database_without_the_privilege_is_refused_immediately() throws Exception {
+    void a_database_whose_user_cannot_create_the_inbox_table_is_rejected_at_registration() throws Exception {
         databases.create("closed");
         admin.createUser("guest");
         Databases.execute(databases.asSuperuser("closed"), "GRANT SELECT ON account TO guest");
@@ -376,7 +376,7 @@ class TransactionsIT extends DatabaseFixture {
     }
 
     @Test
-    void a_database_under_another_ones_name_is_refused_immediately() {
+    void a_database_is_rejected_at_registration_if_another_database_has_its_name() {
         try (Transactions other = Transactions.of(db, "shop")) {
             assertThatThrownBy(() -> jta(other).database("orders", databases.pool("stock")))
                     .isInstanceOf(NotPreparableException.class)
@@ -385,7 +385,7 @@ class TransactionsIT extends DatabaseFixture {
     }
 
     @Test
-    void a_database_is_empty_until_its_first_transaction_so_that_migrations_can_begin() throws Exception {
+    void the_inbox_table_is_created_only_by_the_first_transaction_so_that_migrations_see_an_empty_schema() throws Exception {
         admin.createDatabase("fresh");
         admin.allowMigration("fresh", "note");
         DataSource fresh = jta(tx).database("fresh", databases.pool("fresh"));

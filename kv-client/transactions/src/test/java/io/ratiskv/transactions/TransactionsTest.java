@@ -68,7 +68,7 @@ final class TransactionsTest {
     }
 
     @Test
-    void a_committed_transaction_is_reported_as_such_although_others_cannot_be_awaited() {
+    void a_commit_is_reported_as_successful_even_if_the_watch_for_other_participants_fails() {
         KvClient store = faulty(method -> {
             if (method.equals("watch")) {
                 throw new LimitReachedException("there are 1000 watches", 1000, null);
@@ -84,7 +84,7 @@ final class TransactionsTest {
     }
 
     @Test
-    void a_call_that_begins_after_the_block_is_refused() {
+    void requesting_a_call_header_after_the_block_has_ended_is_rejected() {
         try (Transactions tx = Transactions.of(db, "shop")) {
             GlobalTransaction ended = tx.call(t -> t);
             assertThatThrownBy(ended::header)
@@ -94,7 +94,7 @@ final class TransactionsTest {
     }
 
     @Test
-    void a_block_that_waits_for_too_long_is_reported_with_what_it_waited_for() {
+    void a_timeout_error_includes_the_exception_that_the_block_threw() {
         try (Transactions tx = Transactions.of(db, "shop")) {
             assertThatThrownBy(() -> tx.run(Duration.ofMillis(1), t -> {
                         await().until(() -> ((OpenTransaction) t).isExpired(System.currentTimeMillis()));
@@ -106,7 +106,7 @@ final class TransactionsTest {
     }
 
     @Test
-    void a_header_whose_deadline_no_transaction_has_is_refused() {
+    void a_header_with_a_deadline_beyond_the_maximum_timeout_is_rejected() {
         try (Transactions tx = Transactions.of(db, "shop")) {
             Context own = tx.call(t -> ((OpenTransaction) t).context());
             String header = new Context(own.group(), own.id(), 999_999_999_999_999L, "1").toString();
@@ -117,7 +117,7 @@ final class TransactionsTest {
     }
 
     @Test
-    void an_instance_that_has_lost_its_name_and_the_store_continues_with_work_that_needs_neither() throws Exception {
+    void while_a_lost_lease_cannot_be_renewed_transactions_that_need_no_decision_still_run() throws Exception {
         CountDownLatch isBack = new CountDownLatch(1);
         CountDownLatch isAsked = new CountDownLatch(1);
         AtomicBoolean isAway = new AtomicBoolean();

@@ -97,7 +97,7 @@ class WholeOutcomeIT extends DatabaseFixture {
     }
 
     @Test
-    void a_local_rollback_fails_the_transaction_if_it_contained_work_elsewhere() throws SQLException {
+    void a_local_rollback_fails_the_transaction_if_it_spans_writes_to_the_store_or_another_database() throws SQLException {
         Map<String, TransactionBlock<SQLException>> contents = Map.of(
                 "a write to the store", t -> t.put("never", "1"),
                 "a write to database 'stock'", t -> add(stock, 10),
@@ -113,7 +113,7 @@ class WholeOutcomeIT extends DatabaseFixture {
     }
 
     @Test
-    void a_local_rollback_leaves_the_work_before_and_after_it() throws SQLException {
+    void a_local_rollback_keeps_the_work_done_before_and_after_it() throws SQLException {
         tx.run(t -> {
             t.put("before", "1");
             takeAndRollBack(t, false, same -> one(stock, "SELECT amount FROM account"));

@@ -115,7 +115,7 @@ final class KindTest {
     }
 
     @Test
-    void a_column_does_not_hold_a_number_that_it_would_round() {
+    void a_number_that_a_floating_point_column_would_round_is_rejected_and_compares_as_different() {
         assertThat(ValueComparison.holds(Kind.FLOAT, "0.1", new Json.Numeral("0.1000000001")))
                 .isFalse();
         assertThatThrownBy(() -> Kind.DOUBLE.fromJson("0.12345678901234567891")).hasMessageContaining("digits");
@@ -140,7 +140,7 @@ final class KindTest {
     }
 
     @Test
-    void a_document_with_other_digits_is_different() {
+    void json_documents_are_compared_by_the_exact_values_of_their_numbers() {
         assertThat(ValueComparison.holds(Kind.JSON, "{\"a\": 1234567890.123457}", "{\"a\":1234567890.123456789012}"))
                 .isFalse();
         assertThat(ValueComparison.holds(Kind.JSON, "{\"a\": 1.5, \"b\": 100.0}", "{\"b\":1e2,\"a\":1.50}"))
@@ -148,7 +148,7 @@ final class KindTest {
     }
 
     @Test
-    void text_whose_last_bits_would_be_dropped_is_not_base64() {
+    void base64_text_with_nonzero_trailing_bits_is_rejected() {
         assertThatThrownBy(() -> Kind.BINARY.fromJson("ann")).hasMessage("it is not Base64");
         assertThat(Kind.BINARY.fromJson("YW4")).isEqualTo("616e");
     }

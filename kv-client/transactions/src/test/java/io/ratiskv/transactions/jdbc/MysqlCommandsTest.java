@@ -49,7 +49,7 @@ final class MysqlCommandsTest {
     }
 
     @Test
-    void locks_procedures_and_unknown_commands_may_write() {
+    void locking_reads_procedure_calls_and_unknown_commands_are_classified_as_possible_writes() {
         assertThat(List.of(
                         "SELECT * FROM t FOR UPDATE",
                         "(SELECT 1 FROM t FOR SHARE)",
@@ -65,7 +65,7 @@ final class MysqlCommandsTest {
     }
 
     @Test
-    void a_query_names_the_functions_that_may_be_stored_ones() {
+    void the_parser_extracts_the_names_of_possible_stored_functions_from_a_query() {
         assertThat(names(
                         "SELECT COUNT(*), Take (1), shop.sum(2), `max`(3), nextval(4) FROM t WHERE i IN (1)",
                         Kind.READ))

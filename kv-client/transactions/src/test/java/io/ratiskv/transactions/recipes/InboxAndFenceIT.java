@@ -203,7 +203,7 @@ final class InboxAndFenceIT {
     }
 
     @OnAllDatabases
-    void racing_calls_of_one_step_agree_with_their_effects(Target target) throws Exception {
+    void racing_calls_of_one_step_leave_an_inbox_state_that_matches_their_effects(Target target) throws Exception {
         Database database = DATABASES.open(target);
         Random random = new Random(7);
         List<Connection> connections = new ArrayList<>();

@@ -150,7 +150,7 @@ final class ReleasedSagasTest {
 
     @ParameterizedTest
     @MethodSource("recordings")
-    void recorded_sagas_continue_where_they_were(Path recording) throws Exception {
+    void sagas_recorded_by_a_release_resume_from_their_stored_state(Path recording) throws Exception {
         db.deleteRange(KeyRange.all());
         db.queues().find(QUEUE).ifPresent(earlier -> db.queues().deleteWithMessages(QUEUE));
         db.queues().define(QueueSpec.of(QUEUE));

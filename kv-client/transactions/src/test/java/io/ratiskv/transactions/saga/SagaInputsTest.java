@@ -117,7 +117,7 @@ final class SagaInputsTest {
     }
 
     @Test
-    void compensation_between_the_last_step_and_its_commit_is_obeyed() throws Exception {
+    void compensation_requested_between_the_last_step_and_its_commit_undoes_the_saga() throws Exception {
         SagaStatus end = run(Saga.named("in-commit", 1, Codec.TEXT)
                 .step("stock", step -> step.write(tx -> cancelled(step)))
                 .undo(call("return"))
@@ -205,7 +205,7 @@ final class SagaInputsTest {
     }
 
     @Test
-    void a_signal_that_arrives_just_before_the_timeout_is_committed_is_obeyed() throws Exception {
+    void a_signal_that_arrives_just_before_the_timeout_is_committed_takes_effect() throws Exception {
         Saga<String> saga = Saga.named("close", 1, Codec.TEXT)
                 .signal("approved", Duration.ofMinutes(1))
                 .build();

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 /** Records outlive a release: what is written here must be read by every later one. */
 final class SagaRecordsTest {
     @Test
-    void a_saga_is_written_in_these_bytes() {
+    void a_saga_record_has_a_stable_binary_encoding() {
         SagaRecord saga = SagaRecord.newBuilder()
                 .setName("buy")
                 .setVersion(2)
@@ -50,7 +50,7 @@ final class SagaRecordsTest {
     }
 
     @Test
-    void an_input_is_written_in_these_bytes() {
+    void an_input_record_has_a_stable_binary_encoding() {
         InputRecord input = InputRecord.newBuilder()
                 .setCommand(Command.COMPENSATE)
                 .setBody(ByteString.copyFromUtf8("b"))

@@ -106,7 +106,7 @@ final class SagaRunnersTest {
     }
 
     @Test
-    void whichever_call_a_process_stops_at_another_one_finishes_the_saga_with_each_effect_once() throws Exception {
+    void after_a_process_stops_at_any_call_another_process_finishes_the_saga_with_each_effect_once() throws Exception {
         for (int at = 0; at < 8; at++) {
             Services services = new Services();
             SagaStatus end = stopped("forward", services, at, 0);
@@ -116,7 +116,7 @@ final class SagaRunnersTest {
     }
 
     @Test
-    void whichever_call_of_an_undo_a_process_stops_at_another_one_undoes_the_rest() throws Exception {
+    void after_a_process_stops_at_any_undo_call_another_process_completes_the_compensation() throws Exception {
         for (int at = 5; at < 11; at++) {
             Services services = new Services();
             SagaStatus end = stopped("back", services, at, 1);
@@ -180,7 +180,7 @@ final class SagaRunnersTest {
     }
 
     @Test
-    void sagas_whose_undo_always_fails_leave_the_threads_to_others() throws Exception {
+    void sagas_whose_undo_always_fails_do_not_starve_other_sagas_of_threads() throws Exception {
         Set<String> failing = ConcurrentHashMap.newKeySet();
         Saga<String> mixed = Saga.named("mixed", 1, Codec.TEXT)
                 .step("take", step -> {})

@@ -85,7 +85,7 @@ final class SagasTest {
     }
 
     @Test
-    void a_refusal_up_to_the_pivot_undoes_what_has_perhaps_begun_in_reverse_order() throws Exception {
+    void a_refusal_at_the_pivot_undoes_the_earlier_steps_in_reverse_order() throws Exception {
         Saga<String> trip = Saga.named("trip", 1, Codec.TEXT)
                 .step("flight", call("book flight"))
                 .undo(call("cancel flight"))
@@ -127,7 +127,7 @@ final class SagasTest {
     }
 
     @Test
-    void a_failed_step_is_tried_again_and_what_it_writes_stands_in_the_commit_that_records_it() throws Exception {
+    void a_failed_step_is_retried_and_only_the_writes_of_the_successful_attempt_are_committed() throws Exception {
         db.queues().define(QueueSpec.of("mails"));
         AtomicInteger attempts = new AtomicInteger();
         Saga<String> flaky = Saga.named("flaky", 1, Codec.TEXT)
@@ -228,7 +228,7 @@ final class SagasTest {
     }
 
     @Test
-    void a_saga_starts_with_the_transaction_that_starts_it_or_not_at_all() throws Exception {
+    void a_saga_started_in_a_transaction_exists_only_if_the_transaction_commits() throws Exception {
         Saga<String> follow = Saga.named("follow", 1, Codec.TEXT)
                 .step("call", call("call"))
                 .harmless()
@@ -248,7 +248,7 @@ final class SagasTest {
     }
 
     @Test
-    void a_saga_waits_for_its_signal_which_may_come_before_and_is_undone_without() throws Exception {
+    void a_saga_accepts_its_signal_before_or_while_it_waits_for_it() throws Exception {
         Saga<String> approve = Saga.named("approve", 1, Codec.TEXT)
                 .step("ask", call("ask"))
                 .undo(call("withdraw"))
@@ -310,7 +310,7 @@ final class SagasTest {
     }
 
     @Test
-    void what_is_too_large_is_refused_by_name() {
+    void an_oversized_input_is_rejected_with_the_size_limit() {
         Saga<String> large = Saga.named("large", 1, Codec.TEXT)
                 .step("call", call("call"))
                 .harmless()
@@ -322,7 +322,7 @@ final class SagasTest {
     }
 
     @Test
-    void metrics_that_fail_repeat_no_step() throws Exception {
+    void an_exception_from_the_metrics_does_not_repeat_a_step() throws Exception {
         SagaMetrics failing = new SagaMetrics() {
             @Override
             public void stepEnded(

@@ -74,7 +74,7 @@ final class StuckSagasTest {
     }
 
     @Test
-    void a_signal_is_taken_though_the_queue_of_its_saga_is_full() {
+    void a_signal_is_accepted_although_the_queue_of_its_saga_is_full() {
         Saga<String> waiting = Saga.named("crowded", 1, Codec.TEXT)
                 .signal("approved", Duration.ofMinutes(5))
                 .build();
@@ -149,7 +149,7 @@ final class StuckSagasTest {
     }
 
     @Test
-    void a_pivot_that_may_have_happened_is_left_to_an_operator() throws Exception {
+    void a_timed_out_pivot_leaves_the_saga_stuck_until_an_operator_compensates_it() throws Exception {
         Saga<String> saga = Saga.named("pivot", 1, Codec.TEXT)
                 .step("take", step -> {})
                 .undo(step -> {})
@@ -164,7 +164,7 @@ final class StuckSagasTest {
     }
 
     @Test
-    void a_pivot_that_waits_for_its_next_attempt_may_have_happened_and_nothing_is_undone() throws Exception {
+    void compensation_is_rejected_while_the_pivot_is_being_retried() throws Exception {
         CountDownLatch charged = new CountDownLatch(1);
         Saga<String> saga = Saga.named("charged", 1, Codec.TEXT)
                 .step("take", step -> {})
@@ -186,7 +186,7 @@ final class StuckSagasTest {
     }
 
     @Test
-    void a_service_that_contradicts_stops_the_saga_immediately() throws Exception {
+    void a_contradiction_exception_leaves_the_saga_stuck() throws Exception {
         Saga<String> saga = Saga.named("contradiction", 1, Codec.TEXT)
                 .step("take", step -> {
                     throw new ContradictionException("is CONFIRMED");
@@ -220,7 +220,7 @@ final class StuckSagasTest {
     }
 
     @Test
-    void a_step_whose_exception_holds_a_whole_page_is_repeated_like_any_other() throws Exception {
+    void a_step_that_fails_with_a_very_long_exception_message_is_retried() throws Exception {
         Saga<String> saga = Saga.named("page", 1, Codec.TEXT)
                 .step("take", step -> {
                     if (step.failures() == 0) {
@@ -233,7 +233,7 @@ final class StuckSagasTest {
     }
 
     @Test
-    void a_record_that_has_no_space_for_its_own_refusal_ends_all_the_same() throws Exception {
+    void a_saga_is_undone_even_if_its_record_has_no_space_for_the_failure_reason() throws Exception {
         Saga<String> saga = Saga.named("full", 1, Codec.TEXT)
                 .step("take", step -> step.reply("x".repeat(1_000)))
                 .undo(step -> {})
@@ -252,7 +252,7 @@ final class StuckSagasTest {
     }
 
     @Test
-    void changed_steps_under_an_old_version_are_refused_until_the_old_ones_are_back() throws Exception {
+    void changing_steps_without_a_new_version_leaves_a_saga_stuck_until_the_old_definition_runs() throws Exception {
         Saga<String> old = Saga.named("changed", 1, Codec.TEXT)
                 .step("stock", step -> {})
                 .harmless()
@@ -332,7 +332,7 @@ final class StuckSagasTest {
     }
 
     @Test
-    void a_saga_that_ten_processes_have_died_with_is_not_run_by_another_one() throws Exception {
+    void a_saga_becomes_stuck_after_ten_deliveries_to_crashed_processes() throws Exception {
         Saga<String> saga = Saga.named("deadly", 1, Codec.TEXT)
                 .step("take", step -> {})
                 .harmless()
@@ -377,7 +377,7 @@ final class StuckSagasTest {
     }
 
     @Test
-    void a_command_that_arrives_while_another_one_is_obeyed_is_obeyed_next() throws Exception {
+    void a_command_that_arrives_while_another_is_being_processed_is_processed_next() throws Exception {
         Saga<String> saga = Saga.named("twice", 1, Codec.TEXT)
                 .step("take", step -> {})
                 .undo(step -> {})

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 final class TurnQueuesTest {
     @Test
-    void either_receive_or_observe_suffices_to_create_a_missing_queue_and_keep_an_existing_one(@TempDir Path directory)
+    void the_receive_or_the_observe_permission_suffices_to_create_a_missing_queue_and_keep_an_existing_queue(@TempDir Path directory)
             throws Exception {
         try (StoreMember store = new StoreMember(directory);
                 KvClient db = store.client()) {

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 final class PostgresServerTest {
     @Test
-    void what_was_committed_and_what_was_prepared_survive_a_crash_and_nothing_else() throws Exception {
+    void only_committed_and_prepared_transactions_survive_a_crash() throws Exception {
         try (PostgresServer server = PostgresServer.start(10);
                 Connection lost = server.dataSource().getConnection()) {
             server.execute("CREATE TABLE account (id int PRIMARY KEY)", "INSERT INTO account VALUES (1)");
@@ -31,7 +31,7 @@ final class PostgresServerTest {
     }
 
     @Test
-    void a_prepared_transaction_survives_a_switchover_and_the_way_back() throws Exception {
+    void a_prepared_transaction_survives_a_switchover_and_a_switchback() throws Exception {
         try (PostgresServer first = PostgresServer.start(10);
                 PostgresServer second = first.startReplica()) {
             String state = "SELECT pg_is_in_recovery() || ' ' || count(*) FROM pg_prepared_xacts";

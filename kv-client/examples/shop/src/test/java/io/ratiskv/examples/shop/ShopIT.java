@@ -39,7 +39,7 @@ class ShopIT {
     static final KvCluster db = KvCluster.members(3);
 
     @Test
-    void every_order_is_shipped_once_though_the_leader_dies_and_a_service_restarts(KvClient client) {
+    void every_order_is_shipped_once_despite_a_leader_crash_and_a_service_restart(KvClient client) {
         client.put("stock/apples", "3");
         ConfigurableApplicationContext shipping = start(ShippingApplication.class);
         try (ConfigurableApplicationContext shop = start(OrdersApplication.class)) {

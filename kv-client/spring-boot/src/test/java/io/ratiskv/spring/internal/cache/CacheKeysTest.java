@@ -114,7 +114,7 @@ class CacheKeysTest {
     }
 
     @Test
-    void a_key_with_only_an_identity_or_with_a_cycle_has_no_entry() {
+    void a_key_with_identity_equality_or_a_cycle_is_rejected() {
         List<Object> cycle = new ArrayList<>();
         cycle.add(cycle);
 
@@ -123,7 +123,7 @@ class CacheKeysTest {
     }
 
     @Test
-    void a_key_with_transient_state_has_no_entry() {
+    void a_key_with_a_transient_field_is_rejected() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> entryOf(new Filter("a")))
                 .withMessageContaining("transient field terms");

@@ -114,7 +114,7 @@ class KvCacheTest {
     }
 
     @Test
-    void loads_that_need_others_do_not_wait_for_unrelated_ones() throws Exception {
+    void concurrent_nested_loads_of_different_keys_do_not_block_each_other() throws Exception {
         Cache cache = caches.getCache("names");
         CyclicBarrier bothLoad = new CyclicBarrier(2);
 

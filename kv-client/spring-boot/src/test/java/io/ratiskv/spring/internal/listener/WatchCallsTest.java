@@ -25,7 +25,7 @@ class WatchCallsTest {
     }
 
     @Test
-    void the_call_that_runs_at_the_end_is_waited_for_and_is_the_last() throws Exception {
+    void close_waits_for_the_running_listener_call_and_no_further_call_starts() throws Exception {
         Slow bean = new Slow();
         var method = Slow.class.getDeclaredMethod("changed", WatchItem.class);
         WatchCalls calls =

@@ -64,7 +64,7 @@ class AsyncResultsTest {
     }
 
     @Test
-    void following_a_result_does_not_wait_and_reports_a_later_failure() {
+    void follow_does_not_block_and_reports_a_later_failure() {
         CompletableFuture<String> work = new CompletableFuture<>();
         CompletableFuture<Throwable> reported = new CompletableFuture<>();
 

@@ -35,7 +35,7 @@ class ManagedResourcesTest {
     }
 
     @Test
-    void after_one_resource_has_waited_in_vain_the_startup_does_not_wait_for_the_others() {
+    void after_one_resource_fails_to_reach_the_cluster_the_others_start_in_the_background() {
         StartupOutage outage = new StartupOutage();
         ManagedResources declarations = new ManagedResources("declarations");
         ManagedResources listeners = new ManagedResources("listeners");

@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class PositionListTest {
     @Test
-    void the_highest_position_of_each_source_counts() {
+    void the_highest_position_of_each_source_is_kept() {
         PositionList list = new PositionList()
                 .add("shop.0000000a.10, shop.0000000a.9,,shop2.0000000a.1")
                 .add("shop.0000000b.3");

@@ -23,7 +23,7 @@ class OpenInViewGuardTest {
     }
 
     @Test
-    void requests_keep_no_connection_where_databases_take_part_in_transactions() {
+    void open_in_view_defaults_to_false_and_cannot_be_enabled_if_a_database_is_registered() {
         assertThat(openInView()).isEqualTo("unset");
         assertThat(openInView("--spring.jpa.open-in-view=true")).isEqualTo("true");
         assertThat(openInView(DATABASE)).isEqualTo("false");
