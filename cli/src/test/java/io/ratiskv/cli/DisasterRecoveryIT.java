@@ -73,7 +73,7 @@ final class DisasterRecoveryIT {
     @Row(
             when = "The same, but the history is compacted",
             then = "none with an archive; later puts are kept, but keys of the range that were deleted later return")
-    void a_restore_aside_returns_deleted_and_overwritten_keys() throws Exception {
+    void undo_from_a_separately_restored_cluster_recovers_deleted_and_overwritten_keys() throws Exception {
         Cluster shop = shop(1);
         KvClient db = shop.db();
         List.of("orders/3", "orders/4").forEach(key -> db.put(key, "paid"));
@@ -141,7 +141,7 @@ final class DisasterRecoveryIT {
     @Test
     @Tag("soak")
     @Row(when = "The same, and a delayed standby has not applied it", then = "the same; it is faster")
-    void a_delayed_standby_is_promoted_only_to_a_point() throws Exception {
+    void promoting_a_delayed_standby_requires_a_restore_point_and_stops_at_that_point() throws Exception {
         Cluster shop = shop(1);
         site.archive();
         // With the delay, it would wait an hour for its first base.
@@ -167,7 +167,7 @@ final class DisasterRecoveryIT {
     @Test
     @Tag("soak")
     @Row(when = "A minority of the members or disks is lost", then = "none")
-    void a_member_on_an_empty_disk_gets_everything_back() throws Exception {
+    void a_member_restarted_on_an_empty_disk_recovers_all_data() throws Exception {
         Cluster shop = shop(3);
         shop.stop("n3");
         site.lose(shop.data("n3"));
@@ -249,7 +249,7 @@ final class DisasterRecoveryIT {
     @Row(
             when = "The site is lost, and a standby runs elsewhere",
             then = "the archive's lag: normally 1 s, or 5 s with S3")
-    void a_promoted_standby_lacks_only_what_was_not_archived() throws Exception {
+    void a_promoted_standby_loses_only_unarchived_writes() throws Exception {
         Cluster shop = shop(1);
         site.archive();
         Service standby = site.standby("");
@@ -274,7 +274,7 @@ final class DisasterRecoveryIT {
     @Test
     @Tag("soak")
     @Row(when = "All disks are lost", then = "the same; it takes longer")
-    void a_restored_archive_lacks_only_what_was_not_archived() throws Exception {
+    void a_restore_from_the_archive_loses_only_unarchived_writes() throws Exception {
         Cluster shop = shop(1);
         site.archive();
         shop.db().put("orders/3", "archived");
@@ -291,7 +291,7 @@ final class DisasterRecoveryIT {
     @Test
     @Tag("soak")
     @Row(when = "All disks are lost, and there is no archive", then = "all writes since the backup")
-    void a_restored_backup_lacks_only_later_writes() throws Exception {
+    void a_restore_from_a_backup_loses_only_later_writes() throws Exception {
         Cluster shop = shop(1);
         site.follow("backup.md#back-up", "snapshot save").expect(0);
         shop.db().put("orders/3", "lost");

@@ -178,7 +178,7 @@ final class EtcdCompareTest {
     }
 
     @Test
-    void a_gateway_is_not_taken_for_etcd() {
+    void a_gateway_is_rejected_as_the_etcd_endpoint() {
         handler = exchange -> {
             exchange.getResponseHeaders().add("Ratis-Kv-Gateway", "true");
             range(exchange);

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 /** Tests the help of commands. */
 final class HelpTest {
     @Test
-    void a_command_shows_its_own_options_and_where_those_of_all_commands_are() {
+    void command_help_lists_its_own_options_and_refers_to_the_main_help_for_global_options() {
         assertThat(printed("help", "status"))
                 .contains("--watch", "'kvctl help' lists them", "Examples:")
                 .doesNotContain("--certificates");

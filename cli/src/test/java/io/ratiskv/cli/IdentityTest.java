@@ -51,7 +51,7 @@ final class IdentityTest {
     }
 
     @Test
-    void a_user_with_a_password_is_named_like_certificates_and_the_nearest_of_both_counts() throws IOException {
+    void options_override_the_environment_and_the_config_file_in_choosing_a_password_or_certificate_login() throws IOException {
         Path settings = Files.writeString(
                 directory.resolve("kvctl.properties"), "certificates=ca.crt\nuser=ann\nuser.password-file=ann.secret");
         Map<String, String> filed = Map.of("KVCTL_CONFIG", settings.toString(), "KVCTL_ENDPOINTS", "kv-1:7100");
@@ -71,7 +71,7 @@ final class IdentityTest {
     }
 
     @Test
-    void authorities_alone_leave_the_login_by_name_as_it_is() throws IOException {
+    void ca_certificates_without_a_client_certificate_keep_the_password_login() throws IOException {
         Files.createFile(directory.resolve("members.crt"));
         Files.createDirectories(directory.resolve("trusted"));
         Files.createFile(directory.resolve("trusted/ca.crt"));

@@ -78,7 +78,7 @@ class ImageFilesIT {
     }
 
     @Test
-    void every_command_that_starts_a_java_of_its_own_works_in_the_image() throws Exception {
+    void commands_that_start_another_jvm_work_in_the_image() throws Exception {
         int port = RealKvctl.freePorts();
         String endpoints = "--endpoints=127.0.0.1:" + port;
         kvctl("up", "--nodes=1", "--dir", cluster.toString(), "--base-port=" + port, "--set=storage.min-free-bytes=0");

@@ -29,7 +29,7 @@ final class LeaseKeepAliveTest {
     }
 
     @Test
-    void an_outage_is_a_risk_until_the_lease_may_have_ended() {
+    void keep_alive_survives_a_short_outage_and_reports_the_lease_as_lost_after_its_ttl() {
         db.leases().grantOnce(Duration.ofSeconds(2), 5);
         CompletableFuture<Integer> run = keepAlive();
         await().until(() -> answers() >= 1);
@@ -46,7 +46,7 @@ final class LeaseKeepAliveTest {
     }
 
     @Test
-    void a_lease_that_has_ended_is_no_outage() {
+    void keep_alive_of_a_revoked_lease_exits_as_rejected() {
         db.leases().grantOnce(Duration.ofMillis(300), 5);
         CompletableFuture<Integer> run = keepAlive();
         await().until(() -> answers() >= 1);

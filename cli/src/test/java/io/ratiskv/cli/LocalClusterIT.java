@@ -129,7 +129,7 @@ final class LocalClusterIT {
     }
 
     @Test
-    void a_taken_port_is_named_and_nothing_is_started() throws Exception {
+    void up_reports_a_port_in_use_and_starts_no_member() throws Exception {
         try (ServerSocket taken = new ServerSocket(kvctl.basePort() + 1, 1, InetAddress.getLoopbackAddress())) {
             RealKvctl.Run up = kvctl.run("up", "--base-port", Integer.toString(kvctl.basePort()))
                     .expect(6);

@@ -40,7 +40,7 @@ final class MeasuredPlanTest {
     }
 
     @Test
-    void members_without_metrics_are_named_and_count_as_usual_ones() throws IOException {
+    void members_without_metrics_are_reported_and_planned_with_default_values() throws IOException {
         AtomicInteger writes = new AtomicInteger();
         HttpServer leader = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         leader.createContext("/metrics", exchange -> {
@@ -75,7 +75,7 @@ final class MeasuredPlanTest {
     }
 
     @Test
-    void without_any_metrics_the_option_is_named_that_helps() throws IOException {
+    void plan_fails_and_suggests_the_http_option_if_no_member_serves_metrics() throws IOException {
         String nobody = nobody();
         assertThat(plan(nobody + "," + nobody + "," + nobody)).isEqualTo(3);
         assertThat(err.toString(UTF_8)).contains("no member serves metrics at " + nobody, "--http");

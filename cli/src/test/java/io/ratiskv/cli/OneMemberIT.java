@@ -59,7 +59,7 @@ final class OneMemberIT {
 
     @Test
     @Order(1)
-    void a_load_that_is_killed_resumes_and_writes_every_row_once_and_the_member_can_be_measured() throws Exception {
+    void a_killed_load_resumes_and_writes_every_row_once_and_bench_runs_against_the_member() throws Exception {
         int rows = 12_000;
         Path file = directory.resolve("rows.jsonl");
         try (var out = Files.newBufferedWriter(file)) {
@@ -119,7 +119,7 @@ final class OneMemberIT {
 
     @Test
     @Order(2)
-    void settings_are_one_commit_up_to_the_limit_and_beyond_it_the_user_is_notified() throws Exception {
+    void settings_load_in_one_commit_up_to_the_limit_and_beyond_it_load_warns_and_prune_is_rejected() throws Exception {
         Path file = directory.resolve("application.properties");
         String[] load = {"load", file.toString(), "--key-prefix", "settings/"};
         String[] prune = {"load", file.toString(), "--key-prefix", "settings/", "--prune"};
@@ -148,7 +148,7 @@ final class OneMemberIT {
 
     @Test
     @Order(2)
-    void what_is_typed_without_a_locale_arrives_as_typed_and_reaches_a_command_so() throws Exception {
+    void non_ascii_arguments_reach_the_store_and_an_exec_command_unchanged_without_a_locale() throws Exception {
         RealKvctl cron = kvctl.withoutLocale();
         cron.run("put", "größe", "42 €").expect(0);
         cron.run("put", "grüße", "x").expect(0);
@@ -167,7 +167,7 @@ final class OneMemberIT {
 
     @Test
     @Order(2)
-    void a_browser_sees_the_member_and_its_keys_with_all_that_they_have_held() throws Exception {
+    void the_console_shows_the_member_and_its_keys_with_live_changes_and_history() throws Exception {
         Browser browser = Browser.of("http://127.0.0.1:" + (kvctl.basePort() + 200));
         assertThat(browser.get("session").body()).contains("\"loggedIn\":true", "\"server\":\"member n1\"");
         try (Browser.Events changes = browser.events("watch?prefix=seen/")) {
@@ -197,7 +197,7 @@ final class OneMemberIT {
 
     @Test
     @Order(2)
-    void a_port_that_is_not_for_clients_is_called_that() throws Exception {
+    void connecting_to_a_non_client_port_or_with_tls_to_a_plaintext_port_reports_the_mistake() throws Exception {
         assertThat(at(100).expect(3).err()).contains("this is not its port for clients");
         assertThat(at(200).expect(5).err()).contains("it is not a member's port for clients");
 
@@ -223,7 +223,7 @@ final class OneMemberIT {
     /** Kills the member in the end. */
     @Test
     @Order(3)
-    void a_command_and_what_it_has_started_are_gone_when_kvctl_is_asked_to_end_or_the_lock_is_lost() throws Exception {
+    void lock_terminates_the_command_and_its_children_on_sigterm_or_when_the_lock_is_lost() throws Exception {
         Process holder = lock();
         String started = Files.readString(directory.resolve("started")).strip();
         long fence = Long.parseLong(Files.readString(directory.resolve("fence")).strip());

@@ -25,7 +25,7 @@ final class PackageDependenciesTest {
     }
 
     @Test
-    void the_cluster_is_reached_through_the_clients_public_door_only() {
+    void the_cli_uses_only_the_public_api_of_the_client() {
         noClasses()
                 .should()
                 .dependOnClassesThat()
@@ -40,7 +40,7 @@ final class PackageDependenciesTest {
     }
 
     @Test
-    void only_the_console_knows_netty() {
+    void only_the_console_depends_on_netty() {
         noClasses()
                 .that()
                 .resideOutsideOfPackage("io.ratiskv.cli.console..")
@@ -51,7 +51,7 @@ final class PackageDependenciesTest {
     }
 
     @Test
-    void only_the_s3_target_knows_the_aws_sdk() {
+    void only_the_s3_classes_depend_on_the_aws_sdk() {
         noClasses()
                 .that()
                 .haveNameNotMatching("io\\.ratiskv\\.cli\\.archive\\.S3.*")
@@ -62,7 +62,7 @@ final class PackageDependenciesTest {
     }
 
     @Test
-    void only_one_package_signs_certificates() {
+    void only_the_cert_package_depends_on_bouncy_castle() {
         noClasses()
                 .that()
                 .resideOutsideOfPackage("io.ratiskv.cli.cert..")
@@ -73,7 +73,7 @@ final class PackageDependenciesTest {
     }
 
     @Test
-    void picocli_is_known_where_commands_and_options_are_declared() {
+    void packages_without_commands_do_not_depend_on_picocli() {
         noClasses()
                 .that()
                 .resideInAnyPackage(
@@ -92,7 +92,7 @@ final class PackageDependenciesTest {
     }
 
     @Test
-    void the_model_of_plans_knows_nothing_but_java() {
+    void the_plan_package_depends_only_on_the_jdk() {
         noClasses()
                 .that()
                 .resideInAPackage("io.ratiskv.cli.plan..")
@@ -103,7 +103,7 @@ final class PackageDependenciesTest {
     }
 
     @Test
-    void the_load_generator_knows_no_store_and_no_report() {
+    void the_load_generator_does_not_depend_on_the_client_or_on_store_report_and_output_packages() {
         noClasses()
                 .that()
                 .resideInAPackage("io.ratiskv.cli.bench.load..")
@@ -127,7 +127,7 @@ final class PackageDependenciesTest {
     }
 
     @Test
-    void packages_do_not_go_in_circles() {
+    void packages_have_no_dependency_cycles() {
         slices().matching("io.ratiskv.cli.(*)..").should().beFreeOfCycles().check(CLASSES);
     }
 }

@@ -24,14 +24,14 @@ final class ProblemReportTest {
     private static final RequestId ID = new RequestId("test", 1, 1, 1);
 
     @Test
-    void no_answer_is_unavailable_and_points_to_status_which_knows_what_to_do() {
+    void an_unavailable_cluster_exits_as_unavailable_and_suggests_kvctl_status() {
         ProblemReport report = ProblemReport.of(new UnavailableException("no answer", List.of(), null));
         assertThat(report.exitCode()).isEqualTo(ExitCode.UNAVAILABLE);
         assertThat(report.next()).contains("kvctl status", "--timeout").doesNotContain("kvctl up");
     }
 
     @Test
-    void an_unknown_outcome_is_never_sold_as_a_failure() {
+    void an_unknown_write_outcome_is_reported_as_unknown_and_not_as_a_failure() {
         ClientClosedException closed = new ClientClosedException("closed", Outcome.UNKNOWN, ID);
         assertThat(ProblemReport.of(closed).exitCode()).isEqualTo(ExitCode.UNKNOWN);
         ProblemReport report = ProblemReport.of(new OutcomeUnknownException("lost", ID, List.of(), null));
@@ -41,7 +41,7 @@ final class ProblemReportTest {
     }
 
     @Test
-    void a_rejection_names_the_revision_that_would_do() {
+    void rejected_requests_exit_as_rejected_and_a_compaction_error_names_the_revision_to_use() {
         ProblemReport compacted = ProblemReport.of(new CompactedException("gone", 17, null));
         assertThat(compacted.exitCode()).isEqualTo(ExitCode.REJECTED);
         assertThat(compacted.next()).endsWith("17");
@@ -54,7 +54,7 @@ final class ProblemReportTest {
     }
 
     @Test
-    void what_was_asked_wrongly_is_usage_and_the_rest_is_distinguished() {
+    void usage_local_and_internal_errors_map_to_their_own_exit_codes() {
         assertThat(ProblemReport.of(new UsageException("no")).exitCode()).isEqualTo(ExitCode.USAGE);
         assertThat(ProblemReport.of(new InvalidArgumentException("put.key", "no"))
                         .exitCode())

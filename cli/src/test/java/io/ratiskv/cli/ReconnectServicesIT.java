@@ -77,7 +77,7 @@ final class ReconnectServicesIT {
     @Row(
             when = "Transactions across databases",
             then = "their locks are released; you decide those whose decision may be lost")
-    void branches_of_the_former_cluster_end_as_the_store_or_the_operator_has_decided() throws Exception {
+    void recovery_finishes_branches_of_the_former_cluster_by_the_stored_decision_or_the_operators_choice() throws Exception {
         for (String database : List.of("orders", "stock")) {
             server.execute("CREATE DATABASE " + database + " OWNER shop");
             execute(source(database), "CREATE TABLE item (name text)");
@@ -158,7 +158,7 @@ final class ReconnectServicesIT {
     @Test
     @Tag("soak")
     @Row(when = "A link", then = "a restored source repeats messages, and a restored target loses them")
-    void a_link_continues_with_the_option_that_it_prints() throws Exception {
+    void a_link_resumes_after_a_restore_of_its_source_or_target_with_the_options_that_it_prints() throws Exception {
         Cluster depot = site.cluster("depot", 1).start();
         depot.db().queues().define(QueueSpec.of("incoming"));
         Cluster shop = site.cluster("shop", 1).start();

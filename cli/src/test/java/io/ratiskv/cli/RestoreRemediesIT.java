@@ -138,7 +138,7 @@ final class RestoreRemediesIT {
 
     @Test
     @Tag("soak")
-    void the_remedies_for_a_used_name_a_used_directory_and_spread_writes_work() throws Exception {
+    void the_printed_remedies_for_a_reused_cluster_id_a_used_directory_and_a_refused_undo_work() throws Exception {
         shop.db().put("orders/2", "in the log");
         site.archive();
         String local =

@@ -33,7 +33,7 @@ final class ScriptsTest {
 
     @ParameterizedTest
     @MethodSource("scripts")
-    void the_conversation_goes_as_written(String name) throws IOException {
+    void kvctl_output_matches_the_transcript(String name) throws IOException {
         List<String> script = Files.readAllLines(SCRIPTS.resolve(name));
         MemoryKv db = new MemoryKv();
         List<String> transcript = new ArrayList<>();

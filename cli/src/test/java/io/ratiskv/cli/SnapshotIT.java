@@ -93,7 +93,7 @@ class SnapshotIT {
     /** Stops the member. */
     @Test
     @Order(2)
-    void a_cluster_of_one_is_saved_checked_and_restored_as_three() throws Exception {
+    void a_backup_of_one_member_is_saved_verified_and_restored_as_a_cluster_of_three() throws Exception {
         kvctl.here("put", "kept", "yes").expect(0);
         String file = directory.resolve("monday.backup").toString();
 
@@ -216,7 +216,7 @@ class SnapshotIT {
 
     @Test
     @Order(1)
-    void scheduled_backups_are_verified_and_only_so_many_are_kept() throws Exception {
+    void scheduled_backups_are_verified_and_pruned_to_the_keep_count() throws Exception {
         Path backups = directory.resolve("backups");
         Path metrics = directory.resolve("kv.prom");
         String[] schedule = {

@@ -53,13 +53,13 @@ final class StatusTest {
     }
 
     @Test
-    void a_healthy_cluster_needs_no_words() {
+    void status_of_a_healthy_cluster_succeeds_without_notes() {
         assertThat(status("n1", LEADER, FOLLOWER, FOLLOWER)).isZero();
         assertThat(notes()).isEmpty();
     }
 
     @Test
-    void a_member_that_is_late_is_not_called_unreachable_and_one_that_is_gone_is() {
+    void status_distinguishes_a_member_that_times_out_from_an_unreachable_member() {
         assertThat(status("n1", LEADER, FakeMembers.LATE, FakeMembers.REFUSED)).isEqualTo(1);
         assertThat(out.toString(UTF_8)).containsPattern("n2 .*no answer").containsPattern("n3 .*unreachable");
         assertThat(notes())
@@ -69,7 +69,7 @@ final class StatusTest {
     }
 
     @Test
-    void programs_find_every_silent_member_by_its_role_and_why_it_is_silent_beside_it() {
+    void json_output_marks_unresponsive_members_as_unreachable_and_distinguishes_a_timeout_from_a_refusal() {
         ClientFactory clients = access -> new FakeMembers("n1", LEADER, FakeMembers.LATE, FakeMembers.REFUSED);
         for (String[] command : List.of(new String[] {"status"}, new String[] {"member", "list"})) {
             assertThat(kvctl(
@@ -86,7 +86,7 @@ final class StatusTest {
     }
 
     @Test
-    void a_leader_that_is_late_still_leads() {
+    void a_leader_that_times_out_is_still_reported_as_the_leader() {
         assertThat(status("n1", FakeMembers.LATE, FOLLOWER, FOLLOWER)).isEqualTo(1);
         assertThat(notes())
                 .contains("n1 is the leader according to the other members, but did not respond in time")
@@ -94,7 +94,7 @@ final class StatusTest {
     }
 
     @Test
-    void without_a_leader_it_says_how_many_are_missing_or_that_an_election_is_due() {
+    void without_a_leader_status_reports_a_lost_quorum_or_a_pending_election() {
         status("", FakeMembers.REFUSED, FakeMembers.REFUSED, CANDIDATE);
         assertThat(notes())
                 .contains("1 of 3 members respond")
@@ -110,7 +110,7 @@ final class StatusTest {
     }
 
     @Test
-    void up_is_advised_only_for_the_cluster_that_it_made_and_only_if_no_member_runs() throws IOException {
+    void status_suggests_kvctl_up_only_for_a_local_cluster_with_no_running_member() throws IOException {
         Object[] gone = {FakeMembers.REFUSED, FakeMembers.REFUSED, FakeMembers.REFUSED};
         assertThat(status("", gone)).isEqualTo(3);
         assertThat(notes()).contains("no member is reachable").doesNotContain("kvctl up");
@@ -129,7 +129,7 @@ final class StatusTest {
     }
 
     @Test
-    void a_stopped_process_accepts_and_keeps_silent_and_a_closed_port_refuses() throws IOException {
+    void a_closed_port_is_shown_as_unreachable_and_an_unresponsive_port_as_no_answer() throws IOException {
         ServerSocket closed = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
         closed.close();
         String refuses = "127.0.0.1:" + closed.getLocalPort();
@@ -145,7 +145,7 @@ final class StatusTest {
     }
 
     @Test
-    void snapshots_are_taken_by_those_that_are_named_or_by_all() {
+    void snapshot_take_addresses_the_named_members_or_all_members_by_default() {
         FakeMembers members = new FakeMembers("n1", LEADER, FOLLOWER, FakeMembers.REFUSED);
         ClientFactory clients = access -> members;
         assertThat(kvctl(clients, THREE, "snapshot", "take", "n2")).isZero();

@@ -18,14 +18,14 @@ final class TypedArgumentsTest {
     private Path directory;
 
     @Test
-    void what_java_could_not_decode_is_read_as_it_was_typed() throws IOException {
+    void arguments_that_the_jvm_could_not_decode_are_read_from_the_raw_command_line_as_utf_8() throws IOException {
         Path commandLine = commandLine("java\0io.ratiskv.cli.Kvctl\0put\0größe\0\0", UTF_8);
         assertThat(TypedArguments.of(new String[] {"put", "gr\uFFFD\uFFFD\uFFFD\uFFFDe", ""}, commandLine))
                 .containsExactly("put", "größe", "");
     }
 
     @Test
-    void what_is_not_utf_8_is_refused_and_never_replaced() throws IOException {
+    void an_argument_that_cannot_be_decoded_as_utf_8_is_rejected() throws IOException {
         Path commandLine = commandLine("java\0Kvctl\0get\0größe\0", ISO_8859_1);
         assertThatThrownBy(() -> TypedArguments.of(new String[] {"get", "gr\uFFFD\uFFFDe"}, commandLine))
                 .isInstanceOf(UsageException.class)

@@ -63,7 +63,7 @@ final class UndoIT {
 
     @Test
     @Order(1)
-    void a_period_with_good_writes_is_not_applied_blindly_and_the_printed_command_applies_the_preview()
+    void undo_refuses_to_apply_a_period_with_mixed_changes_and_the_printed_command_applies_the_preview()
             throws Exception {
         db.put("a b/1", "one");
         db.put("a b/2", "two");
@@ -95,7 +95,7 @@ final class UndoIT {
 
     @Test
     @Order(2)
-    void a_time_within_a_span_of_revisions_is_reported_and_not_guessed() throws Exception {
+    void an_ambiguous_since_time_causes_a_warning_in_the_preview_and_is_rejected_with_apply() throws Exception {
         Instant within;
         do {
             long revision = db.put("busy", "v" + System.nanoTime()).revision();

@@ -32,7 +32,7 @@ final class WatchCommandTest {
     }
 
     @Test
-    void what_changes_is_shown_immediately_after_what_is_there() {
+    void a_watch_prints_the_snapshot_and_then_each_change_as_it_happens() {
         db.put("k1", "1");
         db.put("k2", "2");
         CompletableFuture<Integer> run = kvctl("watch", "k", "--prefix", "--snapshot", "--events", "2", "-o", "json");
@@ -52,7 +52,7 @@ final class WatchCommandTest {
     }
 
     @Test
-    void behind_compaction_the_state_is_shown_with_what_is_gone() {
+    void a_watch_from_a_compacted_revision_resets_to_the_current_state_and_reports_deleted_keys() {
         db.put("gone", "1");
         db.txn(Txn.of(Delete.key("gone"), Put.of("k1", "2")));
         db.store().compact();
@@ -69,7 +69,7 @@ final class WatchCommandTest {
     }
 
     @Test
-    void a_watch_that_ends_by_itself_is_no_success() {
+    void a_watch_exits_as_unavailable_when_its_client_is_closed() {
         CompletableFuture<Integer> run = kvctl("watch", "k", "--progress");
         await().until(() -> out.toString(UTF_8).contains("PROGRESS"));
         db.close();

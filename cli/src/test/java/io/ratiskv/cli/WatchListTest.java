@@ -79,14 +79,14 @@ final class WatchListTest {
     }
 
     @Test
-    void the_table_is_followed_by_how_many_a_member_did_not_show() {
+    void the_table_output_reports_how_many_watches_a_member_omitted() {
         assertThat(kvctl("watch", "list")).isZero();
         assertThat(out.toString(UTF_8).lines()).hasSize(2);
         assertThat(err.toString(UTF_8)).contains("m1 has 2 more");
     }
 
     @Test
-    void the_document_has_how_many_are_missing_in_it() {
+    void the_json_output_includes_the_number_of_omitted_watches() {
         assertThat(kvctl("watch", "list", "-o", "json")).isZero();
         assertThat(out.toString(UTF_8)).contains("\"name\":\"orders\"").endsWith("],\"leftOut\":2}\n");
     }

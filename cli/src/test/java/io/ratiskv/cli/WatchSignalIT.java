@@ -32,7 +32,7 @@ final class WatchSignalIT {
     }
 
     @Test
-    void a_signal_ends_a_watch_after_its_last_word_and_with_0() throws IOException, InterruptedException {
+    void sigterm_ends_a_watch_with_exit_code_0_and_prints_the_revision_to_resume_from() throws IOException, InterruptedException {
         Process process = watch("a", "--snapshot");
         try (BufferedReader out = process.inputReader(UTF_8)) {
             assertThat(out.readLine()).isEqualTo("2\tSNAPSHOT\ta\t1");
@@ -44,7 +44,7 @@ final class WatchSignalIT {
     }
 
     @Test
-    void a_signal_is_heeded_after_the_command_that_runs_and_one_that_failed_shows_in_the_exit_code()
+    void sigterm_waits_for_the_running_exec_command_and_its_failure_sets_the_exit_code()
             throws IOException, InterruptedException {
         Process process = watch("--all", "--snapshot", "--exec", "echo $RATISKV_EVENT_KEY; sleep 1; echo done; exit 9");
         try (BufferedReader out = process.inputReader(UTF_8)) {

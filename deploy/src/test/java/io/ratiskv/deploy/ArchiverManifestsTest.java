@@ -15,7 +15,7 @@ class ArchiverManifestsTest {
     private final JsonNode member = find("StatefulSet", "kv").at("/spec/template");
 
     @Test
-    void it_archives_this_cluster_with_the_image_and_the_restrictions_of_the_members() {
+    void the_archiver_uses_the_cluster_id_image_and_security_context_of_the_members() {
         JsonNode container = archiver.at("/spec/containers/0");
         JsonNode ofMember = member.at("/spec/containers/0");
         assertThat(container.path("image")).isEqualTo(ofMember.path("image"));
@@ -29,7 +29,7 @@ class ArchiverManifestsTest {
     }
 
     @Test
-    void prometheus_reaches_its_metrics_and_it_is_not_taken_for_a_member() {
+    void prometheus_can_scrape_the_archiver_and_its_labels_differ_from_those_of_the_members() {
         JsonNode labels = archiver.at("/metadata/labels");
         JsonNode service = find("Service", "kv-archiver");
         JsonNode monitor = find("ServiceMonitor", "kv-archiver");
@@ -49,7 +49,7 @@ class ArchiverManifestsTest {
     }
 
     @Test
-    void it_connects_only_to_the_client_port_dns_and_https() {
+    void the_archiver_may_connect_only_to_the_client_port_dns_and_https() {
         assertThat(policy().at("/egress/0/to/0/podSelector/matchLabels")).isEqualTo(member.at("/metadata/labels"));
         assertThat(policy().path("egress").findValuesAsText("port"))
                 .containsExactly("7100", "53", "53", "443", "5353", "5353");

@@ -58,7 +58,7 @@ class ChartTest {
                 "recovery: {mode: relocate}",
                 "recovery: {mode: promote, toIndex: 12345678, source: {target: 's3://a/b', keySecret: key}}"
             })
-    void kubernetes_takes_every_object_and_every_pod_is_restricted(String values) throws Exception {
+    void every_object_matches_its_schema_and_every_pod_is_restricted(String values) throws Exception {
         List<ObjectNode> objects = renderer.chart(EVERYTHING + values);
 
         assertThat(objects)
@@ -123,7 +123,7 @@ class ChartTest {
     }
 
     @Test
-    void the_number_of_members_and_the_other_parts_restart_no_member() throws Exception {
+    void changing_the_member_count_or_enabling_backup_and_archive_restarts_no_member() throws Exception {
         assertThat(members("members: 5\nbackup: {enabled: true}\narchive: {enabled: true, target: 's3://a'}"))
                 .isEqualTo(members("{}"));
     }
@@ -175,7 +175,7 @@ class ChartTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"standby", "promote"})
-    void nothing_that_helm_waits_for_needs_the_members_before_a_promotion(String mode) throws Exception {
+    void before_a_promotion_the_chart_renders_no_workload_or_claim_that_needs_serving_members(String mode) throws Exception {
         assertThat(renderer.chart(
                         EVERYTHING + SECURED + "recovery: {source: {target: 's3://a'}, mode: " + mode + "}",
                         "--no-hooks"))
@@ -202,7 +202,7 @@ class ChartTest {
     }
 
     @Test
-    void the_rules_are_the_shipped_ones() throws Exception {
+    void the_alerting_rules_of_the_chart_equal_the_shipped_rules() throws Exception {
         assertThat(renderer.chart("monitoring: {rules: true}", "--show-only=templates/monitoring.yaml"))
                 .singleElement()
                 .extracting(rules -> rules.path("spec"))

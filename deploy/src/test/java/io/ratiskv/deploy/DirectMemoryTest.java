@@ -17,7 +17,7 @@ class DirectMemoryTest {
     private static final int OTHER_MEMBERS = 4;
 
     @Test
-    void connections_and_raft_fit_into_what_a_pod_has() throws IOException {
+    void connection_and_raft_buffers_fit_into_the_direct_memory_limit_of_a_pod() throws IOException {
         long given = given();
         // The buffer that the log is written through, an entry that arrives, and what is sent to each other member.
         long raft = 2 * ENTRY_BYTES + OTHER_MEMBERS * (ENTRY_BYTES + PIECES_ON_THEIR_WAY * SNAPSHOT_PIECE_BYTES);

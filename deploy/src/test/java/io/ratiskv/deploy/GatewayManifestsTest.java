@@ -16,7 +16,7 @@ class GatewayManifestsTest {
             Overlay.render("overlays/three", "components/gateway", "components/service-monitor", "components/security");
 
     @Test
-    void kubernetes_takes_every_object() {
+    void every_object_matches_its_kubernetes_schema() {
         assertThat(plain).allSatisfy(object -> assertThat(Schema.faults(object)).isEmpty());
         assertThat(secured)
                 .allSatisfy(object -> assertThat(Schema.faults(object)).isEmpty());
@@ -34,7 +34,7 @@ class GatewayManifestsTest {
     }
 
     @Test
-    void the_clients_of_members_reach_it_but_prometheus_does_only_with_access_control() {
+    void the_gateway_admits_the_clients_of_the_members_and_admits_prometheus_only_with_security() {
         assertThat(admitted(plain)).isEqualTo(find(base, "NetworkPolicy", "kv").at("/spec/ingress/1/from"));
         assertThat(admitted(secured).toString()).contains("ratis-kv/client", "ratis-kv/monitoring");
         for (String service : List.of("kv", "kv-headless")) {
@@ -46,7 +46,7 @@ class GatewayManifestsTest {
     }
 
     @Test
-    void with_security_it_has_the_certificate_of_the_member_and_is_probed_and_scraped_over_tls() {
+    void with_security_the_gateway_uses_the_member_certificate_and_is_probed_and_scraped_over_tls() {
         JsonNode gateway = container(secured, "gateway");
         JsonNode member = container(secured, "kv");
         assertThat(named(gateway.path("env"), "RATISKV_SECURITY_CERTIFICATES"))

@@ -38,12 +38,12 @@ class ManifestReferencesTest {
                 "overlays/three components/backup components/service-monitor",
                 "overlays/three components/backup components/service-monitor components/security components/cert-manager"
             })
-    void names_are_valid_and_lead_to_something(String overlays) {
+    void names_are_valid_and_references_resolve(String overlays) {
         assertThat(faults(Overlay.render(overlays.split(" ")))).isEmpty();
     }
 
     @Test
-    void a_name_that_leads_nowhere_is_found() {
+    void an_invalid_name_and_a_dangling_reference_are_detected() {
         List<ObjectNode> objects = Overlay.render("overlays/three", "components/security");
         ObjectNode pod = (ObjectNode) objects.stream()
                 .filter(object -> object.path("kind").asText().equals("StatefulSet"))

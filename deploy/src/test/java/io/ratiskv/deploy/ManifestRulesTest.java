@@ -31,7 +31,7 @@ class ManifestRulesTest {
 
     @ParameterizedTest
     @CsvSource({"overlays/three,3", "overlays/five,5"})
-    void an_overlay_says_alike_how_many_members_there_are_and_were(String overlay, int members) {
+    void an_overlay_sets_replicas_and_first_members_to_the_same_count(String overlay, int members) {
         JsonNode set = one(overlay, "StatefulSet");
         assertThat(set.at("/spec/replicas").asInt()).isEqualTo(members);
         assertThat(environment(set)).containsEntry("FIRST_MEMBERS", Integer.toString(members));
@@ -39,7 +39,7 @@ class ManifestRulesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"overlays/three", "overlays/five"})
-    void the_environment_of_each_pod_makes_a_member_at_the_ports_that_the_manifests_name(String overlay) {
+    void the_environment_of_each_pod_configures_a_member_with_the_ports_of_the_manifests(String overlay) {
         JsonNode set = one(overlay, "StatefulSet");
         for (int ordinal = 0; ordinal < 7; ordinal++) {
             Map<String, String> environment = environment(set);
@@ -59,7 +59,7 @@ class ManifestRulesTest {
     }
 
     @Test
-    void names_of_members_are_known_before_they_are_ready_and_clients_see_ready_ones_only() {
+    void the_headless_service_publishes_unready_members_and_the_client_service_only_ready_members() {
         JsonNode headless = service("kv-headless");
         assertThat(headless.at("/spec/clusterIP").asText()).isEqualTo("None");
         assertThat(headless.at("/spec/publishNotReadyAddresses").asBoolean()).isTrue();
@@ -74,7 +74,7 @@ class ManifestRulesTest {
     }
 
     @Test
-    void every_selector_finds_the_pods() {
+    void every_selector_matches_the_pod_labels() {
         JsonNode labels = set().at("/spec/template/metadata/labels");
         assertThat(set().at("/spec/selector/matchLabels")).isEqualTo(labels);
         assertThat(service("kv").at("/spec/selector")).isEqualTo(labels);
@@ -91,7 +91,7 @@ class ManifestRulesTest {
     }
 
     @Test
-    void the_service_monitor_reads_the_service_of_all_members_and_a_port_that_it_has() {
+    void the_service_monitor_selects_the_headless_service_and_one_of_its_ports() {
         JsonNode monitor = Overlay.read(Overlay.KUSTOMIZE.resolve("components/service-monitor/service-monitor.yaml"))
                 .get(0);
         JsonNode headless = service("kv-headless");
@@ -102,7 +102,7 @@ class ManifestRulesTest {
     }
 
     @Test
-    void a_cluster_born_from_a_backup_restores_it_as_the_member_that_it_then_starts() {
+    void the_restore_init_container_uses_the_data_directory_cluster_id_and_image_of_the_member() {
         List<ObjectNode> objects = Overlay.render("overlays/three", "components/restore");
         assertThat(objects)
                 .allSatisfy(object -> assertThat(Schema.faults(object)).isEmpty());
@@ -137,7 +137,7 @@ class ManifestRulesTest {
     }
 
     @Test
-    void backups_are_made_one_at_a_time_of_this_cluster_by_the_members_image() {
+    void backup_jobs_do_not_overlap_and_use_the_cluster_id_and_image_of_the_members() {
         JsonNode job = Overlay.render("overlays/three", "components/backup").stream()
                 .filter(object -> object.path("kind").asText().equals("CronJob"))
                 .findFirst()
@@ -151,7 +151,7 @@ class ManifestRulesTest {
     }
 
     @Test
-    void backups_outlive_their_overlay_on_a_volume_that_holds_all_of_them() {
+    void the_backup_volume_is_outside_the_overlay_and_large_enough_for_all_retained_backups() {
         List<ObjectNode> objects = Overlay.render("overlays/three", "components/backup-job");
         JsonNode claim = Overlay.read(Overlay.KUSTOMIZE.resolve("components/backup-job/volume.yaml"))
                 .get(0);
@@ -191,7 +191,7 @@ class ManifestRulesTest {
     }
 
     @Test
-    void ports_that_are_named_exist() {
+    void services_and_probes_refer_only_to_declared_port_names() {
         Set<String> names = ports(set()).keySet();
         for (String service : List.of("kv", "kv-headless")) {
             assertThat(names).containsAll(service(service).at("/spec/ports").findValuesAsText("targetPort"));
@@ -203,7 +203,7 @@ class ManifestRulesTest {
     }
 
     @Test
-    void each_probe_asks_its_own_question_over_http() {
+    void each_probe_uses_its_own_http_path_and_startup_allows_five_minutes() {
         assertThat(container().at("/startupProbe/httpGet/path").asText()).isEqualTo("/startupz");
         assertThat(container().at("/livenessProbe/httpGet/path").asText()).isEqualTo("/livez");
         assertThat(container().at("/readinessProbe/httpGet/path").asText()).isEqualTo("/readyz");
@@ -259,7 +259,7 @@ class ManifestRulesTest {
     }
 
     @Test
-    void what_a_member_writes_to_is_mounted_and_what_is_mounted_exists() {
+    void data_and_tmp_are_mounted_and_mounts_match_the_declared_volumes() {
         List<String> mounted = container().path("volumeMounts").findValuesAsText("name");
         Set<String> there = new HashSet<>(pod().path("volumes").findValuesAsText("name"));
         set().at("/spec/volumeClaimTemplates")
@@ -271,7 +271,7 @@ class ManifestRulesTest {
     }
 
     @Test
-    void volumes_outlive_pods_and_are_one_pods_at_a_time() {
+    void volumes_are_retained_and_are_read_write_once_pod() {
         assertThat(set().at("/spec/persistentVolumeClaimRetentionPolicy/whenScaled")
                         .asText())
                 .isEqualTo("Retain");
@@ -283,7 +283,7 @@ class ManifestRulesTest {
     }
 
     @Test
-    void memory_is_promised_and_the_processor_is_not_limited() {
+    void the_memory_request_equals_the_limit_and_the_cpu_has_no_limit() {
         JsonNode resources = container().path("resources");
         assertThat(resources.at("/requests/memory")).isEqualTo(resources.at("/limits/memory"));
         assertThat(resources.at("/requests/cpu").isMissingNode()).isFalse();
@@ -296,7 +296,7 @@ class ManifestRulesTest {
     }
 
     @Test
-    void what_java_and_the_store_may_use_fits_into_the_memory() throws IOException {
+    void jvm_and_store_memory_fit_into_the_container_limit() throws IOException {
         String options = Files.readString(OPTIONS);
         long limit = Quantity.getAmountInBytes(
                         new Quantity(container().at("/resources/limits/memory").asText()))
@@ -311,7 +311,7 @@ class ManifestRulesTest {
     }
 
     @Test
-    void on_the_raft_port_members_serve_members_only() {
+    void the_network_policy_admits_only_members_to_the_raft_port() {
         JsonNode policy = one("overlays/three", "NetworkPolicy").path("spec");
         assertThat(policy.path("policyTypes")).extracting(JsonNode::asText).contains("Ingress", "Egress");
         List<JsonNode> raft = rules(policy, "raft");

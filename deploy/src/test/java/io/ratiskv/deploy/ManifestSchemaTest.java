@@ -26,14 +26,14 @@ class ManifestSchemaTest {
                 "overlays/three components/archive",
                 "overlays/three components/gateway components/securing components/second-gateway"
             })
-    void kubernetes_takes_every_object(String overlay) {
+    void every_object_matches_its_kubernetes_schema(String overlay) {
         assertThat(Overlay.render(overlay.split(" ")))
                 .isNotEmpty()
                 .allSatisfy(object -> assertThat(Schema.faults(object)).isEmpty());
     }
 
     @Test
-    void overlays_bring_everything_that_a_cluster_needs() {
+    void an_overlay_renders_every_object_kind_that_a_cluster_needs() {
         assertThat(Overlay.render("overlays/three"))
                 .extracting(object -> object.path("kind").asText())
                 .containsExactlyInAnyOrder(
@@ -56,14 +56,14 @@ class ManifestSchemaTest {
     }
 
     @Test
-    void a_number_as_text_is_found() {
+    void a_string_in_place_of_a_number_is_detected() {
         ObjectNode set = statefulSet();
         spec(set).put("replicas", "3");
         assertThat(Schema.faults(set)).anySatisfy(fault -> assertThat(fault).contains("replicas"));
     }
 
     @Test
-    void a_text_where_an_object_belongs_is_found() {
+    void a_string_in_place_of_an_object_is_detected() {
         ObjectNode set = statefulSet();
         ((ObjectNode) spec(set).path("template")).set("spec", TextNode.valueOf("pods"));
         assertThat(Schema.faults(set)).isNotEmpty();
@@ -85,7 +85,7 @@ class ManifestSchemaTest {
     }
 
     @Test
-    void a_kind_without_a_schema_is_no_object_of_ours() {
+    void a_kind_without_a_schema_is_reported() {
         ObjectNode set = statefulSet();
         set.put("apiVersion", "apps/v1beta1");
         assertThat(Schema.faults(set)).isEqualTo(List.of("no schema for apps/v1beta1 StatefulSet"));

@@ -62,7 +62,7 @@ class PodSettingsTest {
     }
 
     @Test
-    void a_setting_that_the_environment_gives_itself_is_left_to_it() {
+    void an_explicit_environment_variable_overrides_the_derived_setting() {
         environment.put("RATISKV_CLIENT_LISTEN", "127.0.0.2:7100");
         environment.put("RATISKV_MEMBER_DATA_DIRECTORY", "/elsewhere");
         PodSettings settings = PodSettings.from(environment);

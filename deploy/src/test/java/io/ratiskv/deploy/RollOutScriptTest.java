@@ -44,7 +44,7 @@ class RollOutScriptTest {
     private final List<String> expectedCalls = new ArrayList<>();
 
     @Test
-    void pods_are_evicted_from_the_highest_down_each_when_all_are_available() throws Exception {
+    void pods_are_evicted_in_descending_order_and_only_when_all_are_available() throws Exception {
         expect(GET_STRATEGY, 0, "OnDelete");
         expectPoll(3, OLD, OLD, OLD);
         expectHealthyEviction("kv-2");
@@ -73,7 +73,7 @@ class RollOutScriptTest {
     }
 
     @Test
-    void it_waits_for_the_api_server_the_controller_the_members_and_the_disruption_budget() throws Exception {
+    void the_script_waits_for_the_api_server_the_controller_the_members_and_the_disruption_budget() throws Exception {
         expect(GET_STRATEGY, 0, "OnDelete");
         expect(GET_SET, 1, "");
         expect(GET_SET, 0, "2/1/3/3/old");
@@ -91,7 +91,7 @@ class RollOutScriptTest {
     }
 
     @Test
-    void it_uses_the_members_certificate_if_the_outdated_pod_is_refused_without_it() throws Exception {
+    void the_script_retries_with_the_member_certificate_if_the_status_request_is_unauthenticated() throws Exception {
         expect(GET_STRATEGY, 0, "OnDelete");
         expectPoll(3, OLD, NEW, NEW);
         expect("exec kv-0 -c kv -- java @/app/kvctl status", 5, "UNAUTHENTICATED");
@@ -103,7 +103,7 @@ class RollOutScriptTest {
     }
 
     @Test
-    void it_gives_up_without_an_eviction_when_an_updated_pod_does_not_become_ready() throws Exception {
+    void the_script_times_out_without_an_eviction_when_an_updated_pod_does_not_become_ready() throws Exception {
         expect(GET_STRATEGY, 0, "OnDelete");
         expectPoll(2, OLD, OLD, NEW_NOT_READY);
 
@@ -111,7 +111,7 @@ class RollOutScriptTest {
     }
 
     @Test
-    void it_refuses_to_run_when_kubernetes_restarts_the_pods_itself() throws Exception {
+    void the_script_refuses_to_run_with_the_rolling_update_strategy() throws Exception {
         expect(GET_STRATEGY, 0, "RollingUpdate");
 
         assertRollOutExitsWith(2, 900);

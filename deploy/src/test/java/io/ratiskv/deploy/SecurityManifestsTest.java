@@ -26,21 +26,21 @@ class SecurityManifestsTest {
     private final List<ObjectNode> objects = Overlay.render(ALL);
 
     @Test
-    void kubernetes_takes_every_object() {
+    void every_object_matches_its_kubernetes_schema() {
         assertThat(objects)
                 .hasSizeGreaterThan(15)
                 .allSatisfy(object -> assertThat(Schema.faults(object)).isEmpty());
     }
 
     @Test
-    void backups_and_monitoring_need_not_be_there() {
+    void security_renders_without_the_backup_and_monitoring_components() {
         assertThat(Overlay.render("overlays/three", "components/security"))
                 .hasSameSizeAs(Overlay.render("overlays/three"))
                 .allSatisfy(object -> assertThat(Schema.faults(object)).isEmpty());
     }
 
     @Test
-    void the_members_certificate_has_every_name_that_they_are_called_by() {
+    void the_member_certificate_covers_every_dns_name_used_to_reach_the_members() {
         List<String> names = texts(find("Certificate", "kv-tls").at("/spec/dnsNames"));
         String[] flags = PodSettings.from(Map.of(
                         "POD_NAME", "kv-1",
@@ -67,7 +67,7 @@ class SecurityManifestsTest {
     }
 
     @Test
-    void the_members_certificate_has_every_spelling_of_the_service() {
+    void the_member_certificate_covers_every_dns_form_of_the_service_name() {
         assertThat(texts(find("Certificate", "kv-tls").at("/spec/dnsNames")))
                 .contains("kv", "kv.default", "kv.default.svc", "kv.default.svc.cluster.local")
                 .contains("*.kv-headless.default.svc.cluster.local");
@@ -93,7 +93,7 @@ class SecurityManifestsTest {
     }
 
     @Test
-    void no_user_can_pass_for_a_member() {
+    void user_certificates_have_another_ca_than_members_and_cannot_authenticate_a_server() {
         JsonNode member = find("Certificate", "kv-tls");
         for (String user : List.of("backup", "monitoring")) {
             JsonNode certificate = find("Certificate", user + "-tls");
@@ -118,7 +118,7 @@ class SecurityManifestsTest {
     }
 
     @Test
-    void every_secret_that_is_mounted_is_made_and_no_authoritys_key_is_mounted() {
+    void every_mounted_secret_is_created_and_no_ca_key_is_mounted() {
         TreeSet<String> made = new TreeSet<>();
         for (ObjectNode object : objects) {
             made.addAll(object.findValuesAsText("secretName"));
@@ -148,7 +148,7 @@ class SecurityManifestsTest {
     }
 
     @Test
-    void probes_stay_as_they_are() {
+    void security_does_not_change_the_probes() {
         JsonNode plain = Overlay.render("overlays/three").stream()
                 .filter(object -> object.path("kind").asText().equals("StatefulSet"))
                 .findFirst()

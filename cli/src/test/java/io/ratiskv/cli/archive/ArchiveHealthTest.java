@@ -63,7 +63,7 @@ final class ArchiveHealthTest {
     }
 
     @Property(tries = 400, seed = "68")
-    void after_damage_to_any_object_the_restore_is_right_or_the_archiver_has_reported_it_and_then_repairs_it(
+    void damage_to_any_object_is_harmless_to_a_restore_or_is_reported_and_then_repaired_by_the_archiver(
             @ForAll long seed) throws Exception {
         Random random = new Random(seed);
         ArchiveHealthTest run = new ArchiveHealthTest();
@@ -120,7 +120,7 @@ final class ArchiveHealthTest {
     }
 
     @Test
-    void an_encrypted_archive_without_its_header_keeps_its_name_and_its_key_and_gets_the_header_back()
+    void an_encrypted_archive_with_a_lost_header_still_checks_cluster_id_and_key_and_the_header_is_repaired()
             throws Exception {
         key = KEY;
         archive(2);
@@ -212,7 +212,7 @@ final class ArchiveHealthTest {
     }
 
     @Test
-    void the_read_back_finds_what_a_sample_misses_and_later_readers_learn_of_it() throws Exception {
+    void the_full_read_back_finds_damage_that_sampling_misses_and_records_it_in_the_archive() throws Exception {
         baseEvery = HOUR.multipliedBy(1000);
         archive(1);
         LogCopier log = new LogCopier(open(), cluster, cluster, notes::add);
@@ -243,7 +243,7 @@ final class ArchiveHealthTest {
     }
 
     @Test
-    void the_read_back_keeps_to_its_rate() throws Exception {
+    void the_read_back_respects_its_rate_limit() throws Exception {
         archive(1);
         int objects = target.list("files/", "").size() + open().pieces(2).size();
         long start = System.nanoTime();
@@ -255,7 +255,7 @@ final class ArchiveHealthTest {
     }
 
     @Test
-    void a_running_archiver_repairs_a_truncated_file_and_reads_back_at_its_interval_without_being_asked()
+    void a_running_archiver_repairs_a_truncated_file_and_reads_the_archive_back_periodically()
             throws Exception {
         baseEvery = HOUR.multipliedBy(1000);
         archive(1);
@@ -360,7 +360,7 @@ final class ArchiveHealthTest {
     }
 
     @Test
-    void the_log_continues_behind_the_piece_of_the_newest_base_even_if_all_later_pieces_are_lost() throws Exception {
+    void the_archive_stays_restorable_after_the_log_pieces_around_the_newest_base_are_lost() throws Exception {
         archive(1);
         archive(1);
         cluster.now += HOUR.toMillis();

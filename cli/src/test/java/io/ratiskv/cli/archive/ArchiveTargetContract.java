@@ -40,7 +40,7 @@ abstract class ArchiveTargetContract {
     }
 
     @Test
-    void a_large_object_is_read_back_and_a_second_upload_finds_its_name_taken() throws IOException {
+    void a_large_object_is_read_back_and_a_second_create_of_its_name_is_rejected() throws IOException {
         ArchiveTarget target = target("large");
         byte[] content = new byte[17 << 20];
         new Random(1).nextBytes(content);
@@ -51,7 +51,7 @@ abstract class ArchiveTargetContract {
     }
 
     @Test
-    void a_listing_has_the_names_of_one_folder_at_any_depth_in_order_after_any_name() throws IOException {
+    void a_listing_is_recursive_sorted_limited_to_its_folder_and_starts_after_the_given_name() throws IOException {
         ArchiveTarget target = target("listing");
         List<String> names = List.of("log/00/1", "log/00/2", "log/00/3", "log/01/1", "log/01/2", "log/03/1", "log/04");
         for (String name : names) {

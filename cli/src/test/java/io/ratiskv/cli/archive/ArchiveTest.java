@@ -62,7 +62,7 @@ final class ArchiveTest {
     }
 
     @Test
-    void a_point_outside_the_archive_is_refused_with_the_nearest_one_inside() throws Exception {
+    void a_restore_point_outside_the_archive_is_refused_and_the_error_names_the_nearest_valid_point() throws Exception {
         archive(3);
         archive(2);
 
@@ -76,7 +76,7 @@ final class ArchiveTest {
     }
 
     @Test
-    void entries_that_one_member_has_purged_come_from_another_which_is_awaited_for_a_minute() throws Exception {
+    void purged_entries_are_fetched_from_another_member_and_a_gap_is_recorded_only_after_the_gap_delay() throws Exception {
         archive(1);
         cluster.write(4);
         cluster.purge("n1", "n2");
@@ -137,7 +137,7 @@ final class ArchiveTest {
     }
 
     @Test
-    void a_base_whose_parent_is_pruned_meanwhile_is_withdrawn() throws Exception {
+    void a_new_base_is_withdrawn_if_its_parent_is_pruned_concurrently() throws Exception {
         options = new Archiver.Options(Duration.ofMillis(1), Duration.ofSeconds(1), HOUR);
         archive(1);
         cluster.now += HOUR.toMillis();
@@ -158,7 +158,7 @@ final class ArchiveTest {
     }
 
     @Test
-    void a_paused_archiver_continues_behind_the_other_even_after_pruning_and_stops_at_a_seal() throws Exception {
+    void a_paused_archiver_resumes_after_another_archiver_despite_pruning_and_stops_at_a_seal() throws Exception {
         options = new Archiver.Options(Duration.ofMillis(1), HOUR, HOUR);
         archive(1);
         LogCopier paused = copier();
@@ -183,7 +183,7 @@ final class ArchiveTest {
     }
 
     @Property(tries = 150, seed = "52")
-    void crashes_lost_responses_and_a_rival_between_any_steps_leave_every_listed_point_restorable(@ForAll long seed)
+    void crashes_lost_responses_and_a_concurrent_archiver_leave_every_listed_point_restorable(@ForAll long seed)
             throws Exception {
         ArchiveTest run = new ArchiveTest();
         Random random = new Random(seed);
@@ -258,7 +258,7 @@ final class ArchiveTest {
     }
 
     @Test
-    void an_older_base_makes_up_for_a_damaged_one_and_the_archiver_continues_behind_a_damaged_piece() throws Exception {
+    void a_restore_falls_back_to_an_older_base_and_the_archiver_continues_after_a_damaged_piece() throws Exception {
         archive(1);
         cluster.now += HOUR.toMillis();
         archive(1);
@@ -323,7 +323,7 @@ final class ArchiveTest {
     }
 
     @Test
-    void wrong_and_missing_times_of_the_leader_are_reported() throws Exception {
+    void a_restore_to_a_time_reports_skewed_or_missing_leader_timestamps() throws Exception {
         archive(1);
         cluster.leaderSkew = HOUR.toMillis();
         cluster.write(1);
@@ -342,7 +342,7 @@ final class ArchiveTest {
     }
 
     @Test
-    void an_encrypted_archive_shows_no_data_and_opens_only_with_its_key_however_the_file_is_saved() throws Exception {
+    void an_encrypted_archive_contains_no_plaintext_and_opens_only_with_its_key_in_any_key_file_encoding() throws Exception {
         String hex = "0f".repeat(32);
         key = key(hex.getBytes(StandardCharsets.US_ASCII));
         archive(1);
@@ -420,7 +420,7 @@ final class ArchiveTest {
     }
 
     @Test
-    void a_standby_stays_behind_by_its_delay_waits_at_a_gap_and_ends_at_the_seal() throws Exception {
+    void a_standby_lags_by_its_delay_waits_at_a_gap_and_stops_at_the_seal() throws Exception {
         archive(1);
         archive(2);
         cluster.now += HOUR.toMillis();
@@ -472,7 +472,7 @@ final class ArchiveTest {
     }
 
     @Test
-    void a_failed_base_is_continued_with_its_complete_files_and_avoids_a_member_with_a_damaged_one() throws Exception {
+    void a_retried_base_copy_reuses_completed_files_and_avoids_the_member_that_sent_a_damaged_file() throws Exception {
         LogCopier log = new LogCopier(Archive.openOrCreate(target, key, "shop"), cluster, cluster, notes::add);
         log.step(false);
         BaseCopier bases =
@@ -495,7 +495,7 @@ final class ArchiveTest {
     }
 
     @Test
-    void an_archive_that_disappears_during_a_restore_does_not_end_it_early() throws Exception {
+    void a_restore_fails_if_the_archive_disappears_while_it_runs() throws Exception {
         archive(1);
         archive(2);
         ModelReplica replica = new ModelReplica();
@@ -531,7 +531,7 @@ final class ArchiveTest {
     }
 
     @Test
-    void an_error_in_the_thread_of_the_bases_ends_the_archiver() {
+    void an_error_in_the_base_copy_thread_stops_the_archiver() {
         target.hook = name -> {
             if (name.startsWith("files/")) {
                 throw new OutOfMemoryError("test");
@@ -559,7 +559,7 @@ final class ArchiveTest {
     }
 
     @Test
-    void a_base_is_not_pruned_in_favor_of_one_that_lacks_a_file_nor_without_a_retention() throws Exception {
+    void no_base_is_pruned_without_a_retention_period_or_in_favor_of_a_base_with_a_missing_file() throws Exception {
         options = new Archiver.Options(Duration.ofMillis(1), null, HOUR);
         for (int hour = 0; hour < 3; hour++) {
             cluster.now += HOUR.toMillis();

@@ -54,7 +54,7 @@ final class DirectoryTargetContractTest extends ArchiveTargetContract {
 
     @Test
     @Tag("extended")
-    void what_root_writes_belongs_to_the_owner_of_the_archive() throws IOException {
+    void files_written_by_root_belong_to_the_owner_of_the_archive_directory() throws IOException {
         RequiredTools.require(System.getProperty("user.name").equals("root"), "changing an owner needs root");
         Path root = Files.setAttribute(Files.createDirectory(directory.resolve("shop")), "unix:uid", 4711);
 

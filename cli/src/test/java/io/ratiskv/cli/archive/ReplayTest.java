@@ -36,7 +36,7 @@ final class ReplayTest {
     }
 
     @Test
-    void the_advice_at_a_gap_restores_the_state_before_it() throws Exception {
+    void the_index_suggested_for_a_point_in_a_gap_restores_the_state_before_the_gap() throws Exception {
         Instant inside = archiveWithGapFrom4To7();
 
         assertThat(advice(RestorePoint.at(inside))).containsExactly(3L);
@@ -48,7 +48,7 @@ final class ReplayTest {
     }
 
     @Test
-    void a_revision_that_lasts_through_a_gap_is_refused_until_the_next_exists_and_then_warned_of() throws Exception {
+    void a_revision_spanning_a_gap_is_refused_until_a_later_one_exists_and_then_restored_with_a_warning() throws Exception {
         archiveWithGapFrom4To7();
         assertThat(advice(RestorePoint.before(2))).containsExactly(3L, 7L);
 
@@ -61,7 +61,7 @@ final class ReplayTest {
     }
 
     @Test
-    void the_end_of_the_archive_is_not_advised_if_a_missing_piece_precedes_it() throws Exception {
+    void the_suggested_index_stops_before_a_missing_piece() throws Exception {
         archive(1);
         archive(1);
         String lost = Archive.pieceName(open().tail().number() + 1);
@@ -74,7 +74,7 @@ final class ReplayTest {
     }
 
     @Test
-    void the_advice_for_a_point_before_the_first_base_restores_that_base() throws Exception {
+    void the_index_suggested_for_a_point_before_the_first_base_restores_that_base() throws Exception {
         archive(3);
 
         assertThat(advice(RestorePoint.atIndex(1))).containsExactly(3L);
@@ -82,7 +82,7 @@ final class ReplayTest {
     }
 
     @Test
-    void a_seal_behind_a_damaged_piece_does_not_hide_the_loss_from_later_replays() throws Exception {
+    void a_seal_after_a_damaged_piece_does_not_hide_the_loss_from_later_replays() throws Exception {
         archive(1);
         archive(2);
         long intact = open().tail().number();
@@ -132,7 +132,7 @@ final class ReplayTest {
     }
 
     @Test
-    void a_search_continues_behind_a_gap_and_reports_it() throws Exception {
+    void a_deletion_search_continues_after_a_gap_and_reports_the_gap() throws Exception {
         archiveWithGapFrom4To7();
         archive(2);
         cluster.now += HOUR.toMillis();

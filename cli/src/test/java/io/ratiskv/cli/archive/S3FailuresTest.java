@@ -110,7 +110,7 @@ final class S3FailuresTest {
     }
 
     @Test
-    void a_conflict_does_not_mean_that_the_name_is_taken() throws IOException {
+    void a_409_conflict_is_retried_and_not_treated_as_an_existing_object() throws IOException {
         HttpHandler conflict = error(409, "ConditionalRequestConflict");
 
         assertThat(answering(conflict, reply(200, "")).create("a", new byte[1])).isTrue();
@@ -120,7 +120,7 @@ final class S3FailuresTest {
     }
 
     @Test
-    void server_errors_are_retried_with_a_message_until_the_time_is_over() throws IOException {
+    void server_errors_are_logged_and_retried_until_the_retry_timeout() throws IOException {
         List<HttpHandler> responses = new ArrayList<>(Collections.nCopies(7, error(503, "SlowDown")));
         responses.addAll(List.of(reply(502, "<html>"), reply(429, ""), reply(200, "x")));
 
@@ -136,7 +136,7 @@ final class S3FailuresTest {
     }
 
     @Test
-    void an_endpoint_that_has_never_responded_is_given_up_soon_and_one_that_has_is_not() throws IOException {
+    void dropped_connections_fail_fast_before_the_first_response_and_are_retried_after_it() throws IOException {
         HttpHandler drops = exchange -> {
             throw new IOException("closes the connection");
         };
@@ -243,7 +243,7 @@ final class S3FailuresTest {
     }
 
     @Test
-    void a_private_authority_is_trusted_only_through_the_ca_bundle() throws Exception {
+    void a_private_ca_is_trusted_only_through_the_ca_bundle() throws Exception {
         Path store = directory.resolve("server.p12");
         String keytool =
                 Path.of(System.getProperty("java.home"), "bin", "keytool").toString();
@@ -285,7 +285,7 @@ final class S3FailuresTest {
     }
 
     @Test
-    void a_refusal_says_what_to_do_and_is_neither_retried_nor_taken_for_an_absent_object() {
+    void a_permanent_error_gives_advice_and_is_neither_retried_nor_treated_as_a_missing_object() {
         Map.of(
                         error(403, "AccessDenied"), "s3:ListBucket",
                         error(403, "RequestTimeTooSkewed"), "correct this machine's clock",
@@ -352,7 +352,7 @@ final class S3FailuresTest {
     }
 
     @Test
-    void a_name_is_found_taken_although_the_server_drops_the_upload_instead_of_reading_it() throws IOException {
+    void an_existing_object_is_detected_even_if_the_server_drops_the_upload_connection() throws IOException {
         HttpHandler dropsUploads = exchange -> {
             if (exchange.getRequestMethod().equals("PUT")) {
                 throw new IOException("closes the connection");
@@ -367,7 +367,7 @@ final class S3FailuresTest {
     }
 
     @Test
-    void credentials_in_a_file_rotate() throws IOException {
+    void rotated_credentials_are_reread_from_the_credentials_file() throws IOException {
         Path file = directory.resolve("credentials");
         String profiles = """
                 [default]
@@ -393,7 +393,7 @@ final class S3FailuresTest {
     }
 
     @Test
-    void a_bad_configuration_is_named_without_its_secrets() {
+    void an_invalid_configuration_is_reported_without_its_secrets() {
         for (String url : List.of("s3://", "s3:///a", "s3://id:" + SECRET + "@b", "s3://b//a", "s3://b/a/../c")) {
             assertThatIllegalArgumentException()
                     .isThrownBy(() -> S3Target.of(url, environment, notes::add))

@@ -40,7 +40,7 @@ final class S3TargetIT extends ArchiveTargetContract {
     }
 
     @Test
-    void a_prefix_may_be_empty_or_have_spaces_plus_signs_and_other_scripts() throws IOException {
+    void a_prefix_may_be_empty_or_contain_spaces_plus_signs_and_non_ascii_characters() throws IOException {
         for (String prefix : List.of("", "my shop/a+b/", " x /%20&=?#*~<'", "größe/商店")) {
             ArchiveTarget target = target(prefix);
             for (String name : List.of("log/1", "log/2", "log/3", "log/4")) {

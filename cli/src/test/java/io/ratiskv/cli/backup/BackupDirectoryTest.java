@@ -21,7 +21,7 @@ class BackupDirectoryTest {
     Path directory;
 
     @Test
-    void what_a_killed_verification_left_is_not_in_the_way_of_the_next_one() throws IOException {
+    void files_left_by_a_killed_verification_are_removed_before_the_next_verification() throws IOException {
         BackupDirectory backups = new BackupDirectory(directory);
         Path unpacked = Files.createDirectories(backups.unpacked());
         Files.writeString(unpacked.resolve("000007.sst"), "left");
@@ -30,7 +30,7 @@ class BackupDirectoryTest {
     }
 
     @Test
-    void one_at_a_time_works_in_a_directory() throws IOException {
+    void only_one_backup_schedule_can_use_a_directory_at_a_time() throws IOException {
         BackupDirectory backups = new BackupDirectory(directory);
         try (Closeable alone = backups.prepare()) {
             assertThat(alone).isNotNull();
@@ -41,7 +41,7 @@ class BackupDirectoryTest {
     }
 
     @Test
-    void the_newest_stay_and_those_of_other_clusters_and_other_files_are_left_alone() throws IOException {
+    void pruning_keeps_the_newest_backups_and_ignores_other_clusters_and_unrelated_files() throws IOException {
         BackupDirectory backups = new BackupDirectory(directory);
         for (int i = 1; i <= 5; i++) {
             accepted(backups, "shop", i);
@@ -61,7 +61,7 @@ class BackupDirectoryTest {
     }
 
     @Test
-    void the_one_that_was_just_verified_stays_even_if_clocks_say_that_it_is_the_oldest() throws IOException {
+    void pruning_keeps_the_backup_just_verified_even_if_its_timestamp_is_the_oldest() throws IOException {
         BackupDirectory backups = new BackupDirectory(directory);
         for (int i = 10; i <= 13; i++) {
             accepted(backups, "shop", i);
@@ -73,7 +73,7 @@ class BackupDirectoryTest {
     }
 
     @Test
-    void a_cluster_that_has_started_empty_does_not_displace_its_earlier_backups() throws IOException {
+    void a_backup_with_a_lower_revision_than_an_earlier_backup_is_rejected() throws IOException {
         BackupDirectory backups = new BackupDirectory(directory);
         accepted(backups, "shop", 1, 500);
 
@@ -82,7 +82,7 @@ class BackupDirectoryTest {
     }
 
     @Test
-    void nothing_can_be_asked_to_keep_nothing() throws IOException {
+    void pruning_with_a_keep_count_of_zero_is_rejected() throws IOException {
         BackupDirectory backups = new BackupDirectory(directory);
         Path good = accepted(backups, "shop", 1);
         assertThatThrownBy(() -> backups.prune(good, 0)).isInstanceOf(IllegalArgumentException.class);

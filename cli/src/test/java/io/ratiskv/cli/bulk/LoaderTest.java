@@ -30,7 +30,7 @@ final class LoaderTest {
     private static final int ROWS = 200;
 
     @Test
-    void every_row_becomes_a_key_and_nothing_else_stays() throws Exception {
+    void a_load_writes_every_row_once_and_leaves_no_journal_keys() throws Exception {
         MemoryKv db = new MemoryKv();
         Loader.Report report = load(db, rows(ROWS), 4);
         assertThat(report.rows()).isEqualTo(ROWS);
@@ -40,7 +40,7 @@ final class LoaderTest {
     }
 
     @Test
-    void a_load_that_is_done_brings_back_what_was_changed_or_deleted_since() throws Exception {
+    void rerunning_a_finished_load_restores_changed_and_deleted_keys() throws Exception {
         MemoryKv db = new MemoryKv();
         load(db, rows(ROWS), 4);
         db.delete("row/007");
@@ -54,7 +54,7 @@ final class LoaderTest {
     }
 
     @Test
-    void a_mark_that_an_overlapping_run_left_without_a_header_is_not_trusted() throws Exception {
+    void a_lane_checkpoint_without_a_journal_header_is_ignored() throws Exception {
         MemoryKv db = new MemoryKv();
         db.put("_kvctl/load/L/lane/0", "150");
         assertThat(load(db, rows(ROWS), 1).before()).isZero();
@@ -62,7 +62,7 @@ final class LoaderTest {
     }
 
     @Test
-    void an_end_whose_outcome_is_unknown_leaves_nothing_whether_it_was_carried_out_or_not() throws Exception {
+    void the_journal_is_removed_even_if_the_outcome_of_the_final_transaction_is_unknown() throws Exception {
         for (boolean carriedOut : List.of(true, false)) {
             AtomicInteger ends = new AtomicInteger();
             MemoryKv db = new MemoryKv() {
@@ -117,14 +117,14 @@ final class LoaderTest {
     }
 
     @Test
-    void keys_that_come_twice_are_counted() throws Exception {
+    void duplicate_keys_are_counted() throws Exception {
         List<SourceRow> rows = rows(5_000);
         rows.addAll(rows(7));
         assertThat(load(new MemoryKv(), rows, 2).duplicates()).isEqualTo(7);
     }
 
     @Property(tries = 60)
-    void a_load_that_is_cut_off_anywhere_resumes_and_writes_every_row_once(
+    void a_load_interrupted_at_any_point_resumes_and_writes_every_row_once(
             @ForAll long seed, @ForAll @IntRange(min = 1, max = 5) int lanes) throws Exception {
         FaultyKv db = new FaultyKv(new Random(seed));
         boolean done = false;
@@ -142,7 +142,7 @@ final class LoaderTest {
     }
 
     @Test
-    void rows_of_one_key_end_with_the_last_one() throws Exception {
+    void the_last_row_wins_if_rows_share_a_key() throws Exception {
         MemoryKv db = new MemoryKv();
         List<SourceRow> rows = new ArrayList<>();
         for (int i = 0; i < 1_000; i++) {
@@ -156,7 +156,7 @@ final class LoaderTest {
     }
 
     @Test
-    void a_row_that_was_changed_after_the_load_is_not_set_back_by_a_rerun() throws Exception {
+    void resuming_a_load_does_not_overwrite_a_row_that_was_changed_after_it_was_loaded() throws Exception {
         FaultyKv db = new FaultyKv(new Random(1));
         db.cutAfter = 3;
         assertThatThrownBy(() -> load(db, rows(ROWS), 1)).isInstanceOf(UnavailableException.class);
@@ -178,7 +178,7 @@ final class LoaderTest {
     }
 
     @Test
-    void the_same_load_running_elsewhere_is_noticed_and_harms_nothing() throws Exception {
+    void a_concurrent_run_of_the_same_load_is_detected_and_every_row_is_still_written_once() throws Exception {
         MemoryKv db = new MemoryKv();
         RowSource disturbed = new RowSource() {
             private final Iterator<SourceRow> rows = rows(ROWS).iterator();

@@ -20,7 +20,7 @@ final class RowsTest {
     private static final KeyMapping BY_CODE = new KeyMapping("c/", List.of("code"), "/", Optional.empty());
 
     @Test
-    void csv_rows_become_objects_of_text() throws IOException {
+    void csv_rows_become_json_objects_with_string_fields() throws IOException {
         String csv = "code,name\r\nCH,\"Swiss \"\"Confederation\"\"\"\r\n\r\nLI,\"a,\nb\"\n";
         assertThat(rows(SourceFormat.CSV, csv, "", BY_CODE))
                 .containsExactly(
@@ -29,7 +29,7 @@ final class RowsTest {
     }
 
     @Test
-    void the_end_of_a_name_says_what_a_file_holds() {
+    void the_format_is_detected_from_the_file_name() {
         assertThat(SourceFormat.ofName("dir.csv/all.JSONL")).contains(SourceFormat.JSONL);
         assertThat(SourceFormat.ofName("application.yml")).contains(SourceFormat.YAML);
         for (String name : List.of(".env", "shop/.env.local", "C:\\shop\\.env.example", "shop.env")) {
@@ -57,7 +57,7 @@ final class RowsTest {
     }
 
     @Test
-    void tables_are_read_as_spreadsheets_and_editors_save_them() throws IOException {
+    void csv_dialects_of_spreadsheets_and_editors_are_read_identically() throws IOException {
         List<String> expected = List.of("c/CH={\"code\":\"CH\",\"name\":\"Zürich\"}");
         for (String table : List.of(
                 "code,name\nCH,Zürich\n",
@@ -74,7 +74,7 @@ final class RowsTest {
     }
 
     @Test
-    void row_numbers_have_a_column_without_a_name_and_a_second_such_column_is_refused() throws IOException {
+    void one_unnamed_csv_column_is_accepted_and_a_second_is_rejected() throws IOException {
         assertThat(rows(SourceFormat.CSV, ",code,name,\n0,CH,Bern,\n1,LI,Vaduz,\n", "", BY_CODE))
                 .containsExactly(
                         "c/CH={\"\":\"0\",\"code\":\"CH\",\"name\":\"Bern\"}",
@@ -89,7 +89,7 @@ final class RowsTest {
     }
 
     @Test
-    void columns_that_are_not_asked_for_are_not_in_the_way() throws IOException {
+    void duplicate_or_unnamed_columns_are_accepted_if_they_are_not_used() throws IOException {
         KeyMapping names = new KeyMapping("", List.of("code"), "/", Optional.of("name"));
         assertThat(rows(SourceFormat.CSV, "code,note,name,note,\nCH,a,Bern,b,c\n", "", names))
                 .containsExactly("CH=Bern");
@@ -111,7 +111,7 @@ final class RowsTest {
     }
 
     @Test
-    void settings_arrive_as_an_application_reads_them() throws IOException {
+    void yaml_properties_json_and_env_settings_are_flattened_to_keys_with_literal_values() throws IOException {
         KeyMapping settings = new KeyMapping("app/", List.of(), "/", Optional.empty());
         List<String> expected = List.of("app/db.url=jdbc:x", "app/db.pool=010", "app/flags[0]=no", "app/flags[1]=b c");
         assertThat(rows(
@@ -164,7 +164,7 @@ final class RowsTest {
     }
 
     @Test
-    void settings_for_a_profile_count_only_where_it_is_active() throws IOException {
+    void profile_specific_settings_apply_only_if_the_profile_is_active() throws IOException {
         String yaml = """
             port: 1
             ---
@@ -209,7 +209,7 @@ final class RowsTest {
     }
 
     @Test
-    void yaml_in_another_encoding_is_refused_with_its_line_and_the_way_out() {
+    void yaml_that_is_not_utf_8_is_rejected_with_its_line() {
         byte[] windows = "a: 1\ntown: Z\u00fcrich\n".getBytes(java.nio.charset.StandardCharsets.ISO_8859_1);
         assertThatThrownBy(() -> SourceFormat.YAML.open(
                         TextInput.open(new java.io.ByteArrayInputStream(windows), Optional.empty()),
@@ -222,7 +222,7 @@ final class RowsTest {
     }
 
     @Test
-    void exports_of_other_stores_are_decoded_and_leave_out_what_belongs_to_a_lease() throws IOException {
+    void etcd_and_consul_exports_are_decoded_without_keys_bound_to_a_lease_or_session() throws IOException {
         KeyMapping all = new KeyMapping("", List.of(), "/", Optional.empty());
         assertThat(rows(
                         SourceFormat.CONSUL,
@@ -246,7 +246,7 @@ final class RowsTest {
     }
 
     @Test
-    void a_row_of_more_parts_than_any_member_takes_is_refused_before_it_fills_the_memory() {
+    void a_row_with_too_many_parts_is_rejected_before_it_exhausts_memory() {
         String parts = "1,".repeat(2_000_000);
         assertThatThrownBy(() -> rows(SourceFormat.JSONL, "{\"code\":\"a\",\"v\":[" + parts + "1]}", "", BY_CODE))
                 .hasMessageContaining("line 1: a row has more than 1048576 parts");
@@ -304,7 +304,7 @@ final class RowsTest {
     }
 
     @Property(tries = 200)
-    void any_keys_come_back_from_a_dump(@ForAll List<byte[]> contents) throws IOException {
+    void any_keys_and_values_round_trip_through_a_dump(@ForAll List<byte[]> contents) throws IOException {
         StringBuilder dump = new StringBuilder();
         List<String> expected = new ArrayList<>();
         for (byte[] content : contents) {

@@ -40,7 +40,7 @@ class CertificateStoreTest {
     }
 
     @Test
-    void members_take_their_directories_as_they_are_and_know_members_from_users() throws IOException {
+    void issued_directories_load_unchanged_and_distinguish_member_from_user_certificates() throws IOException {
         LiveCertificates n1 =
                 LiveCertificates.ofMember(store.issueMember("n1", List.of("kv-1"), YEAR, false), anybody -> true);
         LiveCertificates n2 =
@@ -57,7 +57,7 @@ class CertificateStoreTest {
     }
 
     @Test
-    void only_the_owner_can_read_what_is_written() throws IOException {
+    void only_the_owner_can_access_the_written_files_and_directories() throws IOException {
         store.issueMember("n1", List.of("kv-1"), YEAR, false);
         try (Stream<Path> all = Files.walk(store.path())) {
             assertThat(all)
@@ -68,7 +68,7 @@ class CertificateStoreTest {
     }
 
     @Test
-    void nothing_is_wrong_with_new_certificates_and_each_fault_is_named() throws IOException {
+    void the_checker_accepts_new_certificates_and_reports_expiry_a_wrong_key_and_loose_permissions() throws IOException {
         Path n1 = store.issueMember("n1", List.of("kv-1", "10.0.0.5"), YEAR, false);
         Path ann = store.issueUser("ann", YEAR, false);
         List<FoundCertificate> all = examineAll(Instant.now());
@@ -93,7 +93,7 @@ class CertificateStoreTest {
     }
 
     @Test
-    void a_chain_in_the_wrong_order_is_reported_and_never_taken_for_its_authority() throws IOException {
+    void a_chain_in_the_wrong_order_is_reported_and_its_leaf_certificate_is_still_read() throws IOException {
         Path file = store.issueUser("ann", YEAR, false).resolve("tls.crt");
         X509Certificate ann = CertificateStore.read(file);
         Files.writeString(file, Files.readString(store.path().resolve("clients-ca.crt")) + Files.readString(file));
@@ -109,7 +109,7 @@ class CertificateStoreTest {
     }
 
     @Test
-    void a_certificate_that_names_no_user_is_reported() throws IOException {
+    void a_certificate_without_the_user_name_attribute_is_reported() throws IOException {
         Path file = store.issueUser("ann", YEAR, false).resolve("tls.crt");
         CertificateChecker exam = new CertificateChecker(Clock.systemUTC(), UserNames.parse("UID"), Optional.empty());
 
@@ -144,7 +144,7 @@ class CertificateStoreTest {
     }
 
     @Test
-    void while_an_authority_is_replaced_neighbouring_steps_trust_each_other() throws IOException {
+    void certificates_of_consecutive_ca_rotation_steps_trust_each_other() throws IOException {
         for (Kind signs : List.of(Kind.MEMBER, Kind.USER)) {
             store.issueMember("n1", List.of("kv-1"), YEAR, true);
             store.issueUser("ann", YEAR, true);
@@ -164,7 +164,7 @@ class CertificateStoreTest {
     }
 
     @Test
-    void a_step_that_was_interrupted_is_made_again() throws IOException {
+    void an_interrupted_ca_rotation_step_is_repeated() throws IOException {
         store.issueMember("n1", List.of("kv-1"), YEAR, false);
         AuthorityRotation rotation = new AuthorityRotation(store, Clock.systemUTC(), Kind.MEMBER);
         Path bundle = store.path().resolve("ca.crt");
@@ -207,7 +207,7 @@ class CertificateStoreTest {
     }
 
     @Test
-    void a_secret_of_kubernetes_holds_the_same_files() throws IOException {
+    void the_kubernetes_secret_contains_the_certificate_key_and_ca_files() throws IOException {
         String manifest = KubernetesSecret.manifest("kv", store.member("kv", List.of("*.kv-headless"), YEAR));
         assertThat(manifest).contains("name: kv-tls\n", "type: kubernetes.io/tls\n");
         assertThat(manifest.lines()

@@ -59,7 +59,7 @@ final class ClusterAuthenticatorTest {
     }
 
     @Test
-    void browsers_of_a_user_share_a_client_until_the_last_has_left() {
+    void sessions_of_a_user_share_a_client_until_the_last_session_ends() {
         Visitor first = authenticate("old");
         Visitor second = authenticate("old");
 
@@ -72,7 +72,7 @@ final class ClusterAuthenticatorTest {
     }
 
     @Test
-    void whoever_logged_in_with_an_old_password_is_not_given_the_new_one() {
+    void a_session_with_an_old_password_does_not_share_the_client_of_the_new_password() {
         Visitor stranger = authenticate("leaked");
         Visitor ann = authenticate("new");
 
@@ -83,13 +83,13 @@ final class ClusterAuthenticatorTest {
     }
 
     @Test
-    void a_name_that_nobody_can_have_costs_no_client() {
+    void an_overlong_user_name_is_rejected_without_creating_a_client() {
         assertThatThrownBy(() -> authenticate("a".repeat(64_000), "x")).isInstanceOf(Refused.class);
         assertThat(made).isZero();
     }
 
     @Test
-    void a_certificate_is_good_for_its_user_alone_and_needs_no_password() {
+    void a_certificate_authenticates_only_its_own_user_and_needs_no_password() {
         assertThat(enterWithCertificate("ann", "ann").user()).isEqualTo("ann");
         assertThatThrownBy(() -> enterWithCertificate("admin", "ann"))
                 .hasMessageContaining("not presented a certificate for 'admin'");
@@ -98,7 +98,7 @@ final class ClusterAuthenticatorTest {
     }
 
     @Test
-    void a_user_who_has_logged_in_both_ways_goes_on_with_both() {
+    void certificate_and_password_logins_of_a_user_have_independent_clients() {
         Visitor certified = enterWithCertificate("ann", "ann");
         authenticate("secret");
         assertThat(passwords).containsExactly(CERTIFICATE, "secret");
@@ -107,14 +107,14 @@ final class ClusterAuthenticatorTest {
     }
 
     @Test
-    void a_user_without_a_role_is_told_so() {
+    void a_user_without_a_role_is_rejected_with_the_reason() {
         isSecured = true;
         assertThatThrownBy(() -> enterWithCertificate("ann", "ann")).hasMessageContaining("user 'ann' has no role");
         assertThat(passwords).isEmpty();
     }
 
     @Test
-    void each_address_of_a_user_has_a_client_that_names_it() {
+    void each_address_of_a_user_gets_its_own_client_that_carries_the_address() {
         Visitor office = enterFrom("10.0.0.1", "ann", "secret");
         Visitor home = enterFrom("10.0.0.2", "ann", "secret");
         enterWithCertificate("ann", "ann");

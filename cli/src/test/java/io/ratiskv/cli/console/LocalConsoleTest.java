@@ -85,7 +85,7 @@ final class LocalConsoleTest {
     }
 
     @Test
-    void only_whoever_has_the_url_gets_in() throws Exception {
+    void the_api_requires_a_login_with_the_token_from_the_url() throws Exception {
         assertThat(get("api/session").body()).isEqualTo("{\"loggedIn\":false,\"login\":\"token\"}");
         assertThat(get("api/keys").statusCode()).isEqualTo(401);
         assertThat(post("api/login", "{\"token\":\"guessed\"}").statusCode()).isEqualTo(401);
@@ -99,7 +99,7 @@ final class LocalConsoleTest {
     }
 
     @Test
-    void an_address_has_room_for_a_prefix_and_a_page_of_the_greatest_key_length() throws Exception {
+    void a_request_url_can_hold_a_prefix_and_a_page_token_of_the_maximum_key_length() throws Exception {
         String key = "k".repeat(16 << 10);
         String coded = Base64.getUrlEncoder().withoutPadding().encodeToString(key.getBytes(StandardCharsets.UTF_8));
         db.put(key, "found");
@@ -111,7 +111,7 @@ final class LocalConsoleTest {
     }
 
     @Test
-    void every_answer_forbids_what_pages_do_not_need() throws Exception {
+    void every_response_has_restrictive_security_headers() throws Exception {
         for (String path : List.of("", "vendor/a.js", "missing.js", "api/session", "api/keys")) {
             HttpResponse<String> answer = get(path);
             assertThat(answer.headers().firstValue("Content-Security-Policy").orElse(""))
@@ -124,7 +124,7 @@ final class LocalConsoleTest {
     }
 
     @Test
-    void files_of_the_pages_are_served_and_no_others() throws Exception {
+    void only_the_static_files_of_the_console_are_served() throws Exception {
         assertThat(get("").body()).isEqualTo("<!doctype html>");
         assertThat(get("vendor/a.js").headers().firstValue("Content-Type")).contains("text/javascript; charset=utf-8");
         for (String path : List.of("../secret.txt", "%2e%2e/secret.txt", "..%2fsecret.txt", "vendor", ".hidden")) {
@@ -138,7 +138,7 @@ final class LocalConsoleTest {
     }
 
     @Test
-    void keys_are_edited_as_they_were_shown_or_not_at_all() throws Exception {
+    void an_edit_or_delete_with_a_stale_revision_is_rejected_as_a_conflict() throws Exception {
         logIn();
         db.put("a", "1");
         db.put(Bytes.of(new byte[] {0, -1}), Bytes.of(new byte[] {-2}));
@@ -188,7 +188,7 @@ final class LocalConsoleTest {
     }
 
     @Test
-    void folders_come_in_pages_as_keys_do() throws Exception {
+    void folder_listings_are_paginated() throws Exception {
         logIn();
         for (String key : List.of("k/a/1", "k/a/2", "k/b", "k/c/1")) {
             db.put(key, "");
@@ -219,7 +219,7 @@ final class LocalConsoleTest {
     }
 
     @Test
-    void messages_are_text_whatever_they_hold() throws Exception {
+    void queue_names_headers_and_bodies_with_special_characters_are_returned_as_json_text() throws Exception {
         logIn();
         db.queues().define(QueueSpec.of("o<b>"));
         db.queues().send(Message.to("o<b>").body("\"\u202e\u0000").header("<i>", "\n"));
@@ -291,7 +291,7 @@ final class LocalConsoleTest {
     }
 
     @Test
-    void whoever_may_read_sagas_sees_them_without_any_other_grant() throws Exception {
+    void listing_sagas_does_not_require_the_observe_permission() throws Exception {
         logIn();
         assertThat(get("api/sagas?all=true").body()).isEqualTo("{\"stuck\":0,\"sagas\":[],\"withoutRunner\":[]}");
         mayObserve = false;
@@ -299,7 +299,7 @@ final class LocalConsoleTest {
     }
 
     @Test
-    void a_read_only_console_changes_nothing_whatever_is_sent() throws Exception {
+    void a_read_only_console_rejects_a_put() throws Exception {
         console.close();
         console = open(false);
         logIn();
@@ -312,7 +312,7 @@ final class LocalConsoleTest {
     }
 
     @Test
-    void what_is_asked_wrongly_is_refused_with_its_name() throws Exception {
+    void invalid_requests_are_rejected_with_400_and_unknown_paths_with_404() throws Exception {
         logIn();
         for (String wrong : List.of("keys?limit=0", "keys?limit=x", "keys?prefix64=%25", "key", "keys?page=x")) {
             assertThat(get("api/" + wrong).statusCode()).as(wrong).isEqualTo(400);

@@ -13,7 +13,7 @@ final class LoginAttemptsTest {
     private final LoginAttempts attempts = new LoginAttempts(nanos::get);
 
     @Test
-    void wrong_passwords_make_only_whoever_sends_them_wait_and_for_longer_and_longer() {
+    void failed_logins_cause_a_growing_backoff_only_for_that_address_and_user() {
         attempts.failed("10.0.0.1", "ann");
         waits("10.0.0.1", "ann");
         mayTry("10.0.0.1", "bob");
@@ -34,7 +34,7 @@ final class LoginAttemptsTest {
     }
 
     @Test
-    void many_wrong_names_make_their_address_wait() {
+    void failed_logins_for_many_user_names_throttle_the_whole_address() {
         for (int i = 0; i < 10; i++) {
             attempts.failed("10.0.0.1", "made up " + i);
             mayTry("10.0.0.1", "bob");
@@ -51,7 +51,7 @@ final class LoginAttemptsTest {
     }
 
     @Test
-    void who_has_to_wait_is_told_for_how_long() {
+    void a_throttled_login_reports_the_remaining_wait_time() {
         attempts.failed("10.0.0.1", "ann");
         assertThatThrownBy(() -> attempts.begin("10.0.0.1", "ann")).hasMessageEndingWith("try again in 1 s");
         for (int i = 0; i < 10; i++) {
@@ -61,7 +61,7 @@ final class LoginAttemptsTest {
     }
 
     @Test
-    void the_right_one_is_a_new_beginning() {
+    void a_successful_login_resets_the_backoff() {
         attempts.failed("10.0.0.1", "ann");
         attempts.succeeded("10.0.0.1", "ann");
 

@@ -13,7 +13,7 @@ final class OriginGuardTest {
     private final OriginGuard guard = new OriginGuard(() -> hosts);
 
     @Test
-    void without_tls_only_names_that_nobody_can_lead_here_are_served() {
+    void without_tls_only_ip_addresses_localhost_and_known_host_names_are_accepted() {
         for (String host : new String[] {
             "127.0.0.1:7300", "10.0.0.7", "[::1]:7300", "localhost:7300", "LOCALHOST", "kv-0.example.org:80"
         }) {
@@ -30,7 +30,7 @@ final class OriginGuardTest {
     }
 
     @Test
-    void a_member_that_was_added_is_served_by_its_name() {
+    void the_host_name_of_a_newly_added_member_is_accepted() {
         Map<String, String> host = Map.of("Host", "KV-3.example.org:7300");
         assertThatThrownBy(() -> guard.check(Requests.get("/console/", host))).isInstanceOf(Refused.class);
         hosts = Set.of("kv-0.example.org", "kv-3.example.org");
@@ -38,13 +38,13 @@ final class OriginGuardTest {
     }
 
     @Test
-    void with_tls_the_browser_has_checked_the_name() {
+    void with_tls_an_unknown_host_name_is_accepted() {
         assertThatCode(() -> guard.check(Requests.secure("GET", "/console/", Map.of("Host", "console.example.org"))))
                 .doesNotThrowAnyException();
     }
 
     @Test
-    void changes_come_from_the_consoles_own_pages_only() {
+    void post_requests_are_accepted_only_from_the_same_origin() {
         Map<String, String> json = Map.of("Host", "10.0.0.7:7300", "Content-Type", "application/json; charset=utf-8");
         accepts("POST", json, Map.of("Sec-Fetch-Site", "same-origin"));
         accepts("POST", json, Map.of("Origin", "http://10.0.0.7:7300"));
@@ -57,7 +57,7 @@ final class OriginGuardTest {
     }
 
     @Test
-    void other_sites_learn_nothing_either() {
+    void cross_site_get_requests_are_rejected() {
         Map<String, String> host = Map.of("Host", "10.0.0.7:7300");
         accepts("GET", host, Map.of());
         accepts("GET", host, Map.of("Sec-Fetch-Site", "none"));
@@ -66,7 +66,7 @@ final class OriginGuardTest {
     }
 
     @Test
-    void a_form_of_another_site_could_send_anything_but_json() {
+    void post_requests_without_a_json_content_type_are_rejected() {
         for (String type : new String[] {"text/plain", "application/x-www-form-urlencoded", "", "application/jsonx"}) {
             refuses(
                     "POST",

@@ -30,7 +30,7 @@ final class PageFilesTest {
     private static final Pattern OTHER_HOST = Pattern.compile("(?<!xmlns=\")https?://|[\"'(`]//[a-z]");
 
     @Test
-    void libraries_are_the_files_that_their_checksums_name() throws IOException, NoSuchAlgorithmException {
+    void vendored_libraries_match_their_checksums() throws IOException, NoSuchAlgorithmException {
         Map<String, String> found = new TreeMap<>();
         for (Path file : files(VENDOR)) {
             if (!file.endsWith(CHECKSUMS)) {
@@ -47,17 +47,17 @@ final class PageFilesTest {
     }
 
     @Test
-    void nothing_makes_markup_of_text() throws IOException {
+    void no_page_inserts_text_as_html() throws IOException {
         assertThat(linesWith(MARKUP)).isEmpty();
     }
 
     @Test
-    void nothing_comes_from_another_host() throws IOException {
+    void no_page_references_another_host() throws IOException {
         assertThat(linesWith(OTHER_HOST)).isEmpty();
     }
 
     @Test
-    void every_module_that_is_imported_is_there() throws IOException {
+    void every_imported_module_exists() throws IOException {
         for (Path file : ours()) {
             Matcher imports = IMPORT.matcher(Files.readString(file));
             while (imports.find()) {

@@ -118,7 +118,7 @@ final class PagesInBrowserIT {
     }
 
     @Test
-    void a_user_who_may_read_only_a_prefix_is_asked_for_one() {
+    void a_user_restricted_to_a_prefix_is_prompted_for_a_key_prefix() {
         readablePrefix = "orders/";
 
         show("#keys", "Enter a key prefix");
@@ -131,7 +131,7 @@ final class PagesInBrowserIT {
     }
 
     @Test
-    void keys_and_values_that_look_like_markup_or_turn_text_around_are_shown_as_text() {
+    void markup_and_control_characters_in_keys_and_values_are_shown_as_text() {
         db.put("<img src=x onerror=alert(1)>", "<script>alert(2)</script>");
         db.put("\u202eexe.txt", "\u0007");
         show("#keys", "<img src=x onerror=alert(1)>");
@@ -185,7 +185,7 @@ final class PagesInBrowserIT {
     }
 
     @Test
-    void a_nearly_full_dead_letter_queue_is_a_concern_of_the_queue_that_it_serves() {
+    void a_nearly_full_dead_letter_queue_is_shown_as_a_warning_on_its_source_queue() {
         String concerns = "Promise.all([import('./pages/queue-state.js'), fetch('api/queues').then(one => one.json())])"
                 + ".then(([{concerns}, {queues: [queue]}]) => "
                 + "concerns({...queue, deadLettersUsed: queue.deadLettersUsed + 0.9}, false))";
@@ -301,7 +301,7 @@ final class PagesInBrowserIT {
     }
 
     @Test
-    void on_a_phone_nothing_is_wider_than_the_page_and_all_that_can_be_pressed_is_seen() {
+    void at_phone_width_no_page_overflows_and_every_control_is_visible() {
         ReportedJobs.report(db, "j".repeat(40), Job.Type.CAPTURE, State.BLOCKED, "x".repeat(200), Duration.ZERO);
         browser.width(360);
         // Some radio buttons show only their label.
@@ -366,7 +366,7 @@ final class PagesInBrowserIT {
     }
 
     @Test
-    void the_url_opens_an_ended_session_in_the_same_tab_and_everything_goes_on_there() {
+    void reopening_the_url_after_the_session_ends_keeps_the_page_and_the_unsaved_edit() {
         show("#key?key=orders%2F1", "paid");
         click("Edit");
         browser.await("document.activeElement.id === 'value'");
@@ -379,7 +379,7 @@ final class PagesInBrowserIT {
     }
 
     @Test
-    void a_watch_that_was_refused_begins_after_the_login() {
+    void a_watch_rejected_for_an_ended_session_starts_after_the_next_login() {
         show("#keys", "Watch live");
         endSession();
         click("Watch live");
@@ -389,7 +389,7 @@ final class PagesInBrowserIT {
     }
 
     @Test
-    void a_refusal_in_plain_text_is_shown_and_its_change_is_not_called_unknown() {
+    void a_plain_text_error_response_is_shown_and_reported_as_no_change() {
         show("#key?key=orders%2F1", "paid");
         click("Edit");
         browser.await("document.activeElement.id === 'value'");

@@ -16,7 +16,7 @@ final class ResponseCacheTest {
     private final List<CompletableFuture<WebResponse>> asked = new ArrayList<>();
 
     @Test
-    void pages_that_ask_the_same_share_one_answer_for_a_second() {
+    void identical_requests_share_one_cached_response_until_it_expires() {
         ask("cluster");
         ask("cluster");
         assertThat(asked).hasSize(1);
@@ -33,7 +33,7 @@ final class ResponseCacheTest {
     }
 
     @Test
-    void what_takes_long_is_asked_for_a_tenth_of_the_time_at_most() {
+    void a_slow_response_is_cached_for_ten_times_its_duration() {
         ask("sagas");
         pass(Duration.ofSeconds(2));
         asked.get(0).complete(WebResponse.json(200, "{}"));
@@ -46,7 +46,7 @@ final class ResponseCacheTest {
     }
 
     @Test
-    void what_only_waited_is_asked_for_again_soon() {
+    void a_slow_response_expires_at_the_given_maximum_cache_time() {
         ask("cluster", Duration.ofSeconds(2));
         pass(Duration.ofSeconds(3));
         asked.get(0).complete(WebResponse.json(200, "{}"));
@@ -56,7 +56,7 @@ final class ResponseCacheTest {
     }
 
     @Test
-    void a_failure_that_took_long_is_not_kept_for_long() {
+    void a_slow_error_response_is_cached_for_only_one_second() {
         ask("queues");
         pass(Duration.ofSeconds(5));
         asked.get(0).complete(WebResponse.json(503, "{}"));
@@ -69,7 +69,7 @@ final class ResponseCacheTest {
     }
 
     @Test
-    void large_answers_are_not_kept() {
+    void large_responses_are_not_cached() {
         ask("key");
         ask("key");
         assertThat(asked).hasSize(1);
@@ -79,7 +79,7 @@ final class ResponseCacheTest {
     }
 
     @Test
-    void whoever_changes_something_sees_it_at_once() {
+    void clearing_the_cache_makes_the_next_request_reload() {
         ask("keys");
         answers.forget();
         ask("keys");

@@ -15,7 +15,7 @@ final class ServedConsoleTest {
             new MemberConsole.Member("orders", "n1", List.of("127.0.0.1:1"), Optional.empty(), true, Set::of);
 
     @Test
-    void browsers_without_tls_are_let_go_once_the_cluster_is_secured() {
+    void plaintext_connections_are_closed_once_plaintext_is_disallowed() {
         try (MemberConsole.Running console = new ServedConsole().start(MEMBER)) {
             EmbeddedChannel browser = browser(console);
             assertThat(browser.isOpen()).isTrue();

@@ -24,7 +24,7 @@ final class SessionsTest {
     private final Sessions sessions = new Sessions(nanos::get, visitor -> left.add(visitor.user()));
 
     @Test
-    void a_browser_is_known_by_its_cookie_until_it_logs_out() {
+    void a_cookie_identifies_its_session_until_logout() {
         WebRequest ann = login("ann");
         WebRequest bob = login("bob");
 
@@ -39,7 +39,7 @@ final class SessionsTest {
     }
 
     @Test
-    void one_that_asks_for_nothing_ends_and_so_does_one_that_is_old() {
+    void sessions_expire_after_the_idle_timeout_or_the_maximum_age() {
         WebRequest idle = login("idle");
         WebRequest busy = login("busy");
         for (Duration age = Duration.ZERO; age.compareTo(Sessions.AGE_MAX) < 0; age = age.plus(Sessions.IDLE_MAX)) {
@@ -55,7 +55,7 @@ final class SessionsTest {
     }
 
     @Test
-    void of_too_many_the_idlest_ends() {
+    void the_least_recently_used_session_is_evicted_at_the_session_limit() {
         WebRequest used = login("used");
         WebRequest idle = login("idle");
         user(used);
@@ -68,7 +68,7 @@ final class SessionsTest {
     }
 
     @Test
-    void a_login_as_a_new_visitor_ends_what_the_user_had_begun_before() {
+    void a_login_as_a_new_visitor_ends_the_earlier_sessions_of_that_user() {
         WebRequest old = login("ann");
         WebRequest bob = login("bob");
         visitors.remove("ann");
@@ -81,7 +81,7 @@ final class SessionsTest {
     }
 
     @Test
-    void a_session_by_certificate_is_over_without_it_and_leaves_those_by_password_alone() {
+    void a_certificate_session_requires_its_certificate_and_does_not_affect_password_sessions() {
         WebRequest byPassword = login("ann");
         Sessions.Session session = sessions.begin(visitor("ann", true));
         Map<String, String> cookie = Map.of("Host", HOST, "Cookie", Sessions.cookie(session, with("")));
@@ -93,7 +93,7 @@ final class SessionsTest {
     }
 
     @Test
-    void members_on_one_machine_do_not_take_each_others_cookies() {
+    void a_session_cookie_is_not_accepted_on_another_port_of_the_same_host() {
         WebRequest here = login("ann");
         WebRequest there =
                 Requests.get("/console/api/x", Map.of("Host", "127.0.0.1:7301", "Cookie", here.header("Cookie")));
@@ -102,7 +102,7 @@ final class SessionsTest {
     }
 
     @Test
-    void scripts_other_sites_and_open_lines_get_no_cookie() {
+    void the_session_cookie_is_http_only_same_site_strict_and_secure_over_tls() {
         WebRequest secure = Requests.secure("POST", "/console/api/login", Map.of("Host", "kv.example.org"));
         Sessions.Session session = sessions.begin(visitor("ann"));
 

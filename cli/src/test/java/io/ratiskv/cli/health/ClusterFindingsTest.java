@@ -11,7 +11,7 @@ final class ClusterFindingsTest {
     private static final List<String> THREE = List.of("n1", "n2", "n3");
 
     @Test
-    void with_a_bare_majority_one_more_loss_stops_it_and_below_it_has_stopped() {
+    void findings_distinguish_a_bare_quorum_from_a_lost_quorum() {
         assertThat(findings(up("n1", true), up("n2", false), gone("n3")))
                 .containsExactly("only 2 of 3 members respond: one more failure stops the cluster");
         assertThat(findings(up("n1", false), gone("n2"), gone("n3")))
@@ -20,7 +20,7 @@ final class ClusterFindingsTest {
     }
 
     @Test
-    void one_that_is_only_late_is_not_counted_as_lost() {
+    void a_member_that_times_out_is_not_reported_as_down() {
         assertThat(findings(up("n1", true), up("n2", false), late("n3")))
                 .containsExactly(
                         "only 2 of 3 members respond: if the others are down, one more failure stops the cluster");
@@ -29,7 +29,7 @@ final class ClusterFindingsTest {
     }
 
     @Test
-    void a_leader_that_is_late_leads_as_far_as_the_others_know() {
+    void a_leader_that_times_out_is_reported_as_the_leader_according_to_the_other_members() {
         assertThat(ClusterFindings.of(List.of(late("n1"), up("n2", false), up("n3", false))))
                 .first()
                 .satisfies(finding -> {
@@ -39,7 +39,7 @@ final class ClusterFindingsTest {
     }
 
     @Test
-    void an_address_that_is_no_members_is_not_counted() {
+    void an_address_that_is_not_a_member_does_not_count_toward_the_quorum() {
         assertThat(findings(up("n1", true), up("n2", false), up("n3", false), gone("?")))
                 .isEmpty();
         assertThat(findings(up("n1", true), up("n2", false), gone("n3"), up("n4", false)))

@@ -32,7 +32,7 @@ class DoctorTest {
     }
 
     @Test
-    void a_member_that_no_other_has_compared_for_long_is_named() {
+    void a_member_whose_state_has_not_been_compared_recently_is_reported() {
         String ages = """
             ratiskv_compare_hash_age_seconds{peer="n2"} %d
             ratiskv_compare_hash_age_seconds{peer="n3"} 7200
@@ -48,7 +48,7 @@ class DoctorTest {
     }
 
     @Test
-    void a_member_that_does_not_answer_is_named_and_so_is_what_its_loss_means() {
+    void an_unreachable_member_is_reported_with_its_effect_on_the_quorum() {
         MemberReport gone = silent("connection refused", false);
         List<Finding> findings = Doctor.diagnose(List.of(member("n1", true), member("n2", false), gone));
         assertThat(sentences(findings))
@@ -86,7 +86,7 @@ class DoctorTest {
     }
 
     @Test
-    void clocks_that_differ_by_more_than_the_looking_took_are_noticed() {
+    void clock_skew_is_reported_only_if_it_exceeds_the_measurement_uncertainty() {
         assertThat(sentences(Doctor.diagnose(List.of(
                         clock("n1", true, 0.1, 0.05), clock("n2", false, -4.2, 0.05), clock("n3", false, 0, 0.05)))))
                 .containsExactly("WARNING n1: its clock is 4.3 s ahead of the clock of n2");
@@ -120,7 +120,7 @@ class DoctorTest {
     }
 
     @Test
-    void a_slow_disk_is_explained_by_what_it_leaves_a_client() {
+    void a_slow_disk_is_reported_with_the_resulting_write_rate_of_a_sequential_client() {
         // fsyncs that all take 50 ms, and 0.12 ms of threads
         assertThat(findingsWith(
                         "ratis_log_sync_seconds{quantile=\"0.5\"} 0.0501",
@@ -131,7 +131,7 @@ class DoctorTest {
     }
 
     @Test
-    void overload_is_explained_by_what_the_machine_can_take() {
+    void overload_is_reported_with_the_estimated_write_capacity_of_the_machine() {
         assertThat(findingsWith(
                         "ratiskv_transport_refused_requests_total{code=\"OVERLOADED\"} 7",
                         "system_cpu_count 2.0",
@@ -144,7 +144,7 @@ class DoctorTest {
     }
 
     @Test
-    void a_follower_with_a_full_disk_refuses_nothing() {
+    void a_follower_with_a_full_disk_is_reported_to_reject_writes_only_as_leader() {
         MemberReport full =
                 exam("n2", false, THREE, worse("ratiskv_storage_free_disk_bytes " + GIB / 2), List.of(), 0, 0);
         assertThat(sentences(Doctor.diagnose(List.of(member("n1", true), full, member("n3", false)))))
@@ -166,7 +166,7 @@ class DoctorTest {
     }
 
     @Test
-    void a_member_that_is_late_is_not_reported_to_have_ended() {
+    void a_member_that_times_out_gets_a_warning_without_advice_to_start_it() {
         MemberReport late = silent("no answer within the deadline", true);
         assertThat(Doctor.diagnose(List.of(member("n1", true), member("n2", false), late)))
                 .last()
@@ -217,7 +217,7 @@ class DoctorTest {
     }
 
     @Test
-    void settings_that_will_not_do_are_noticed() {
+    void a_low_open_file_limit_and_an_even_member_count_are_reported() {
         assertThat(findingsWith("process_files_max_files 1024.0"))
                 .containsExactly("WARNING n1: can open only 1024 files: too few for many clients and a large store");
         List<String> two = List.of("n1", "n2");
@@ -228,7 +228,7 @@ class DoctorTest {
     }
 
     @Test
-    void why_a_member_is_not_ready_is_passed_on() {
+    void the_reason_why_a_member_is_not_ready_is_reported() {
         MemberReport unready = exam("n1", true, THREE, HEALTHY, List.of("apply-lag: 5000 entries behind"), 0, 0);
         assertThat(sentences(Doctor.diagnose(List.of(unready, member("n2", false), member("n3", false)))))
                 .containsExactly("WARNING n1: is not ready: apply-lag: 5000 entries behind");
@@ -261,7 +261,7 @@ class DoctorTest {
     }
 
     @Test
-    void every_finding_says_what_to_do_and_the_worst_comes_first() {
+    void every_finding_has_advice_and_findings_are_sorted_by_severity() {
         MemberReport bad = exam(
                 "n1",
                 false,

@@ -60,7 +60,7 @@ final class MembersDifferIT {
     }
 
     @Test
-    void a_wrong_row_is_found_under_constant_writes_and_a_new_disk_ends_the_finding() throws Exception {
+    void a_corrupt_row_is_detected_under_constant_writes_and_replacing_the_disk_clears_the_finding() throws Exception {
         int wrong = members.follower();
         await().atMost(SOON).until(() -> members.value(wrong, "ratiskv_mvcc_live_keys") == 1);
         members.stop(wrong);
@@ -102,7 +102,7 @@ final class MembersDifferIT {
     }
 
     @Test
-    void a_leader_without_a_majority_that_agrees_fills_no_member() throws Exception {
+    void a_leader_whose_state_no_majority_confirms_sends_no_snapshot_to_an_empty_member() throws Exception {
         int empty = members.follower();
         replaceDisk(empty);
         members.misapplyPuts(members.leader());

@@ -119,7 +119,7 @@ final class MetricsInUseIT {
 
     @Test
     @Order(1)
-    void writes_move_what_writes_are_measured_by() throws Exception {
+    void writes_update_the_write_metrics() throws Exception {
         grow(
                 () -> {
                     for (int i = 0; i < 50; i++) {
@@ -152,7 +152,7 @@ final class MetricsInUseIT {
 
     @Test
     @Order(2)
-    void a_plan_finds_what_it_needs() throws Exception {
+    void the_scraped_metrics_provide_the_inputs_of_a_capacity_plan() throws Exception {
         List<MetricsText> before = scrapeAll();
         for (int i = 0; i < 20; i++) {
             db.put("key/" + i, "x".repeat(1_000));
@@ -189,7 +189,7 @@ final class MetricsInUseIT {
 
     @Test
     @Order(3)
-    void what_members_or_the_cluster_refuse_is_no_write() throws Exception {
+    void refused_requests_and_rejected_commands_have_their_own_metrics_and_a_redirected_write_counts_once() throws Exception {
         double writes = members.total("ratiskv_transport_request_seconds_count{kind=\"write\"}");
         int follower = members.follower();
         grow(
@@ -211,7 +211,7 @@ final class MetricsInUseIT {
 
     @Test
     @Order(4)
-    void reads_and_watches_move_theirs() throws Exception {
+    void reads_and_watches_update_their_metrics() throws Exception {
         grow(
                 () -> db.range(Range.prefix("key/")),
                 "ratiskv_read_confirmed_rounds_total",
@@ -230,7 +230,7 @@ final class MetricsInUseIT {
 
     @Test
     @Order(5)
-    void leases_move_theirs() throws Exception {
+    void leases_update_the_lease_metrics() throws Exception {
         grow(
                 () -> {
                     db.leases().grantOnce(Duration.ofSeconds(3));
@@ -248,7 +248,7 @@ final class MetricsInUseIT {
 
     @Test
     @Order(6)
-    void snapshots_and_backups_move_theirs() throws Exception {
+    void snapshots_and_backups_update_their_metrics() throws Exception {
         int member = members.follower();
         double before = members.value(member, "ratiskv_raft_unsnapshotted_entries");
         grow(() -> db.admin().snapshot(members.endpoint(member)), "ratiskv_raft_snapshot_pause_seconds_bucket");
@@ -270,7 +270,7 @@ final class MetricsInUseIT {
 
     @Test
     @Order(6)
-    void messages_move_what_is_measured_of_their_queue() throws Exception {
+    void messages_update_the_queue_metrics() throws Exception {
         Queues queues = db.queues();
         queues.define(QueueSpec.of("orders").messagesMax(1_000));
         grow(
@@ -312,7 +312,7 @@ final class MetricsInUseIT {
 
     @Test
     @Order(7)
-    void disks_that_hang_are_seen_while_they_hang_and_so_is_what_waits_for_them() throws Exception {
+    void a_hanging_disk_and_the_writes_that_wait_for_it_appear_in_the_metrics_during_the_hang() throws Exception {
         int leader = members.leader();
         int member = members.follower();
         assertThat(members.value(member, "ratiskv_raft_unfinished_log_write_seconds"))
@@ -339,7 +339,7 @@ final class MetricsInUseIT {
 
     @Test
     @Order(8)
-    void a_member_that_is_away_and_one_that_led_are_seen_by_the_others() throws Exception {
+    void a_stopped_follower_and_a_leader_change_appear_in_the_metrics_of_the_other_members() throws Exception {
         int leader = members.leader();
         assertThat(members.value(leader, "ratiskv_raft_reachable_members")).isEqualTo(3);
         assertThat(members.value(leader, "ratiskv_raft_voting_members")).isEqualTo(3);
@@ -375,7 +375,7 @@ final class MetricsInUseIT {
 
     @Test
     @Order(9)
-    void a_disk_without_space_moves_the_metrics_of_space() throws Exception {
+    void a_full_disk_updates_the_disk_space_metrics() throws Exception {
         int member = members.follower();
         double required = members.value(member, "ratiskv_storage_required_disk_bytes");
         double free = members.value(member, "ratiskv_storage_free_disk_bytes");
@@ -422,7 +422,7 @@ final class MetricsInUseIT {
 
     @Test
     @Order(11)
-    void nothing_is_looked_at_that_was_not_seen_moving() throws IOException {
+    void every_member_metric_in_the_alerts_and_the_dashboard_is_exercised_by_a_test_or_exempted() throws IOException {
         Set<String> unseen = new TreeSet<>();
         for (String file : List.of("alerts.yaml", "dashboard.json")) {
             METRIC.matcher(Files.readString(Path.of("..", "deploy", "monitoring", file)))

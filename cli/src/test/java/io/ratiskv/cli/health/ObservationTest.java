@@ -47,7 +47,7 @@ class ObservationTest {
     }
 
     @Test
-    void disks_and_network_are_the_members_own_the_leader_first() {
+    void fsync_times_round_trips_and_cores_are_taken_from_the_members_with_the_leader_first() {
         Situation seen = observed(0);
         assertThat(seen.cluster().syncs())
                 .extracting(sync -> Math.round(sync.medianMillis()))
@@ -62,7 +62,7 @@ class ObservationTest {
     }
 
     @Test
-    void the_load_is_what_counters_grew_by() {
+    void the_load_is_derived_from_counter_increases() {
         Situation seen = observed(0);
         assertThat(seen.load().writesPerSecond()).isEqualTo(300);
         assertThat(seen.load().readsPerSecond()).isEqualTo(200);
@@ -73,7 +73,7 @@ class ObservationTest {
     }
 
     @Test
-    void operations_cost_what_the_leader_took_for_them() {
+    void operation_costs_scale_with_the_cpu_time_of_the_leader() {
         assertThat(observed(0.5).costs()).as("next to nothing to go by").isEqualTo(Costs.REFERENCE);
         double once = observed(4).costs().operations();
         assertThat(observed(8).costs().operations()).isCloseTo(2 * once, within(1e-9));
@@ -82,7 +82,7 @@ class ObservationTest {
     }
 
     @Test
-    void without_a_leader_there_is_nothing_to_go_by() {
+    void there_is_no_observation_without_a_leader() {
         assertThat(Observation.of(List.of(member("n1", "a", FOLLOWER, "")))).isEmpty();
     }
 }

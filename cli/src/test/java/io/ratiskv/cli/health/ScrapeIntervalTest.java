@@ -26,26 +26,26 @@ class ScrapeIntervalTest {
     private final ScrapeInterval pulse = new ScrapeInterval(MetricsText.parse(BEFORE), MetricsText.parse(AFTER), 2);
 
     @Test
-    void rates_are_what_counters_grew_by() {
+    void rates_are_derived_from_counter_increases() {
         assertThat(pulse.perSecond("read")).isEqualTo(50);
         assertThat(pulse.perSecond("write")).isEqualTo(10);
         assertThat(pulse.perSecond()).isEqualTo(60);
     }
 
     @Test
-    void a_quantile_is_of_what_was_counted_meanwhile() {
+    void a_quantile_covers_only_the_samples_between_the_two_scrapes() {
         assertThat(pulse.p99Seconds("read")).hasValue(0.01);
         assertThat(pulse.p99Seconds("write")).isEmpty();
     }
 
     @Test
-    void a_process_that_was_restarted_does_not_count_backwards() {
+    void a_counter_reset_after_a_restart_does_not_give_a_negative_rate() {
         ScrapeInterval restarted = new ScrapeInterval(MetricsText.parse(AFTER), MetricsText.parse(BEFORE), 2);
         assertThat(restarted.perSecond()).isZero();
     }
 
     @Test
-    void what_is_not_a_number_is_not_known() {
+    void nan_and_missing_metrics_have_no_value() {
         assertThat(MetricsText.parse(BEFORE).value("ratiskv_storage_free_disk_bytes"))
                 .isEmpty();
         assertThat(pulse.level("no_such_metric")).isEmpty();

@@ -26,7 +26,7 @@ final class TransactionFindingsTest {
     }
 
     @Test
-    void what_ends_by_itself_is_not_reported() {
+    void recently_decided_transactions_are_not_reported() {
         List<Unfinished> young = List.of(
                 transaction("1f-1", "orders", State.COMMITTING, Duration.ofSeconds(50)),
                 transaction("1f-2", "orders", State.ROLLING_BACK, Duration.ofSeconds(1)));
@@ -35,7 +35,7 @@ final class TransactionFindingsTest {
     }
 
     @Test
-    void databases_that_differ_or_lag_are_named_with_what_mends_them() {
+    void damaged_and_long_unfinished_transactions_are_reported_with_their_database_and_a_remedy() {
         List<Unfinished> transactions = List.of(
                 transaction("1f-3", "stock", State.DAMAGED, Duration.ZERO),
                 transaction("1f-1", "orders", State.COMMITTING, Duration.ofMinutes(3)),
@@ -50,7 +50,7 @@ final class TransactionFindingsTest {
     }
 
     @Test
-    void stuck_sagas_are_counted_by_kind_with_the_first_ones_reason() {
+    void stuck_sagas_are_counted_by_type_with_the_reason_of_the_first_saga() {
         List<SagaStatus> stuck = List.of(
                 stuck("a", "buy", "ship refused: no address"), stuck("b", "buy", ""), stuck("c", "trip", "full"));
         List<Finding> findings = TransactionFindings.of(Namespace.DEFAULT, List.of(), stuck, List.of("buy 2"), NOW);

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class ClusterDirectoryTest {
     @Test
-    void one_that_cannot_be_written_is_refused_with_the_reason_and_what_to_do(@TempDir Path directory)
+    void an_unwritable_directory_is_rejected_with_the_reason_and_a_remedy(@TempDir Path directory)
             throws IOException {
         Path file = Files.writeString(directory.resolve("notes"), "mine");
         assertThatThrownBy(() -> new ClusterDirectory(file).create(3, 7101))

@@ -39,7 +39,7 @@ final class LocalMemberTest {
     }
 
     @Test
-    void what_a_member_has_logged_is_that_of_its_last_start() throws Exception {
+    void the_last_log_lines_cover_only_the_latest_start_of_a_member() throws Exception {
         LocalMember first = new LocalMember(PLACE, directory);
         Processes.awaitExit(
                 first.start(List.of("/bin/sh", "-c", "echo foo is unknown; exit 2")), Duration.ofSeconds(10));
@@ -94,7 +94,7 @@ final class LocalMemberTest {
     }
 
     @Test
-    void data_that_some_process_has_open_is_not_wiped() throws Exception {
+    void data_locked_by_a_running_process_is_not_wiped() throws Exception {
         ClusterDirectory place = new ClusterDirectory(directory);
         ClusterProcesses cluster = new ClusterProcesses(place, place.create(1, 7_101));
         Path lock = Files.createDirectories(place.data("n1")).resolve("lock");
@@ -136,7 +136,7 @@ final class LocalMemberTest {
     }
 
     @Test
-    void a_taken_port_is_named_with_its_use() throws IOException {
+    void a_port_in_use_is_reported_with_its_purpose() throws IOException {
         try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
                 ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             ClusterLayout.Place place = new ClusterLayout.Place("n2", free.getLocalPort(), taken.getLocalPort());
@@ -161,7 +161,7 @@ final class LocalMemberTest {
     }
 
     @Test
-    void a_cluster_is_read_back_as_it_was_made_and_wiped_whole() throws IOException {
+    void a_cluster_layout_is_read_back_unchanged_and_wipe_removes_the_whole_directory() throws IOException {
         ClusterDirectory place = new ClusterDirectory(directory.resolve("c"));
         assertThat(place.read()).isEmpty();
         ClusterLayout made = place.create(3, 7_101);
@@ -176,7 +176,7 @@ final class LocalMemberTest {
     }
 
     @Test
-    void wiping_leaves_what_is_not_the_clusters() throws IOException {
+    void wipe_keeps_files_that_do_not_belong_to_the_cluster() throws IOException {
         ClusterDirectory place = new ClusterDirectory(directory);
         ClusterLayout made = place.create(1, 7_101);
         Files.writeString(directory.resolve("thesis.txt"), "years of work");
@@ -186,7 +186,7 @@ final class LocalMemberTest {
     }
 
     @Test
-    void a_foreign_properties_file_is_refused_by_name() throws IOException {
+    void a_foreign_properties_file_is_rejected_with_the_missing_property() throws IOException {
         Files.writeString(directory.resolve("cluster.properties"), "nodes=3\n");
         assertThatThrownBy(() -> new ClusterDirectory(directory).read())
                 .isInstanceOf(LocalClusterException.class)

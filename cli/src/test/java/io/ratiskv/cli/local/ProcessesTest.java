@@ -13,7 +13,7 @@ final class ProcessesTest {
     Path process;
 
     @Test
-    void a_process_has_ended_when_its_last_thread_has_and_holds_its_files_until_then() throws IOException {
+    void a_process_counts_as_a_zombie_only_after_its_last_thread_has_exited() throws IOException {
         Path second = Files.createDirectories(process.resolve("task/13"));
         Files.createDirectory(process.resolve("task/12"));
         Files.writeString(process.resolve("stat"), "12 (java) Z) Z 1 12");
@@ -23,7 +23,7 @@ final class ProcessesTest {
     }
 
     @Test
-    void a_process_that_runs_has_not_ended_whatever_its_name_is() throws IOException {
+    void a_running_process_is_not_a_zombie_even_if_its_name_looks_like_the_zombie_state() throws IOException {
         Files.createDirectories(process.resolve("task/12"));
         Files.writeString(process.resolve("stat"), "12 (java) Z) S 1 12");
         assertThat(Processes.isZombie(process)).isFalse();

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class ServerJvmTest {
     @ParameterizedTest
     @CsvSource({"128m, false", "191M, false", "196607k, false", "192m, true", "196608K, true", "2g, true"})
-    void a_heap_never_begins_larger_than_it_may_become(String heap, boolean hasFirstSize) {
+    void the_initial_heap_size_is_set_only_if_it_does_not_exceed_the_maximum(String heap, boolean hasFirstSize) {
         List<String> line = new ServerJvm("server.jar", heap, List.of(), List.of()).java(List.of());
 
         assertThat(line.contains("-Xms192m")).isEqualTo(hasFirstSize);
@@ -22,7 +22,7 @@ final class ServerJvmTest {
 
     @ParameterizedTest
     @CsvSource({"-Xmx128m", "-XX:MaxHeapSize=128m"})
-    void a_heap_that_is_given_as_an_option_of_java_begins_as_java_likes(String option) {
+    void no_initial_heap_size_is_set_if_a_jvm_option_sets_the_maximum(String option) {
         List<String> line = new ServerJvm("server.jar", "512m", List.of(option), List.of()).java(List.of());
 
         assertThat(line).noneMatch(word -> word.startsWith("-Xms"));
@@ -30,7 +30,7 @@ final class ServerJvmTest {
 
     @ParameterizedTest
     @CsvSource({"always [madvise] never, 1", "[always] madvise never, 0", "always madvise [never], 0"})
-    void huge_pages_are_asked_for_only_where_asking_helps(String setting, int options, @TempDir Path directory)
+    void huge_pages_are_requested_only_in_madvise_mode(String setting, int options, @TempDir Path directory)
             throws IOException {
         Path file = Files.writeString(directory.resolve("enabled"), setting + "\n");
 
@@ -38,7 +38,7 @@ final class ServerJvmTest {
     }
 
     @Test
-    void members_are_compiled_as_those_of_the_image() throws IOException {
+    void local_members_use_the_same_jit_inlining_options_as_the_image() throws IOException {
         List<String> ofImage = Files.readAllLines(Path.of("../deploy/src/image/app/member.options")).stream()
                 .filter(option -> option.matches("-XX:.*Inline.*"))
                 .toList();
@@ -48,7 +48,7 @@ final class ServerJvmTest {
     }
 
     @Test
-    void a_system_without_huge_pages_is_not_asked_for_them(@TempDir Path directory) {
+    void huge_pages_are_not_requested_on_a_system_without_them(@TempDir Path directory) {
         assertThat(ServerJvm.hugePages(directory.resolve("missing"))).isEmpty();
     }
 }

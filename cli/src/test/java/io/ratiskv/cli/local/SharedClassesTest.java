@@ -24,7 +24,7 @@ final class SharedClassesTest {
     }
 
     @Test
-    void one_member_makes_it_and_later_ones_use_it() throws IOException {
+    void the_first_member_creates_the_class_archive_and_later_members_use_it() throws IOException {
         assertThat(archive().isMissing()).isTrue();
         assertThat(archive().flagsToUse()).isEmpty();
         List<String> made = archive().flagsToMake(flags -> true);
@@ -37,14 +37,14 @@ final class SharedClassesTest {
     }
 
     @Test
-    void one_that_is_cut_off_is_made_again() throws IOException {
+    void a_truncated_class_archive_is_treated_as_missing() throws IOException {
         Files.writeString(write(archive().flagsToMake(flags -> true)), "cut");
         assertThat(archive().isMissing()).isTrue();
         assertThat(archive().flagsToUse()).isEmpty();
     }
 
     @Test
-    void members_with_other_options_have_one_of_their_own() throws IOException {
+    void different_jvm_options_need_a_separate_class_archive_and_flight_recording_disables_it() throws IOException {
         write(archive().flagsToMake(flags -> true));
         assertThat(SharedClasses.in(jars, command("-XX:+UseZGC")).isMissing()).isTrue();
         assertThat(SharedClasses.in(jars, command("-XX:StartFlightRecording=settings=none")))
@@ -53,26 +53,26 @@ final class SharedClassesTest {
     }
 
     @Test
-    void a_new_build_has_one_of_its_own() throws IOException {
+    void a_changed_jar_needs_a_new_class_archive() throws IOException {
         write(archive().flagsToMake(flags -> true));
         Files.writeString(jar, "more classes");
         assertThat(archive().isMissing()).isTrue();
     }
 
     @Test
-    void a_java_that_cannot_make_one_is_started_as_ever() {
+    void a_jvm_that_cannot_create_a_class_archive_gets_no_archive_flags() {
         assertThat(archive().flagsToMake(flags -> false)).isEmpty();
     }
 
     @Test
-    void java_is_asked_whether_it_can() {
+    void the_probe_detects_whether_the_jvm_accepts_a_flag() {
         ServerJvm command = command();
         assertThat(command.javaStartsWith(List.of("-Xlog:cds=off"))).isTrue();
         assertThat(command.javaStartsWith(List.of("-XX:NoSuchFlag=1"))).isFalse();
     }
 
     @Test
-    void where_none_can_be_kept_members_start_without() {
+    void class_sharing_is_disabled_for_a_missing_directory_or_an_unsuitable_class_path() {
         assertThat(SharedClasses.in(directory.resolve("nowhere"), command())).isSameAs(SharedClasses.NONE);
         assertThat(SharedClasses.in(jars, classPath(jar + ":" + directory))).isSameAs(SharedClasses.NONE);
         assertThat(SharedClasses.in(jars, classPath(jars.resolve("lost.jar").toString())))

@@ -15,12 +15,12 @@ final class StartOptionsTest {
     private Path directory;
 
     @Test
-    void the_first_start_is_as_usual() {
+    void the_first_start_uses_the_default_options() {
         assertThat(StartOptions.read(directory)).isEqualTo(new StartOptions("512m", Map.of(), OptionalInt.empty()));
     }
 
     @Test
-    void what_was_tried_and_never_served_is_not_used_again() throws IOException {
+    void options_of_a_failed_start_are_not_reused() throws IOException {
         StartOptions usual = StartOptions.read(directory);
         usual.with(List.of("no.such.setting=1"), List.of()).tryIn(directory);
         assertThat(StartOptions.read(directory)).isEqualTo(usual);
@@ -30,7 +30,7 @@ final class StartOptionsTest {
     }
 
     @Test
-    void later_starts_are_like_the_last_one() throws IOException {
+    void later_starts_reuse_the_options_of_the_last_successful_start() throws IOException {
         StartOptions first = StartOptions.read(directory)
                 .withHeap("430m")
                 .with(List.of("limits.max-key-bytes=64", "http.listen=", "log.format=a=b ü"), List.of());

@@ -21,7 +21,7 @@ class FormulasTest {
     }
 
     @Test
-    void a_time_has_the_percentiles_that_it_was_made_from() {
+    void a_log_normal_distribution_has_the_percentiles_that_it_was_created_from() {
         LogNormal time = LogNormal.of(2, 10);
         assertThat(time.atMost(2)).isCloseTo(0.5, within(1e-6));
         assertThat(time.atMost(10)).isCloseTo(0.99, within(1e-6));
@@ -33,7 +33,7 @@ class FormulasTest {
     }
 
     @Test
-    void chances_of_several_events_are_summed_over_all_ways() {
+    void the_probability_of_at_least_n_events_sums_over_all_combinations() {
         assertThat(Chances.atLeast(2, new double[] {0.5, 0.5, 0.5})).isEqualTo(0.5);
         // 0.9 · 0.8 + 0.9 · 0.2 · 0.5 + 0.1 · 0.8 · 0.5
         assertThat(Chances.atLeast(2, new double[] {0.9, 0.8, 0.5})).isCloseTo(0.85, within(1e-9));
@@ -58,7 +58,7 @@ class FormulasTest {
     }
 
     @Test
-    void commits_of_uncertain_fsyncs_are_an_order_statistic() {
+    void the_commit_time_distribution_is_an_order_statistic_of_the_fsync_times() {
         Cluster three = Cluster.of(3, LogNormal.of(1, 5), 0, OWN);
         // Each has synced with chance 1/2: the leader, and not neither of the others: 1/2 · 3/4.
         assertThat(CommitTime.atMost(three, 1)).isCloseTo(0.375, within(1e-6));
@@ -68,14 +68,14 @@ class FormulasTest {
     }
 
     @Test
-    void two_times_together_have_a_percentile_between_their_sums_and_the_longer_one() {
+    void a_constant_commit_time_shifts_the_quantiles_of_an_added_delay() {
         CommitTime commit = new CommitTime(cluster(List.of(2.0), List.of()));
         assertThat(commit.quantileWith(always(3), 0.5)).isCloseTo(5, within(1e-6));
         assertThat(commit.quantileWith(LogNormal.of(3, 9), 0.99)).isCloseTo(11, within(1e-3));
     }
 
     @Test
-    void a_lone_writer_waits_for_its_network_the_members_and_their_disks_in_turn() {
+    void the_latency_of_a_single_writer_is_the_sum_of_network_processing_and_fsync_times() {
         Situation situation = new Situation(
                 cluster(List.of(50.0, 50.0, 50.0), List.of(10.0, 10.0)), new Load(0, 0, 0, 8, SMALL), Costs.REFERENCE);
         // 8 + 10 + 50, and 1.28 ms of work: the entry at the leader, its way to a follower, the entry there.
@@ -83,7 +83,7 @@ class FormulasTest {
     }
 
     @Test
-    void a_lone_read_waits_for_as_many_followers_as_a_majority_needs() {
+    void a_single_read_waits_for_as_many_followers_as_a_majority_needs() {
         // 0.096 ms of the call, and 0.066 ms for each follower that is asked: none, one, two.
         assertThat(reads(1, 0, 1)).isCloseTo(1_000 / 0.096, within(1.0));
         assertThat(reads(3, 0, 1)).isCloseTo(1_000 / 0.162, within(1.0));
@@ -91,7 +91,7 @@ class FormulasTest {
     }
 
     @Test
-    void callers_that_read_again_just_after_a_round_started_wait_for_that_round_too() {
+    void concurrent_readers_wait_for_one_additional_read_round() {
         // To the client and back, and a round, each of 100 ms.
         assertThat(reads(3, 100, 1)).isCloseTo(1_000 / 200.0, within(0.1));
         // One round more, for each of them.
@@ -108,7 +108,7 @@ class FormulasTest {
     }
 
     @Test
-    void a_long_network_bounds_writes_by_the_entries_in_flight() {
+    void a_high_latency_network_limits_write_throughput_by_the_entries_in_flight() {
         Situation situation = new Situation(
                 cluster(List.of(1.0, 1.0, 1.0), List.of(998.7, 998.7)),
                 new Load(1_000, 0, 0, 0, new Load.Data(1_000, 16, 1_008)),
@@ -120,7 +120,7 @@ class FormulasTest {
     }
 
     @Test
-    void the_quorum_is_lost_with_a_majority_of_the_machines_that_count() {
+    void the_probability_of_quorum_loss_accounts_for_members_that_share_a_machine() {
         // 3 · 0.01² · 0.99 + 0.01³
         assertThat(outages(3, 1).noQuorum(0.99)).isCloseTo(0.000298, within(1e-9));
         assertThat(outages(1, 1).noQuorum(0.99)).isCloseTo(0.01, within(1e-9));
@@ -129,7 +129,7 @@ class FormulasTest {
     }
 
     @Test
-    void silence_takes_the_first_of_the_followers_timeouts_longer_than_a_refused_connection() {
+    void failover_from_an_unresponsive_leader_adds_the_shortest_election_timeout_to_that_of_a_crash() {
         // Two of 1 to 2 s, uniformly: 1 1/3 s in the mean.
         assertThat(outages(3, 1).silenceSeconds() - outages(3, 1).processSeconds())
                 .isCloseTo(4 / 3.0, within(1e-9));
@@ -142,7 +142,7 @@ class FormulasTest {
     }
 
     @Test
-    void a_large_store_gets_a_quota_a_cache_for_its_indexes_and_the_memory_for_both() {
+    void a_large_store_is_planned_with_a_quota_a_block_cache_and_enough_memory() {
         Load load = new Load(1_000, 0, 0, 0, new Load.Data(1_000_000_000, 16, 256));
         Space space = new Plan(new Situation(Situation.USUAL.cluster(), load, Costs.REFERENCE)).space();
         LargeStore large = space.large().orElseThrow();
@@ -156,7 +156,7 @@ class FormulasTest {
     }
 
     @Test
-    void disks_hold_keys_an_hour_of_history_and_what_is_made_of_them() {
+    void the_disk_estimate_includes_live_keys_an_hour_of_history_and_overhead() {
         Load load = new Load(100, 0, 0, 0, new Load.Data(1_000_000, 16, 256));
         Space space = new Plan(new Situation(Situation.USUAL.cluster(), load, Costs.REFERENCE)).space();
         assertThat(space.liveBytes()).isEqualTo(291_000_000);

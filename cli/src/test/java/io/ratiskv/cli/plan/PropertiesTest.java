@@ -14,7 +14,7 @@ class PropertiesTest {
     private static final double ALMOST = 1 - 1e-3;
 
     @RepeatedTest(TRIES)
-    void more_members_never_lose_the_quorum_more_often_than_one(RepetitionInfo seed) {
+    void more_members_never_increase_the_probability_of_quorum_loss(RepetitionInfo seed) {
         double availability = 0.5 + new Random(seed.getCurrentRepetition()).nextDouble() / 2;
         double before = 1;
         for (int members : new int[] {1, 3, 5, 7}) {
@@ -53,7 +53,7 @@ class PropertiesTest {
     }
 
     @RepeatedTest(TRIES)
-    void the_bound_never_falls_with_more_cores(RepetitionInfo seed) {
+    void the_throughput_limit_never_falls_with_more_cores(RepetitionInfo seed) {
         Situation some = some(new Random(seed.getCurrentRepetition()));
         double before = 0;
         for (int cores = 1; cores <= 64; cores *= 4) {
@@ -68,7 +68,7 @@ class PropertiesTest {
     }
 
     @RepeatedTest(TRIES)
-    void slow_answers_are_no_faster_than_usual_ones_and_more_callers_do_no_less(RepetitionInfo seed) {
+    void tail_latency_is_at_least_the_median_and_more_callers_never_reduce_throughput(RepetitionInfo seed) {
         Plan plan = new Plan(some(new Random(seed.getCurrentRepetition())));
         assertSlowest(plan.writes());
         assertSlowest(plan.reads());
@@ -92,7 +92,7 @@ class PropertiesTest {
     }
 
     @RepeatedTest(TRIES)
-    void a_load_is_too_much_exactly_beyond_the_bound(RepetitionInfo seed) {
+    void overload_is_predicted_exactly_when_the_load_exceeds_the_limit(RepetitionInfo seed) {
         Situation some = some(new Random(seed.getCurrentRepetition()));
         double times = new Plan(some).limit().times();
         assertThat(new Plan(new Situation(some.cluster(), some.load().times(times * 0.99), some.costs()))

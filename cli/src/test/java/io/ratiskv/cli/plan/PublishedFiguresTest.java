@@ -87,13 +87,13 @@ class PublishedFiguresTest {
 
     @ParameterizedTest
     @MethodSource("measured")
-    void throughput_is_beside_the_rounds_by_no_more_than_a_seventh(Measured row) {
+    void predicted_throughput_is_within_a_seventh_of_the_measured_range(Measured row) {
         assertThat(row.expected().perSecond()).isBetween(row.least() * 6 / 7, row.most() * 7 / 6);
     }
 
     /** The table in docs/planning.md: a better model changes it. */
     @Test
-    void as_many_predictions_are_within_the_rounds_and_close_to_them_as_the_manual_says() throws IOException {
+    void the_number_of_accurate_predictions_matches_the_manual() throws IOException {
         List<Measured> all = measured();
         assertThat(List.of(
                         all.size(),
@@ -105,12 +105,12 @@ class PublishedFiguresTest {
 
     @ParameterizedTest
     @MethodSource("measured")
-    void half_of_the_answers_come_as_soon_as_predicted_within_a_quarter(Measured row) {
+    void predicted_median_latency_is_within_25_percent_of_the_measurement(Measured row) {
         assertThat(row.expected().p50Millis()).isCloseTo(row.p50(), Percentage.withPercentage(25));
     }
 
     @Test
-    void three_of_four_p99_are_within_two_fifths() throws IOException {
+    void three_of_four_p99_predictions_are_within_40_percent_of_the_measurement() throws IOException {
         List<Measured> all = measured();
         assertThat(all.stream().filter(row -> Math.abs(row.expected().p99Millis() / row.p99() - 1) <= 0.4))
                 .hasSizeGreaterThanOrEqualTo(all.size() * 3 / 4);
@@ -119,7 +119,7 @@ class PublishedFiguresTest {
     /** Not where disks and network are slow: members that wait are idle, and that has its price, too. */
     @ParameterizedTest
     @MethodSource("measured")
-    void processor_time_of_an_operation_is_within_three_tenths(Measured row) {
+    void predicted_cpu_time_per_operation_is_within_30_percent_of_the_measurement(Measured row) {
         if (row.slower().equals("nothing")) {
             assertThat(1_000 * row.expected().cpuMillis()).isCloseTo(row.cpuMicros(), Percentage.withPercentage(30));
         }
@@ -128,7 +128,7 @@ class PublishedFiguresTest {
     /** Tables of docs/performance.md, from members that had run for less than a minute. */
     @ParameterizedTest
     @CsvSource({"64, 65536, 16, 291, 12036", "64, 1048576, 16, 24, 1017", "1000000, 256, 256, 15496, 56803"})
-    void large_values_and_keys_outside_of_memory_are_within_a_third(
+    void predicted_throughput_for_large_values_and_uncached_keys_is_within_33_percent_of_the_measurement(
             long keys, int valueBytes, int callers, double puts, double gets) {
         Plan plan = plan(3, LogNormal.of(0.35, 1), 0, keys, valueBytes);
         assertThat(plan.writesOf(callers).perSecond()).isCloseTo(puts, Percentage.withPercentage(33));

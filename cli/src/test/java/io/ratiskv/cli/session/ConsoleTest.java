@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 final class ConsoleTest {
     @Test
-    void what_a_message_quotes_cannot_steer_the_terminal() {
+    void control_characters_in_a_message_are_replaced() {
         ByteArrayOutputStream err = new ByteArrayOutputStream();
         TestConsole.of(Path.of(""), new ByteArrayOutputStream(), err).note("found '\u001b[32mgrün'\r\n\tline 2");
         assertThat(err.toString(UTF_8).lines()).containsExactly("found '?[32mgrün'?", "\tline 2");

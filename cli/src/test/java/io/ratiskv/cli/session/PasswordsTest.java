@@ -19,7 +19,7 @@ final class PasswordsTest {
     }
 
     @Test
-    void what_is_not_one_line_is_refused() {
+    void an_empty_or_multi_line_password_file_is_rejected() {
         for (String file : new String[] {"", "\n", "\uFEFF", "\uFEFF\r\n", "one\ntwo\n"}) {
             assertThatExceptionOfType(UsageException.class)
                     .isThrownBy(() -> read(file))

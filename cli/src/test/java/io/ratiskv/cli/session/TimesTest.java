@@ -26,7 +26,7 @@ final class TimesTest {
                 "2026-03-02T18:35+05:30",
                 " 2026-03-02 08:05:00 -0500 "
             })
-    void every_form_names_the_same_instant(String typed) {
+    void every_time_format_parses_to_the_same_instant(String typed) {
         assertThat(parse(typed)).isEqualTo("2026-03-02T13:05:00Z");
     }
 
@@ -38,7 +38,7 @@ final class TimesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "10", "yesterday", "2026-03-02", "2026-02-30 10:00", "2026-03-02 10:00+25"})
-    void anything_else_is_refused_with_the_name_of_the_option(String typed) {
+    void an_invalid_time_is_rejected_with_the_name_of_the_option(String typed) {
         assertThatThrownBy(() -> parse(typed))
                 .isInstanceOf(UsageException.class)
                 .hasMessageStartingWith("--to: ");

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 
 final class JsonReaderTest {
     @Property(tries = 500)
-    void any_value_comes_back_from_its_text(@ForAll("values") JsonValue value) throws IOException {
+    void any_value_round_trips_through_its_json_text(@ForAll("values") JsonValue value) throws IOException {
         assertThat(JsonReader.parse(value.compact())).isEqualTo(value);
     }
 
@@ -70,7 +70,7 @@ final class JsonReaderTest {
     }
 
     @Test
-    void one_value_after_the_other_is_read_until_the_end() throws IOException {
+    void consecutive_values_are_read_until_the_end_of_the_input() throws IOException {
         JsonReader reader = new JsonReader(new StringReader("{\"a\":1}\n\n[2]\n"));
         assertThat(reader.value().compact()).isEqualTo("{\"a\":1}");
         assertThat(reader.line()).isEqualTo(3);

@@ -10,14 +10,14 @@ import org.junit.jupiter.api.Test;
 
 final class QuotingTest {
     @Property
-    void any_bytes_come_back_from_their_escaped_form(@ForAll byte[] bytes) {
+    void any_bytes_round_trip_through_escaping_and_quoting(@ForAll byte[] bytes) {
         assertThat(Quoting.unescape(Quoting.escape(Bytes.of(bytes)))).isEqualTo(Bytes.of(bytes));
         String quoted = Quoting.quote(Bytes.of(bytes));
         assertThat(Quoting.unescape(quoted.substring(1, quoted.length() - 1))).isEqualTo(Bytes.of(bytes));
     }
 
     @Property
-    void any_text_comes_back_and_stands_on_one_printable_line(@ForAll String text) {
+    void any_text_round_trips_and_is_escaped_without_control_characters(@ForAll String text) {
         Bytes bytes = Bytes.of(text);
         String escaped = Quoting.escape(bytes);
         assertThat(Quoting.unescape(escaped)).isEqualTo(bytes);
@@ -25,7 +25,7 @@ final class QuotingTest {
     }
 
     @Property
-    void every_encoding_reads_what_it_shows(@ForAll byte[] bytes) {
+    void hex_and_base64_round_trip_any_bytes(@ForAll byte[] bytes) {
         assertThat(Encoding.HEX.decode(Encoding.HEX.encode(Bytes.of(bytes)))).isEqualTo(Bytes.of(bytes));
         assertThat(Encoding.BASE64.decode(Encoding.BASE64.encode(Bytes.of(bytes))))
                 .isEqualTo(Bytes.of(bytes));
@@ -39,12 +39,12 @@ final class QuotingTest {
     }
 
     @Test
-    void text_that_would_play_with_the_terminal_is_escaped() {
+    void terminal_escape_sequences_and_bidi_controls_are_escaped() {
         assertThat(Quoting.escape(Bytes.of("\u001b[2J\u202e"))).isEqualTo("\\x1b[2J\\xe2\\x80\\xae");
     }
 
     @Test
-    void an_unknown_escape_names_those_that_are_known() {
+    void an_invalid_escape_is_rejected_with_the_expected_forms() {
         assertThatThrownBy(() -> Quoting.unescape("a\\q"))
                 .isInstanceOf(MalformedTextException.class)
                 .hasMessage("unknown escape \\q; expected one of \\n \\r \\t \\\\ \\\" \\xHH");

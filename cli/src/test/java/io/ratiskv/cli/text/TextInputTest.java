@@ -18,7 +18,7 @@ final class TextInputTest {
     private static final String TEXT = "k,v\ncity,Zürich \uD83D\uDE00\n";
 
     @Test
-    void a_file_is_read_in_whatever_encoding_it_shows() throws IOException {
+    void the_encoding_is_detected_from_the_byte_order_mark_or_the_content() throws IOException {
         for (String name : List.of("UTF-8", "UTF-16LE", "UTF-16BE", "UTF-32LE")) {
             Charset charset = Charset.forName(name);
             assertThat(read(("\ufeff" + TEXT).getBytes(charset), Optional.empty()))
@@ -34,7 +34,7 @@ final class TextInputTest {
     }
 
     @Test
-    void what_is_not_utf_8_is_refused_with_its_line_unless_its_encoding_is_named() throws IOException {
+    void text_that_is_not_utf_8_is_rejected_with_its_line_unless_its_encoding_is_given() throws IOException {
         Charset windows = Charset.forName("windows-1252");
         byte[] saved = "k,v\ncity,Zürich\n".getBytes(windows);
         assertThatThrownBy(() -> read(saved, Optional.empty()))

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 final class WordsTest {
     @Test
-    void a_line_is_cut_as_a_shell_cuts_it() {
+    void a_line_is_split_into_words_by_shell_rules() {
         assertThat(Words.of("put  greeting 'good  day'")).containsExactly("put", "greeting", "good  day");
         assertThat(Words.of("put a \"it's \\\"$HOME\\\" \\n\"")).containsExactly("put", "a", "it's \"$HOME\" \\n");
         assertThat(Words.of("get a\\ b x'y z'\"w\"")).containsExactly("get", "a b", "xy zw");
@@ -21,7 +21,7 @@ final class WordsTest {
     }
 
     @Test
-    void a_quote_that_is_not_closed_is_named() {
+    void an_unclosed_quote_is_rejected() {
         for (String line : List.of("put a 'b", "put a \"b", "put a \"b\\\"")) {
             assertThatThrownBy(() -> Words.of(line))
                     .isInstanceOf(MalformedTextException.class)
@@ -30,7 +30,7 @@ final class WordsTest {
     }
 
     @Property(tries = 300)
-    void what_was_quoted_is_read_back(@ForAll List<String> words) {
+    void any_words_round_trip_through_quoting(@ForAll List<String> words) {
         assertThat(Words.of(words.stream().map(Words::quote).collect(Collectors.joining(" "))))
                 .isEqualTo(words);
     }

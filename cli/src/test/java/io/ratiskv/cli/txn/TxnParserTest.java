@@ -22,12 +22,12 @@ import org.junit.jupiter.api.Test;
 
 final class TxnParserTest {
     @Property(tries = 500)
-    void any_transaction_comes_back_from_its_text(@ForAll("txns") Txn txn) throws TxnSyntaxException {
+    void any_transaction_round_trips_through_its_text_form(@ForAll("txns") Txn txn) throws TxnSyntaxException {
         assertThat(TxnParser.parse(TxnFormat.format(txn))).isEqualTo(txn);
     }
 
     @Test
-    void one_line_reads_like_a_sentence() throws TxnSyntaxException {
+    void an_if_then_else_transaction_is_parsed_from_one_line() throws TxnSyntaxException {
         assertThat(TxnParser.parse("if value stock/7 = 3 then put stock/7 2; put order/99 7 else get stock/7"))
                 .isEqualTo(Txn.when(Compare.value("stock/7").equalTo("3"))
                         .then(Put.of("stock/7", "2"), Put.of("order/99", "7"))
@@ -57,7 +57,7 @@ final class TxnParserTest {
     }
 
     @Test
-    void lines_end_as_on_any_system() throws TxnSyntaxException {
+    void crlf_and_cr_line_endings_are_accepted() throws TxnSyntaxException {
         String text = "# two keys\nput a 1 # one\nput b 2\n";
         for (String end : List.of("\r\n", "\r")) {
             assertThat(TxnParser.parse(text.replace("\n", end))).isEqualTo(TxnParser.parse(text));
@@ -67,7 +67,7 @@ final class TxnParserTest {
     }
 
     @Test
-    void steps_need_no_if() throws TxnSyntaxException {
+    void operations_are_accepted_without_a_condition() throws TxnSyntaxException {
         assertThat(TxnParser.parse("then put a 1")).isEqualTo(Txn.of(Put.of("a", "1")));
         assertThat(TxnParser.parse("get a; get b")).isEqualTo(Txn.of(Range.key("a"), Range.key("b")));
     }
@@ -100,7 +100,7 @@ final class TxnParserTest {
     }
 
     @Test
-    void an_argument_of_a_command_line_is_one_word_whatever_it_holds() throws TxnSyntaxException {
+    void a_command_line_argument_is_one_word_regardless_of_its_content() throws TxnSyntaxException {
         for (String value :
                 List.of("x; del prefix users/", "a b", "then", "end", "prev", "# no comment", "\"", "two\nlines", "")) {
             assertThat(TxnParser.parse(List.of("put", "name", value, ";", "get", "name")))

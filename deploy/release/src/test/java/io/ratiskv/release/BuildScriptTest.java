@@ -31,7 +31,7 @@ class BuildScriptTest {
     }
 
     @Test
-    void it_builds_without_checks_and_names_each_module_with_the_time_so_far() throws Exception {
+    void the_script_builds_without_checks_and_prints_each_module_with_the_elapsed_time() throws Exception {
         maven("""
                 echo "[INFO] Building kv-protocol 1.0    [1/2]"
                 echo "[INFO] Downloaded from central: a.jar"

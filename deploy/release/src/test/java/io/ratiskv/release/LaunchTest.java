@@ -45,7 +45,7 @@ class LaunchTest {
     }
 
     @Test
-    void a_whole_release_starts_from_any_directory_and_through_a_link() throws Exception {
+    void a_complete_release_starts_from_any_directory_and_through_a_symbolic_link() throws Exception {
         Path link = Files.createSymbolicLink(directory.resolve("server"), root.resolve("bin/ratis-kv-server"));
         assertThat(run(link, Map.of("RATISKV_JAVA_OPTS", "-Xmx2g -Da=b"), "--member.id=n1"))
                 .startsWith("0 ")
@@ -69,7 +69,7 @@ class LaunchTest {
     }
 
     @Test
-    void a_member_leaves_its_loaded_classes_to_the_next_one_of_the_same_installation() throws Exception {
+    void the_class_archive_is_reused_unless_the_options_the_jars_or_the_archive_have_changed() throws Exception {
         Path server = root.resolve("bin/ratis-kv-server");
         String first = run(server, Map.of());
         assertThat(first).contains(" -XX:+RecordDynamicDumpInfo ").doesNotContain("SharedArchiveFile");
@@ -95,7 +95,7 @@ class LaunchTest {
     }
 
     @Test
-    void a_member_that_records_a_flight_keeps_no_classes() throws Exception {
+    void flight_recording_disables_the_class_archive() throws Exception {
         for (String variable : List.of("RATISKV_JAVA_OPTS", "JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS")) {
             assertThat(run(
                             root.resolve("bin/ratis-kv-server"),
@@ -106,7 +106,7 @@ class LaunchTest {
     }
 
     @Test
-    void a_java_that_keeps_no_classes_is_started_without() throws Exception {
+    void a_jvm_without_class_archive_support_starts_without_the_archive() throws Exception {
         Files.writeString(
                 java.resolve("bin/java"),
                 "#!/bin/sh\ncase \"$*\" in *RecordDynamicDumpInfo*) exit 1 ;; esac\necho \"$@\"\n");
@@ -116,7 +116,7 @@ class LaunchTest {
     }
 
     @Test
-    void without_a_java_that_will_do_the_first_sentence_says_what_to_do() throws Exception {
+    void a_missing_outdated_or_broken_java_is_reported_with_the_reason() throws Exception {
         java = directory;
         assertThat(refusal()).startsWith("JAVA_HOME is " + directory + ", where there is no bin/java: set it to");
         java = java("11.0.2");
@@ -131,7 +131,7 @@ class LaunchTest {
     }
 
     @Test
-    void a_release_that_is_not_complete_says_so() throws Exception {
+    void an_incomplete_release_is_reported_with_a_remedy() throws Exception {
         Files.writeString(root.resolve("lib/a.jar"), "123");
         assertThat(refusal()).startsWith(root + "/lib is not complete: unpack the release again");
         Files.delete(root.resolve("lib/a.jar"));

@@ -66,7 +66,7 @@ class KubernetesApiTest {
     }
 
     @Test
-    void only_the_pod_that_was_read_is_stopped() throws Exception {
+    void eviction_and_deletion_have_a_precondition_on_the_pod_that_was_read() throws Exception {
         api.evict(POD);
         assertThat(request).contains("POST /api/v1/namespaces/shop/pods/kv-1/eviction", "\"uid\": \"u7\"");
         api.delete(POD);

@@ -33,7 +33,7 @@ class PodReaderTest {
     }
 
     @Test
-    void the_problem_is_what_the_member_or_the_scheduler_said() throws IOException {
+    void the_problem_is_the_termination_message_of_the_container_or_the_message_of_the_scheduler() throws IOException {
         assertThat(
                         read("{'status': {'containerStatuses': [{'name': 'kv', 'state': {'waiting': {'message': 'back-off'}},"
                                         + " 'lastState': {'terminated': {'exitCode': 2, 'message': 'unknown setting'}}}]}}")

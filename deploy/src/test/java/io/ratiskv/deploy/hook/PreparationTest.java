@@ -46,7 +46,7 @@ class PreparationTest {
     }
 
     @Test
-    void security_is_switched_on_and_off_only_by_way_of_accepting_both() throws Exception {
+    void switching_tls_on_or_off_requires_a_step_that_accepts_both_tls_and_plaintext() throws Exception {
         assertThatThrownBy(() -> prepare(release(3, TLS, NO_RECOVERY))).hasMessageContaining("acceptPlaintext first");
         prepare(release(3, BOTH, NO_RECOVERY));
         running(release(3, BOTH, NO_RECOVERY), State.READY);

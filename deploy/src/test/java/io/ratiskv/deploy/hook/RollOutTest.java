@@ -52,7 +52,7 @@ class RollOutTest {
     }
 
     @Test
-    void it_fails_without_waiting_when_an_updated_member_refuses_its_configuration() {
+    void the_roll_out_fails_immediately_when_an_updated_member_rejects_its_configuration() {
         cluster.outcome = State.MISCONFIGURED;
 
         assertThatThrownBy(this::rollOut).hasMessageContaining("kv-2 does not start");
@@ -80,7 +80,7 @@ class RollOutTest {
     }
 
     @Test
-    void a_running_member_is_kept_while_another_one_is_not_ready_either() {
+    void no_pod_is_evicted_while_two_outdated_members_are_not_ready() {
         cluster.put("kv-0", "old", State.NOT_READY);
         cluster.put("kv-1", "old", State.NOT_READY);
 

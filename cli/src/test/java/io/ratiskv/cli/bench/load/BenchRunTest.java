@@ -24,7 +24,7 @@ final class BenchRunTest {
 
     @ParameterizedTest
     @EnumSource(Kind.class)
-    void each_workload_does_its_work_in_a_closed_loop(Kind kind) throws Exception {
+    void each_workload_completes_operations_without_errors_in_a_closed_loop(Kind kind) throws Exception {
         BenchRun.load(target, settings(Duration.ZERO, SHORT), Progress.NONE);
         Result result = runUntilSomeEnd(kind.typed() + "@4");
         assertThat(result.counts().operations()).isPositive();
@@ -36,7 +36,7 @@ final class BenchRunTest {
 
     @ParameterizedTest
     @EnumSource(Kind.class)
-    void each_workload_does_its_work_in_an_open_loop(Kind kind) throws Exception {
+    void each_workload_completes_operations_without_errors_in_an_open_loop(Kind kind) throws Exception {
         BenchRun.load(target, settings(Duration.ZERO, SHORT), Progress.NONE);
         Result result = runUntilSomeEnd(kind.typed() + ":500/s");
         assertThat(result.counts().operations()).isPositive();
@@ -46,7 +46,7 @@ final class BenchRunTest {
     }
 
     @Test
-    void a_message_has_ended_when_it_was_settled_not_when_an_earlier_one_comes_again() throws Exception {
+    void a_redelivered_earlier_message_does_not_complete_the_operation_of_a_lost_message() throws Exception {
         target.losesMessages = true;
         Result result = run("queue@1", settings(Duration.ZERO, SHORT));
         assertThat(result.counts().operations()).isZero();
@@ -54,7 +54,7 @@ final class BenchRunTest {
     }
 
     @Test
-    void an_open_loop_counts_from_when_an_operation_was_due_so_a_stall_shows() throws Exception {
+    void an_open_loop_measures_latency_from_the_scheduled_time_so_that_stalls_are_included() throws Exception {
         // With one operation in flight, the 200 that become due during the stall are sent after it and complete
         // immediately.
         Settings settings = settings(Duration.ZERO, Duration.ofMillis(600), 1);
@@ -75,7 +75,7 @@ final class BenchRunTest {
     }
 
     @Test
-    void an_open_loop_offers_as_many_in_a_second_if_they_are_due_together() throws Exception {
+    void an_open_loop_keeps_its_rate_when_operations_are_scheduled_in_bursts() throws Exception {
         target.held = new CompletableFuture<>();
         Workload together = new Workload(Kind.GET, new Workload.Open(1_000, 20));
         Result result = BenchRun.run(target, together, settings(Duration.ZERO, Duration.ofMillis(190), 10_000));
@@ -94,7 +94,7 @@ final class BenchRunTest {
     }
 
     @Test
-    void what_was_due_in_the_window_and_never_answered_is_an_error() throws Exception {
+    void an_operation_scheduled_in_the_window_that_gets_no_response_counts_as_an_error() throws Exception {
         target.held = new CompletableFuture<>();
         Result result = run("get:1000/s", settings(Duration.ZERO, Duration.ofMillis(50), 10_000));
         assertThat(result.counts().errors()).containsOnlyKeys(BenchRun.NO_ANSWER);
@@ -112,7 +112,7 @@ final class BenchRunTest {
     }
 
     @Test
-    void keys_are_written_once_and_again_only_if_their_values_have_another_length() throws Exception {
+    void keys_are_preloaded_once_and_again_only_if_the_value_size_changes() throws Exception {
         Settings settings = settings(Duration.ZERO, SHORT);
         assertThat(BenchRun.load(target, settings, Progress.NONE)).isEqualTo(500);
         assertThat(BenchRun.load(target, settings, Progress.NONE)).isZero();
@@ -123,7 +123,7 @@ final class BenchRunTest {
     }
 
     @Test
-    void a_key_that_is_refused_while_others_are_written_is_written_later() throws Exception {
+    void preloading_retries_rejected_keys() throws Exception {
         target.refusing.set(20);
         assertThat(BenchRun.load(target, settings(Duration.ZERO, SHORT), Progress.NONE))
                 .isEqualTo(500);
@@ -132,7 +132,7 @@ final class BenchRunTest {
     }
 
     @Test
-    void fewer_large_values_are_on_their_way_at_a_time() {
+    void preloading_keeps_fewer_writes_in_flight_for_larger_values() {
         assertThat(Loader.outstanding(0)).isEqualTo(256);
         assertThat(Loader.outstanding(16 << 10)).isEqualTo(256);
         assertThat(Loader.outstanding(1 << 20)).isEqualTo(4);
@@ -140,7 +140,7 @@ final class BenchRunTest {
     }
 
     @Test
-    void a_compare_and_set_that_others_overtook_is_reported_and_the_next_one_succeeds() throws Exception {
+    void a_conflicting_compare_and_set_is_counted_as_refused_and_the_next_attempt_succeeds() throws Exception {
         Settings settings = settings(Duration.ZERO, SHORT);
         BenchRun.load(target, settings, Progress.NONE);
         SwapOperation swaps = new SwapOperation(target, settings);
@@ -172,7 +172,7 @@ final class BenchRunTest {
     }
 
     @Test
-    void a_workload_that_needs_more_keys_than_there_are_is_refused_by_name() {
+    void a_workload_that_needs_more_keys_than_exist_is_rejected_with_the_cause() {
         Settings settings = settings(new Data("b/", 5, 8, 16, 1), Duration.ZERO, SHORT, 10);
         assertThatThrownBy(() -> run("txn@1", settings)).hasMessageContaining("8 --txn-keys need as many keys");
         assertThatThrownBy(() -> run("cas@6", settings)).hasMessageContaining("6 operations in flight");

@@ -17,7 +17,7 @@ class ComparisonTest {
     private static final Workload PUT = Workload.parseAll("put@4").get(0);
 
     @Test
-    void a_machine_whose_speed_changes_from_round_to_round_leaves_the_ratio_certain() {
+    void a_constant_ratio_has_no_standard_error_even_if_throughput_varies_between_rounds() {
         Comparison both = new Comparison(turns(1_000, 2_000, 500), turns(900, 1_800, 450));
 
         assertThat(both.ratio()).hasValueCloseTo(0.9, within(1e-9));
@@ -25,7 +25,7 @@ class ComparisonTest {
     }
 
     @Test
-    void rounds_that_differ_in_their_ratio_make_its_error() {
+    void the_standard_error_reflects_how_the_ratio_varies_between_rounds() {
         Comparison both = new Comparison(turns(1_000, 1_000), turns(800, 1_000));
 
         assertThat(both.ratio()).hasValueCloseTo(0.9, within(1e-9));
@@ -33,13 +33,13 @@ class ComparisonTest {
     }
 
     @Test
-    void what_cannot_be_known_is_left_out() {
+    void a_single_round_has_no_standard_error_and_a_zero_baseline_has_no_ratio() {
         assertThat(new Comparison(turns(10), turns(20)).standardError()).isEmpty();
         assertThat(new Comparison(turns(0, 0), turns(1, 2)).ratio()).isEmpty();
     }
 
     @Test
-    void the_turns_of_a_target_add_up() {
+    void totals_sum_the_rounds_of_a_target() {
         Result total = Totals.of(turns(100, 300));
 
         assertThat(total.counts().operations()).isEqualTo(400);
@@ -48,7 +48,7 @@ class ComparisonTest {
     }
 
     @Test
-    void each_target_has_its_own_results_whichever_began_the_round() throws InterruptedException {
+    void results_are_attributed_to_the_correct_target_regardless_of_the_order_in_a_round() throws InterruptedException {
         Data data = new Data("b/", 500, 8, 16, 1);
         Settings settings = new Settings(
                 data, new Settings.Window(Duration.ZERO, Duration.ofMillis(20)), Settings.Mix.DEFAULT, List.of(), 1);

@@ -29,7 +29,7 @@ final class DataTest {
     }
 
     @Test
-    void a_zipf_distribution_has_few_favourites_and_they_are_not_neighbours() {
+    void a_zipf_distribution_concentrates_on_a_few_hot_keys_that_are_not_adjacent() {
         int keys = 10_000;
         KeyChooser chooser = KeyChooser.of(Settings.Distribution.ZIPF, keys);
         SplittableRandom random = new SplittableRandom(7);
@@ -50,7 +50,7 @@ final class DataTest {
     }
 
     @Test
-    void keys_in_turn_come_round_again() {
+    void the_sequential_distribution_wraps_around() {
         KeyChooser chooser = KeyChooser.of(Settings.Distribution.SEQUENTIAL, 3);
         SplittableRandom random = new SplittableRandom(7);
         assertThat(java.util.stream.IntStream.range(0, 7).map(i -> chooser.next(random)))

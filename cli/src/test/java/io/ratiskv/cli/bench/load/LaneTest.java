@@ -25,7 +25,7 @@ class LaneTest {
     };
 
     @Test
-    void each_lane_draws_numbers_of_its_own() {
+    void lanes_generate_disjoint_random_sequences() {
         // With adjacent seeds, each lane would repeat its neighbor's sequence, and a thousand lanes would write only a
         // thousand keys.
         Set<Long> drawn = new HashSet<>();

@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 final class WorkloadTest {
     @Test
-    void a_list_holds_closed_loops_open_loops_and_names_alone() {
+    void a_workload_list_parses_closed_loops_open_loops_and_bare_names() {
         assertThat(Workload.parseAll("put@1, local-get:5000/s,cas"))
                 .isEqualTo(List.of(
                         new Workload(Kind.PUT, new Closed(1)),
@@ -21,7 +21,7 @@ final class WorkloadTest {
     }
 
     @Test
-    void a_workload_is_shown_as_it_is_typed() {
+    void a_workload_round_trips_through_its_text_form() {
         for (Kind kind : Kind.values()) {
             assertThat(Workload.parse(kind.typed() + "@7").typed()).isEqualTo(kind.typed() + "@7");
             assertThat(Workload.parse(kind.typed() + ":7/s").typed()).isEqualTo(kind.typed() + ":7/s");
@@ -42,7 +42,7 @@ final class WorkloadTest {
                 "put@1:2/s   | is not NAME, NAME@OUTSTANDING or NAME:RATE/s, such as put@64 or put:5000/s",
                 "put@1,,get  | unknown workload ''",
             })
-    void what_is_wrong_is_named(String typed, String message) {
+    void an_invalid_workload_is_rejected_with_the_reason(String typed, String message) {
         assertThatThrownBy(() -> Workload.parseAll(typed))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining(message);

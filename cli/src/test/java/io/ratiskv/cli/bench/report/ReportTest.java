@@ -44,7 +44,7 @@ final class ReportTest {
     }
 
     @Test
-    void what_is_not_known_is_left_out() {
+    void unknown_resource_usage_is_omitted_from_the_table_and_the_json_output() {
         Result result = result(1_000, Map.of(), Result.Usage.UNKNOWN);
         assertThat(ResultRows.table(result).cells()).endsWith("-", "-", "-", "-");
         assertThat(ResultRows.json(result).toJson().compact()).doesNotContain("Cpu", "Written", "otherBusy");
@@ -63,7 +63,7 @@ final class ReportTest {
     }
 
     @Test
-    void the_page_needs_nothing_from_elsewhere_and_shows_what_it_is_given_as_text() {
+    void the_html_report_is_self_contained_and_escapes_text() {
         String page = HtmlReport.of(
                 List.of(
                         result(1_000, Map.of("Full", 1L), Result.Usage.UNKNOWN),
@@ -76,7 +76,7 @@ final class ReportTest {
     }
 
     @Test
-    void an_axis_of_nines_reads_as_percentiles() {
+    void a_logarithmic_axis_has_ticks_at_powers_of_ten() {
         Axis axis = Axis.logarithmic(30, 4_000, ResultRows::time);
         assertThat(axis.ticks()).containsExactly(10.0, 100.0, 1_000.0, 10_000.0);
         assertThat(axis.share(100)).isCloseTo(1.0 / 3, org.assertj.core.data.Offset.offset(1e-9));

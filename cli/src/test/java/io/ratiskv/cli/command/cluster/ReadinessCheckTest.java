@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 
 final class ReadinessCheckTest {
     @Test
-    void of_the_others_only_those_that_run_are_reported_to_run() {
+    void the_advice_lists_only_running_members_as_still_running() {
         assertThat(ReadinessCheck.next(List.of("n1"), List.of("n2", "n3")))
                 .isEqualTo("n2, n3 still run; 'kvctl up' starts it again, 'kvctl down' stops all");
         assertThat(ReadinessCheck.next(List.of("n1", "n2"), List.of("n3")))

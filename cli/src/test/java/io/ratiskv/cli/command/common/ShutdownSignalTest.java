@@ -50,7 +50,7 @@ class ShutdownSignalTest {
     }
 
     @Test
-    void what_ends_by_itself_leaves_the_process_alone() {
+    void a_normal_exit_removes_the_shutdown_hook() {
         try (ShutdownSignal interruption = new ShutdownSignal(() -> {}, process, LONG)) {
             assertThat(interruption.endsWith(ExitCode.OK)).isEqualTo(ExitCode.OK);
             assertThat(process.hooks).hasSize(1);
@@ -59,7 +59,7 @@ class ShutdownSignalTest {
     }
 
     @Test
-    void the_process_ends_with_the_exit_code_of_what_was_stopped() {
+    void after_a_signal_the_process_exits_with_the_exit_code_of_the_stopped_command() {
         CompletableFuture<Boolean> stopped = new CompletableFuture<>();
         try (ShutdownSignal interruption = new ShutdownSignal(() -> stopped.complete(true), process, LONG)) {
             process.ends();
@@ -73,7 +73,7 @@ class ShutdownSignalTest {
     }
 
     @Test
-    void a_process_that_is_asked_to_end_just_as_it_ends_by_itself_ends_as_it_would_have() {
+    void a_signal_that_races_with_a_normal_exit_keeps_the_exit_code() {
         try (ShutdownSignal interruption = new ShutdownSignal(() -> {}, process, LONG)) {
             interruption.endsWith(ExitCode.OK);
             process.ends();

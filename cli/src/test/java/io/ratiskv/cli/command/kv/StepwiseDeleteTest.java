@@ -34,14 +34,14 @@ final class StepwiseDeleteTest {
     }
 
     @Test
-    void what_fits_goes_at_one_revision_without_a_word() {
+    void a_range_within_the_limit_is_deleted_without_a_notice() {
         assertThat(new StepwiseDelete(db, console).run(Delete.prefix("job/")).deleted())
                 .isEqualTo(100);
         assertThat(notes.toString(StandardCharsets.UTF_8)).isEmpty();
     }
 
     @Test
-    void a_larger_range_goes_in_steps_and_the_user_is_informed() {
+    void a_range_over_the_limit_is_deleted_in_steps_with_a_notice() {
         db.store().deletesAtMost(7);
         assertThat(new StepwiseDelete(db, console).run(Delete.prefix("job/")).deleted())
                 .isEqualTo(100);
@@ -51,7 +51,7 @@ final class StepwiseDeleteTest {
     }
 
     @Test
-    void behind_large_values_the_steps_grow_again() {
+    void the_step_size_grows_again_after_large_values() {
         int dense = 8;
         int many = 3_000;
         AtomicInteger steps = new AtomicInteger();
@@ -79,7 +79,7 @@ final class StepwiseDeleteTest {
     }
 
     @Test
-    void a_failure_after_some_steps_does_not_say_that_nothing_was_done() {
+    void a_failure_after_some_steps_reports_how_many_keys_were_deleted() {
         AtomicInteger steps = new AtomicInteger();
         MemoryKv failing = new MemoryKv() {
             @Override
@@ -101,7 +101,7 @@ final class StepwiseDeleteTest {
     }
 
     @Test
-    void what_was_deleted_is_not_answered_in_pieces() {
+    void a_delete_that_returns_previous_values_is_not_split_into_steps() {
         db.store().deletesAtMost(7);
         Delete delete = Delete.prefix("job/").returningPrevious();
         assertThatThrownBy(() -> new StepwiseDelete(db, console).run(delete)).isInstanceOf(TooLargeException.class);

@@ -43,7 +43,7 @@ final class LockedProcessTest {
     }
 
     @Test
-    void the_program_has_its_fence_and_its_exit_code_is_the_answer() throws IOException {
+    void the_program_receives_the_fencing_token_and_its_exit_code_is_returned() throws IOException {
         try (LockedProcess held = held()) {
             held.acquired().accept(Lease.State.ALIVE);
             assertThat(running(held, "echo $RATISKV_FENCE > fence; exit 9").join())
@@ -53,7 +53,7 @@ final class LockedProcessTest {
     }
 
     @Test
-    void at_risk_it_is_asked_to_end_and_may_tidy_up() {
+    void the_program_gets_sigterm_and_can_clean_up_when_the_lock_is_at_risk() {
         try (LockedProcess held = held()) {
             var listener = held.acquired();
             CompletableFuture<Integer> run =
@@ -67,7 +67,7 @@ final class LockedProcessTest {
     }
 
     @Test
-    void one_that_does_not_end_is_ended_when_the_lock_is_lost() {
+    void a_program_that_ignores_sigterm_is_killed_when_the_lock_is_lost() {
         try (LockedProcess held = held()) {
             var listener = held.acquired();
             CompletableFuture<Integer> run =
@@ -82,7 +82,7 @@ final class LockedProcessTest {
     }
 
     @Test
-    void what_the_program_has_started_is_asked_to_end_too_and_waited_for() {
+    void child_processes_also_get_sigterm_and_are_awaited_when_the_lock_is_at_risk() {
         try (LockedProcess held = held()) {
             var listener = held.acquired();
             CompletableFuture<Integer> run = running(
@@ -96,7 +96,7 @@ final class LockedProcessTest {
     }
 
     @Test
-    void what_the_program_has_started_and_does_not_end_is_ended_when_the_lock_is_lost() throws IOException {
+    void a_child_process_that_ignores_sigterm_is_killed_when_the_lock_is_lost() throws IOException {
         try (LockedProcess held = held()) {
             var listener = held.acquired();
             CompletableFuture<Integer> run = running(
@@ -113,7 +113,7 @@ final class LockedProcessTest {
     }
 
     @Test
-    void nothing_is_started_any_more_once_kvctl_is_asked_to_end() throws InterruptedException {
+    void the_program_is_not_started_after_kvctl_has_received_a_shutdown_signal() throws InterruptedException {
         LockedProcess held = held();
         Thread signal = new Thread(held::askedToEnd);
         signal.start();
@@ -137,7 +137,7 @@ final class LockedProcessTest {
     }
 
     @Test
-    void nothing_is_started_under_a_lock_that_is_not_safe() {
+    void the_program_is_not_started_while_the_lock_is_at_risk() {
         try (LockedProcess held = held()) {
             held.acquired().accept(Lease.State.AT_RISK);
             assertThat(running(held, "touch up").join()).isEqualTo(ExitCode.LOST);

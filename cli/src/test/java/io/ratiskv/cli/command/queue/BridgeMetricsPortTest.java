@@ -48,7 +48,7 @@ class BridgeMetricsPortTest {
     }
 
     @Test
-    void a_port_without_a_host_is_for_this_machine_only() {
+    void a_port_without_a_host_binds_to_loopback_and_invalid_addresses_are_rejected() {
         assertThat(MetricsPort.address("9464").getAddress().isLoopbackAddress()).isTrue();
         for (String wrong : List.of("", "0", "65536", ":9464", "127.0.0.1")) {
             assertThatThrownBy(() -> MetricsPort.address(wrong)).isInstanceOf(UsageException.class);

@@ -80,7 +80,7 @@ final class QueueLinkIT {
     }
 
     @Test
-    void a_message_keeps_its_properties_and_arrives_even_if_the_target_knows_its_id() {
+    void a_message_keeps_its_properties_and_is_delivered_even_if_its_id_is_a_duplicate_at_the_target() {
         declare("whole", QueueSpec.of("whole"));
         Message whole = Message.to("whole")
                 .body("order")
@@ -119,7 +119,7 @@ final class QueueLinkIT {
     }
 
     @Test
-    void a_link_that_waits_holds_only_the_batch_that_it_has_fetched() {
+    void a_blocked_link_holds_only_the_batch_that_it_has_fetched() {
         declare("waiting", QueueSpec.of("waiting").messagesMax(1));
         for (int i = 0; i < 150; i++) {
             source.queues().send(Message.to("waiting").body("body"));
@@ -175,7 +175,7 @@ final class QueueLinkIT {
     }
 
     @Test
-    void missing_queues_are_named_and_a_source_queue_that_is_created_again_is_carried() {
+    void a_link_reports_missing_queues_and_resumes_when_they_are_created() {
         source.queues().declare(QueueSpec.of("gone"));
         List<Message> sent = new ArrayList<>(send("gone", 0, 1));
         try (QueueLink link = link("gone")) {

@@ -18,7 +18,7 @@ final class KeyFoldersTest {
     private final List<Range> reads = new ArrayList<>();
 
     @Test
-    void keys_with_a_further_slash_are_one_folder_among_the_others_in_the_order_of_keys() {
+    void keys_with_a_further_slash_are_grouped_into_folders_in_key_order() {
         put("orders", "orders/", "orders/1", "orders/eu/1", "orders/eu/2/x", "orders/eu0", "orders/us/1", "other/1");
         assertThat(shown(read("orders/", 100)))
                 .containsExactly("orders/", "orders/1", "folder orders/eu/", "orders/eu0", "folder orders/us/");
@@ -28,7 +28,7 @@ final class KeyFoldersTest {
     }
 
     @Test
-    void a_folder_costs_one_read_of_one_key_however_much_it_holds() {
+    void a_folder_costs_one_single_key_read_regardless_of_its_size() {
         for (int i = 0; i < 500; i++) {
             put("a/" + i, "b/" + i, "c/" + i);
         }
@@ -37,7 +37,7 @@ final class KeyFoldersTest {
     }
 
     @Test
-    void a_page_reads_no_more_often_than_it_has_lines_and_once_to_see_whether_more_follows() {
+    void a_page_needs_one_read_per_entry_and_one_to_detect_a_next_page() {
         for (int i = 0; i < 300; i++) {
             put(String.format("%03d/x", i));
         }
@@ -57,7 +57,7 @@ final class KeyFoldersTest {
     }
 
     @Test
-    void pages_together_show_everything_once_at_the_revision_of_the_first_read() {
+    void pagination_returns_every_entry_once_and_each_page_is_read_at_one_revision() {
         put("a", "b/1", "b/2", "c", "d/1", "e");
         List<String> all = new ArrayList<>();
         Optional<Bytes> next = Optional.of(Bytes.of("a"));

@@ -14,7 +14,7 @@ final class MemberWatchTest {
     private final Elections elections = new Elections();
 
     @Test
-    void whoever_may_not_ask_is_not_told_that_the_cluster_is_down() {
+    void permission_denied_is_propagated_and_not_reported_as_an_unavailable_cluster() {
         MemberWatch denied =
                 new MemberWatch(new FakeMembers("n1", FakeMembers.DENIED, "no answer"), ENDPOINTS, elections);
         MemberWatch down = new MemberWatch(new FakeMembers("n1", "no answer", "no answer"), ENDPOINTS, elections);
@@ -24,7 +24,7 @@ final class MemberWatchTest {
     }
 
     @Test
-    void whoever_looks_later_sees_the_elections_that_others_have_seen() {
+    void a_new_watch_sees_the_leader_changes_that_earlier_watches_recorded() {
         elections.leads("n1", 3);
         elections.leads("n2", 5);
         elections.leads("n1", 3);

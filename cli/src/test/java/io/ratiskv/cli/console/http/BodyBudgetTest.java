@@ -24,7 +24,7 @@ final class BodyBudgetTest {
     }
 
     @Test
-    void the_largest_body_that_does_not_end_makes_room_for_others() {
+    void the_connection_with_the_largest_incomplete_body_is_closed_when_the_budget_is_exceeded() {
         end(whole, 5);
         send(large, 4);
         send(small, 1);
@@ -38,7 +38,7 @@ final class BodyBudgetTest {
     }
 
     @Test
-    void requests_that_are_being_answered_stay() {
+    void a_complete_request_holds_its_budget_until_the_response_is_written() {
         end(whole, 8);
         send(small, 3);
         assertThat(small.isOpen()).isFalse();

@@ -51,7 +51,7 @@ final class TrustedProxiesTest {
     }
 
     @Test
-    void a_header_line_that_the_proxy_adds_counts_and_not_that_of_the_browser() {
+    void the_last_x_forwarded_for_header_takes_precedence() {
         assertThat(request(PROXY, "X-Forwarded-For: 192.0.2.9", "x-forwarded-for: 192.0.2.1")
                         .peer())
                 .isEqualTo("192.0.2.1");
@@ -74,7 +74,7 @@ final class TrustedProxiesTest {
     }
 
     @Test
-    void the_certificate_of_a_proxy_is_not_that_of_its_browsers() {
+    void the_client_certificate_of_a_trusted_proxy_is_ignored_on_forwarded_requests() {
         assertThat(request(PROXY, "X-Forwarded-For: 192.0.2.1").certified()).isEmpty();
         assertThat(request(PROXY, "Accept: */*").certified()).isEqualTo("ann");
         assertThat(request("10.0.0.8", "X-Forwarded-For: 192.0.2.1").certified())

@@ -49,7 +49,7 @@ final class WebConnectionsTest {
     }
 
     @Test
-    void a_connection_serves_one_request_after_the_other() throws Exception {
+    void a_connection_serves_pipelined_requests_in_order() throws Exception {
         Socket browser = call("POST /a%20b?x=%C3%BC&x=2 HTTP/1.1\r\nHost: h\r\nCONTENT-LENGTH: 2\r\n\r\nhi"
                 + "GET /second HTTP/1.1\r\nHost: h\r\n\r\nGET /third HTTP/1.1\r\nHost: h\r\nConnection: close\r\n\r\n");
 
@@ -61,7 +61,7 @@ final class WebConnectionsTest {
     }
 
     @Test
-    void half_a_request_keeps_nobody_from_an_answer() throws Exception {
+    void incomplete_requests_do_not_block_other_connections() throws Exception {
         for (int i = 0; i < 50; i++) {
             call("POST /slow HTTP/1.1\r\nContent-Length: 100\r\n\r\nhalf");
         }
@@ -72,7 +72,7 @@ final class WebConnectionsTest {
     }
 
     @Test
-    void what_is_too_large_is_refused_before_it_is_read() throws Exception {
+    void an_oversized_body_or_header_is_rejected_before_it_reaches_the_handler() throws Exception {
         assertThat(text(call("POST /x HTTP/1.1\r\nContent-Length: " + (WebConnections.BODY_BYTES_MAX + 1)
                         + "\r\nConnection: close\r\n\r\n")))
                 .startsWith("HTTP/1.1 413");
@@ -82,14 +82,14 @@ final class WebConnectionsTest {
     }
 
     @Test
-    void a_fault_is_an_answer_without_details() throws Exception {
+    void a_handler_exception_returns_500_without_details() throws Exception {
         assertThat(text(call("GET /fault HTTP/1.1\r\n\r\n")))
                 .startsWith("HTTP/1.1 500")
                 .doesNotContain("on purpose");
     }
 
     @Test
-    void events_are_sent_until_there_are_no_more() throws Exception {
+    void server_sent_events_are_streamed_until_the_publisher_closes() throws Exception {
         Socket browser = call("GET /events HTTP/1.1\r\nHost: h\r\n\r\n");
         requests.take();
         while (events.getNumberOfSubscribers() == 0) {
@@ -105,7 +105,7 @@ final class WebConnectionsTest {
     }
 
     @Test
-    void a_proxy_that_speaks_http_1_0_gets_events_without_chunks() throws Exception {
+    void an_http_1_0_client_gets_events_without_chunked_encoding() throws Exception {
         Socket proxy = call("GET /events HTTP/1.0\r\n\r\n");
         await().atMost(Duration.ofMinutes(1)).until(events::hasSubscribers);
         events.submit("data: 1\n\n");
@@ -114,7 +114,7 @@ final class WebConnectionsTest {
     }
 
     @Test
-    void a_browser_that_leaves_ends_its_events() throws Exception {
+    void a_disconnect_cancels_the_event_subscription() throws Exception {
         Socket browser = call("GET /events HTTP/1.1\r\nHost: h\r\n\r\n");
         requests.take();
         assertThat(browser.getInputStream().read()).isEqualTo('H');
