@@ -24,7 +24,7 @@ import java.util.Set;
 @AnalyzeClasses(packages = "io.ratiskv.client", importOptions = WithoutTests.class)
 class ArchitectureTest {
     @ArchTest
-    static final ArchRule network_and_wire_stay_in_their_package = noClasses()
+    static final ArchRule only_connection_backup_and_access_use_netty_or_protobuf = noClasses()
             .that()
             .resideOutsideOfPackages(
                     "io.ratiskv.client.connection", "io.ratiskv.client.backup", "io.ratiskv.client.access")
@@ -34,7 +34,7 @@ class ArchitectureTest {
                     "io.netty..", "com.google.protobuf..", "io.ratiskv.protocol", "io.ratiskv.protocol.backup..");
 
     @ArchTest
-    static final ArchRule backups_open_no_socket = noClasses()
+    static final ArchRule backup_and_access_do_not_use_netty = noClasses()
             .that()
             .resideInAnyPackage("io.ratiskv.client.backup", "io.ratiskv.client.access")
             .should()
@@ -42,7 +42,7 @@ class ArchitectureTest {
             .resideInAnyPackage("io.netty..");
 
     @ArchTest
-    static final ArchRule caffeine_stays_in_its_package = noClasses()
+    static final ArchRule only_the_cache_uses_caffeine = noClasses()
             .that()
             .resideOutsideOfPackage("io.ratiskv.client.cache")
             .should()
@@ -58,7 +58,7 @@ class ArchitectureTest {
             .resideInAnyPackage("io.ratiskv.client.connection", "io.ratiskv.client.internal..");
 
     @ArchTest
-    static final ArchRule the_client_knows_no_server =
+    static final ArchRule the_client_does_not_depend_on_the_server_or_ratis =
             noClasses().should().dependOnClassesThat().resideInAnyPackage("io.ratiskv.server..", "org.apache.ratis..");
 
     @ArchTest
@@ -121,7 +121,7 @@ class ArchitectureTest {
             .callMethod(System.class, "getLogger", String.class);
 
     @ArchTest
-    static final ArchRule no_method_pins_a_virtual_thread =
+    static final ArchRule no_method_is_synchronized =
             noMethods().should().haveModifier(JavaModifier.SYNCHRONIZED);
 
     private static ArchCondition<JavaClass> showOnlyOwnTypes() {

@@ -48,7 +48,7 @@ class BackupTest {
     }
 
     @Test
-    void a_member_that_takes_longer_than_a_deadline_to_make_the_copy_is_asked_again_for_the_same_one()
+    void a_slow_backup_is_requested_again_with_the_same_id()
             throws IOException {
         member.knowsLeader("n1");
         member.script(request -> request.hasBackup()
@@ -71,7 +71,7 @@ class BackupTest {
     }
 
     @Test
-    void without_a_member_named_the_first_follower_that_answers_is_asked_and_a_silent_one_not_waited_for()
+    void a_backup_without_a_named_member_skips_an_unresponsive_follower()
             throws IOException {
         member.script(request -> BackupTest::answered);
         // The request for the list of members may go to the silent one, and then moves on after an attempt timeout.
@@ -96,7 +96,7 @@ class BackupTest {
     }
 
     @Test
-    void a_copy_that_is_not_waited_for_is_given_back() {
+    void a_failed_backup_closes_its_copy_on_the_member() {
         member.script(request -> request.hasBackup() && request.getBackup().hasOpen()
                 ? Action.error(Error.newBuilder()
                         .setCode(ErrorCode.BACKUP_REFUSED)
@@ -116,7 +116,7 @@ class BackupTest {
     }
 
     @Test
-    void a_member_that_sends_something_else_than_it_announced_leaves_no_file_and_no_draft() {
+    void a_backup_with_unexpected_content_fails_and_leaves_no_file_and_no_draft() {
         member.script(request -> request.hasBackup() && request.getBackup().hasRead()
                 ? (m, asked, out) ->
                         m.answer(out, asked, piece(asked.getBackup().getRead(), new byte[] {1, 2, 3}))
@@ -133,7 +133,7 @@ class BackupTest {
     }
 
     @Test
-    void the_member_is_told_of_a_backup_only_if_its_check_has_passed() throws IOException {
+    void a_backup_is_reported_to_the_member_as_checked_only_if_the_check_passed() throws IOException {
         member.script(request -> BackupTest::answered);
         try (KvClient db = client()) {
             assertThatThrownBy(() -> db.admin().backup(directory.resolve("a"), member.address(), this::report, all -> {
@@ -153,7 +153,7 @@ class BackupTest {
     }
 
     @Test
-    void a_file_that_is_there_is_not_written_over() throws IOException {
+    void a_backup_never_overwrites_an_existing_file() throws IOException {
         Path file = Files.writeString(directory.resolve("b"), "mine");
         try (KvClient db = client()) {
             assertThatThrownBy(() -> db.admin().backup(file, member.address(), this::report))

@@ -40,7 +40,7 @@ class BatchHandlerTest extends QueueFixture {
     }
 
     @Test
-    void a_batch_that_does_not_fill_starts_after_its_wait() {
+    void a_partial_batch_starts_after_its_wait_time() {
         send("a", "b");
         queues.consumeBatches(Consume.from("jobs").batch(4, Duration.ofMillis(50)), this::write);
         awaitEmpty();
@@ -85,7 +85,7 @@ class BatchHandlerTest extends QueueFixture {
     }
 
     @Test
-    void the_rest_of_a_batch_is_handled_again_when_one_message_is_taken_back() {
+    void the_rest_of_a_batch_is_handled_again_when_one_delivery_times_out() {
         send("a", "b", "c", "d");
         queues.consumeBatches(FOUR, (messages, tx) -> {
             write(messages, tx);

@@ -32,7 +32,7 @@ class CallersCodeTest {
     }
 
     @Test
-    void an_executor_that_waits_for_space_holds_up_nothing_of_the_client() {
+    void a_blocking_executor_does_not_block_synchronous_calls() {
         // Otherwise the calling thread might submit the result to the executor itself.
         CountDownLatch asked = new CountDownLatch(1);
         try (KvClient db = client().executor(task -> awaitEnd()).build()) {
@@ -50,7 +50,7 @@ class CallersCodeTest {
     }
 
     @Test
-    void slow_callbacks_do_not_keep_a_client_from_connecting_again() {
+    void slow_callbacks_do_not_prevent_a_reconnect() {
         try (KvClient db = client().build()) {
             holdUpAThreadForEachProcessor(db);
             member.breakConnections();
@@ -62,7 +62,7 @@ class CallersCodeTest {
     }
 
     @Test
-    void callbacks_that_work_for_long_on_each_processor_leave_others_their_results() {
+    void slow_callbacks_on_every_processor_do_not_block_other_asynchronous_calls() {
         try (KvClient db = client().build()) {
             holdUpAThreadForEachProcessor(db);
             assertThat(db.async().get("a0")).succeedsWithin(Duration.ofSeconds(15));

@@ -62,7 +62,7 @@ class ClientObserverTest extends QueueFixture {
     }
 
     @Test
-    void a_call_is_reported_with_its_retries_and_carries_the_observers_trace() {
+    void a_call_is_reported_with_its_retries_and_carries_the_trace_of_the_observer() {
         one.next(BodyCase.PUT, Action.error(ErrorCode.NO_LEADER));
 
         observed.put("a", "1");
@@ -94,7 +94,7 @@ class ClientObserverTest extends QueueFixture {
     }
 
     @Test
-    void a_call_that_is_refused_in_this_process_is_reported_too() {
+    void a_call_on_a_closed_client_is_reported_with_its_exception() {
         observed.close();
 
         assertThatThrownBy(() -> observed.put("a", "1")).isInstanceOf(ClientClosedException.class);

@@ -52,7 +52,7 @@ class CloseTest {
     }
 
     @Test
-    void no_thread_and_no_connection_is_left() {
+    void close_leaves_no_thread_and_no_connection() {
         db.put("a", "1");
         db.async().get("a").thenApply(found -> db.get("a")).join();
         assertThat(threads(name)).hasSizeGreaterThan(1);
@@ -64,13 +64,13 @@ class CloseTest {
     }
 
     @Test
-    void a_client_that_was_never_used_leaves_nothing_either() {
+    void closing_an_unused_client_leaves_no_thread() {
         db.close();
         assertNoThreadIsLeft();
     }
 
     @Test
-    void closing_twice_does_no_harm_and_calls_afterwards_say_so() {
+    void close_is_idempotent_and_later_calls_throw_client_closed() {
         db.put("a", "1");
         db.close();
         db.close();
@@ -87,7 +87,7 @@ class CloseTest {
     }
 
     @Test
-    void open_calls_are_waited_for() {
+    void close_waits_for_calls_in_flight() {
         db.put("a", "1");
         member.pause();
         CompletableFuture<PutResult> put = db.async().put("a", "2");
@@ -100,7 +100,7 @@ class CloseTest {
     }
 
     @Test
-    void leases_are_given_back_after_the_writes_that_were_begun_under_them() {
+    void close_revokes_leases_after_the_writes_in_flight_complete() {
         db.leases().grant(Duration.ofMinutes(1));
         member.next(BodyCase.PUT, Action.LOSE_REQUEST);
         CompletableFuture<PutResult> put = db.async().put("guarded", "mine");
@@ -117,7 +117,7 @@ class CloseTest {
     }
 
     @Test
-    void what_is_unlocked_while_others_are_waited_for_is_free_immediately() {
+    void a_lease_can_be_revoked_immediately_while_close_waits_for_other_calls() {
         Lease lease = db.leases().grant(Duration.ofMinutes(1));
         member.script(request -> request.hasPut() ? Action.LOSE_REQUEST : Action.SERVE);
         CompletableFuture<PutResult> open = db.async().put("a", "1");
@@ -133,7 +133,7 @@ class CloseTest {
     }
 
     @Test
-    void calls_still_open_at_the_timeout_fail_with_the_known_outcome() {
+    void calls_in_flight_at_the_close_timeout_fail_with_their_outcome() {
         db.put("a", "1");
         member.script(request -> Action.LOSE_ANSWER);
         CompletableFuture<PutResult> put =
@@ -157,7 +157,7 @@ class CloseTest {
     }
 
     @Test
-    void whatever_a_call_waits_for_it_ends_with_the_client() {
+    void close_fails_writes_and_resolve_calls_that_wait_for_each_other() {
         try (KvClient named = KvClient.builder()
                 .endpoints(member.address())
                 .name(name)
@@ -184,7 +184,7 @@ class CloseTest {
     }
 
     @Test
-    void a_client_may_be_closed_from_a_continuation_of_its_own() {
+    void a_client_can_be_closed_from_its_own_callback() {
         db.async().put("a", "1").thenRun(db::close).join();
         assertNoThreadIsLeft();
     }

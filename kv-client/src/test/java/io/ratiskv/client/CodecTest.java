@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 class CodecTest {
     @Test
-    void two_functions_make_a_codec() {
+    void a_codec_built_from_two_functions_encodes_and_decodes() {
         Codec<Integer> text = Codec.of(
                 number -> number.toString().getBytes(UTF_8), bytes -> Integer.valueOf(new String(bytes, UTF_8)));
 
@@ -19,7 +19,7 @@ class CodecTest {
     }
 
     @Test
-    void their_exceptions_reach_the_caller() {
+    void checked_codec_exceptions_are_wrapped_and_unchecked_exceptions_propagate() {
         IOException broken = new IOException("no such field");
         UncheckedIOException unchecked = new UncheckedIOException(broken);
         Codec<String> fails = Codec.of(

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 /** Consumers that take messages one at a time: how they end, and how they survive the loss of their queue or leader. */
 class ConsumerTest extends QueueFixture {
     @Test
-    void closing_lets_the_handler_end_and_releases_what_waits() {
+    void close_waits_for_the_running_handler_and_releases_prefetched_messages() {
         send("a", "b", "c");
         CountDownLatch begun = new CountDownLatch(1);
         Semaphore mayContinue = new Semaphore(0);
@@ -67,7 +67,7 @@ class ConsumerTest extends QueueFixture {
     }
 
     @Test
-    void a_handler_may_close_its_own_consumer_and_its_work_counts() {
+    void a_handler_can_close_its_own_consumer_and_its_transaction_still_commits() {
         send("a", "b");
         CountDownLatch known = new CountDownLatch(1);
         List<ConsumeHandle> own = new CopyOnWriteArrayList<>();
@@ -110,7 +110,7 @@ class ConsumerTest extends QueueFixture {
     }
 
     @Test
-    void a_commit_for_a_message_that_was_taken_back_has_no_effect() throws InterruptedException {
+    void a_commit_for_a_redelivered_message_fails_and_has_no_effect() throws InterruptedException {
         send("a");
         try (Deliveries jobs = queues.take(Consume.from("jobs"))) {
             Delivery stale = jobs.next();
@@ -125,7 +125,7 @@ class ConsumerTest extends QueueFixture {
     }
 
     @Test
-    void a_subscriber_gets_what_it_asks_for() {
+    void a_subscriber_receives_only_as_many_deliveries_as_it_requests() {
         send("a", "b", "c");
         List<Delivery> got = new CopyOnWriteArrayList<>();
         List<Flow.Subscription> subscriptions = new CopyOnWriteArrayList<>();
@@ -162,7 +162,7 @@ class ConsumerTest extends QueueFixture {
     }
 
     @Test
-    void a_consumer_survives_that_its_queue_is_deleted_and_defined_again() {
+    void a_consumer_resumes_after_its_queue_is_deleted_and_defined_again() {
         ConsumeHandle consumer = queues.consume(Consume.from("jobs"), (message, tx) -> handled.add(message.bodyText()));
         queues.delete("jobs");
         await().until(() -> consumer.trouble().isPresent());
@@ -175,7 +175,7 @@ class ConsumerTest extends QueueFixture {
     }
 
     @Test
-    void a_consumer_that_is_closed_while_it_opens_leaves_nothing_behind() throws InterruptedException {
+    void a_consumer_that_is_interrupted_while_opening_is_removed_from_the_cluster() throws InterruptedException {
         queues.consume(Consume.from("audit"), (message, tx) -> {});
         CountDownLatch asked = new CountDownLatch(1);
         CountDownLatch mayOpen = new CountDownLatch(1);
@@ -230,7 +230,7 @@ class ConsumerTest extends QueueFixture {
     }
 
     @Test
-    void a_consumer_leaves_a_member_that_knows_no_leader() {
+    void a_consumer_fails_over_from_a_member_that_has_no_leader() {
         one.script(request -> request.hasTake() ? Action.error(ErrorCode.NO_LEADER) : Action.SERVE);
         send("a");
         queues.consume(Consume.from("jobs"), (message, tx) -> handled.add(message.bodyText()));

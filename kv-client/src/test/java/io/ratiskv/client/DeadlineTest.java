@@ -76,7 +76,7 @@ class DeadlineTest {
     }
 
     @Test
-    void with_every_endpoint_down() throws IOException {
+    void calls_end_by_their_deadline_when_every_endpoint_is_down() throws IOException {
         List<String> dead = List.of(deadEndpoint(), deadEndpoint());
         try (KvClient db = KvClient.builder()
                 .endpoints(dead)
@@ -95,7 +95,7 @@ class DeadlineTest {
     }
 
     @Test
-    void with_every_endpoint_paused() {
+    void calls_end_by_their_deadline_when_every_endpoint_is_paused() {
         try (FakeMember one = FakeMember.start(new FakeStore());
                 FakeMember two = FakeMember.start(new FakeStore())) {
             one.pause();
@@ -112,7 +112,7 @@ class DeadlineTest {
     }
 
     @Test
-    void with_a_host_that_does_not_exist() {
+    void calls_end_by_their_deadline_when_the_host_does_not_exist() {
         try (KvClient db = KvClient.builder()
                 .endpoints("no-such-host.invalid:7101")
                 .identity("i")
@@ -124,7 +124,7 @@ class DeadlineTest {
     }
 
     @Test
-    void with_a_server_of_another_protocol_at_the_other_end() throws IOException {
+    void a_server_of_another_protocol_causes_a_protocol_mismatch() throws IOException {
         try (ServerSocket http = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
             Thread server = new Thread(() -> {
                 try {
@@ -174,7 +174,7 @@ class DeadlineTest {
     }
 
     @Test
-    void calls_beyond_those_in_flight_wait_or_are_refused() {
+    void calls_beyond_the_in_flight_limit_fail_while_the_first_call_is_pending() {
         try (FakeMember member = FakeMember.start(new FakeStore())) {
             member.pause();
             try (KvClient db = KvClient.builder()

@@ -27,7 +27,7 @@ class GuidesTest {
         "docs/links.md, LinksGuide.java",
         "docs/security.md, SecurityGuide.java",
     })
-    void the_examples_of_a_page_are_those_that_compile(String page, String source) throws IOException {
+    void the_examples_in_each_guide_match_the_compiled_source(String page, String source) throws IOException {
         List<String> shown = between(Files.readAllLines(Path.of("..").resolve(page)), "```java", "```");
         List<String> compiled = between(Files.readAllLines(SOURCES.resolve(source)), "// guide:begin", "// guide:end");
 

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
  */
 class HandlerFailuresTest extends QueueFixture {
     @Test
-    void an_exception_that_is_not_retried_makes_a_dead_letter_also_as_a_cause() {
+    void a_non_retryable_exception_dead_letters_the_message_even_when_it_is_wrapped() {
         send("wrapped", "other");
         queues.consume(Consume.from("jobs").noRetryOn(IOException.class), (message, tx) -> {
             if (message.bodyText().equals("wrapped")) {

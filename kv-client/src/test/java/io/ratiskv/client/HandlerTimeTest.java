@@ -40,7 +40,7 @@ class HandlerTimeTest extends QueueFixture {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void a_long_handler_is_extended_up_to_its_limit(boolean membersReportHandlerTime) {
+    void the_delivery_of_a_long_running_handler_is_extended_up_to_the_limit(boolean membersReportHandlerTime) {
         store.reportHandlerTime(membersReportHandlerTime);
         shortenHandlerTime();
         send("a");
@@ -51,7 +51,7 @@ class HandlerTimeTest extends QueueFixture {
     }
 
     @Test
-    void an_extension_in_another_transaction_is_not_shortened() throws InterruptedException {
+    void automatic_extension_does_not_shorten_an_extension_from_another_transaction() throws InterruptedException {
         shortenHandlerTime();
         send("a");
         CountDownLatch extended = new CountDownLatch(1);
@@ -126,7 +126,7 @@ class HandlerTimeTest extends QueueFixture {
     }
 
     @Test
-    void an_executor_that_rejects_tasks_is_reported_and_asked_again() {
+    void an_executor_that_rejects_tasks_is_reported_and_retried() {
         send("a");
         AtomicBoolean rejects = new AtomicBoolean(true);
         Consume consume = Consume.from("jobs").executor(task -> {

@@ -44,7 +44,7 @@ class KvClientTest {
     }
 
     @Test
-    void a_put_answers_the_previous_state_if_asked() {
+    void a_put_returns_the_previous_value_on_request_and_a_touch_requires_an_existing_key() {
         db.put("a", "1");
 
         assertThat(db.put(Put.of("a", "2").returningPrevious()).previous())
@@ -60,7 +60,7 @@ class KvClientTest {
     }
 
     @Test
-    void compare_and_set_by_revision_value_and_absence() {
+    void compare_and_set_checks_revision_value_or_absence() {
         CasResult made = db.putIfAbsent("a", "1");
         assertThat(made.succeeded()).isTrue();
         CasResult again = db.putIfAbsent("a", "2");
@@ -74,7 +74,7 @@ class KvClientTest {
     }
 
     @Test
-    void a_transaction_runs_the_branch_that_its_compares_choose_nested_ones_included() {
+    void a_transaction_and_its_nested_transactions_run_the_branch_that_their_compares_select() {
         db.put("a", "1");
 
         TxnResult result = db.txn(Txn.when(Compare.value("a").equalTo("1"), Compare.absent("b"))
@@ -94,7 +94,7 @@ class KvClientTest {
     }
 
     @Test
-    void ranges_by_prefix_interval_start_and_all_with_limit_and_count() {
+    void ranges_select_by_prefix_interval_or_start_key_and_support_limit_and_count() {
         for (String key : List.of("a/1", "a/2", "a/3", "b/1", "c")) {
             db.put(key, key);
         }
@@ -129,7 +129,7 @@ class KvClientTest {
     }
 
     @Test
-    void an_answer_in_several_frames_is_put_together() {
+    void a_response_in_several_frames_is_reassembled() {
         db.put("a", "1");
         db.put("b", "2");
         member.next(BodyCase.RANGE, (asked, request, out) -> {
@@ -154,7 +154,7 @@ class KvClientTest {
     }
 
     @Test
-    void pages_of_large_values_stay_within_what_the_client_may_gather() {
+    void scans_page_within_the_response_size_limit_and_larger_reads_are_rejected() {
         for (int i = 0; i < 20; i++) {
             db.put("k" + (char) ('a' + i), "v".repeat(1_000));
         }
@@ -185,7 +185,7 @@ class KvClientTest {
     }
 
     @Test
-    void typed_views_have_the_programs_own_types() {
+    void a_typed_view_encodes_and_decodes_keys_and_values() {
         TypedKv<String, Long> stock = db.view(Codec.TEXT, Codec.LONG);
         assertThat(stock.putIfAbsent("apples", 3L)).isTrue();
         assertThat(stock.get("apples")).contains(3L);
@@ -197,7 +197,7 @@ class KvClientTest {
     }
 
     @Test
-    void futures_complete_off_the_network_thread_and_may_be_waited_for_from_there() {
+    void callbacks_run_off_the_network_thread_and_can_make_blocking_calls() {
         CompletableFuture<String> chained = db.async().put("a", "1").thenApply(put -> {
             // A blocking call, and a wait for an asynchronous one, inside a continuation.
             db.put("b", "2");
@@ -209,7 +209,7 @@ class KvClientTest {
     }
 
     @Test
-    void writes_are_numbered_and_confirmed() {
+    void writes_get_increasing_sequence_numbers_and_their_results_are_acknowledged() {
         for (int i = 0; i < 10; i++) {
             db.put("a", "" + i);
         }
@@ -221,7 +221,7 @@ class KvClientTest {
     }
 
     @Test
-    void old_and_future_revisions_are_refused_with_the_revision_there_is() {
+    void compacted_and_future_revisions_are_rejected_with_the_available_revision() {
         long first = db.put("a", "1").revision();
         long second = db.put("a", "2").revision();
         assertThat(db.range(Range.key("a").atRevision(first)).entries().get(0).valueText())
@@ -239,7 +239,7 @@ class KvClientTest {
     }
 
     @Test
-    void what_is_wrong_is_named_before_anything_is_sent() {
+    void invalid_arguments_are_rejected_before_any_request_is_sent() {
         assertThatThrownBy(() -> db.put("", "1"))
                 .isInstanceOfSatisfying(
                         InvalidArgumentException.class,

@@ -36,7 +36,7 @@ class LeasesTest {
     }
 
     @Test
-    void an_interrupted_caller_still_closes_it() {
+    void an_interrupted_caller_still_revokes_the_lease_on_close() {
         Lease lease = db.leases().grant(LONG);
         // The request has to be sent again.
         member.next(BodyCase.LEASE_REVOKE, Action.BREAK);
@@ -65,7 +65,7 @@ class LeasesTest {
     }
 
     @Test
-    void the_caller_may_choose_the_id() {
+    void the_caller_can_choose_the_lease_id() {
         assertThat(db.leases().grant(LONG, 7).id()).isEqualTo(7);
         assertThat(db.leases().grantOnce(LONG, 8)).isEqualTo(8);
         assertThat(db.leases().grantOnce(LONG)).isGreaterThan(8);
@@ -74,7 +74,7 @@ class LeasesTest {
     }
 
     @Test
-    void times_out_of_range_are_refused_by_name() {
+    void a_ttl_out_of_range_is_rejected_with_the_field_name() {
         for (Duration ttl : List.of(Duration.ofMillis(99), Duration.ofHours(24).plusMillis(1))) {
             assertThatThrownBy(() -> db.leases().grant(ttl))
                     .isInstanceOfSatisfying(
@@ -85,7 +85,7 @@ class LeasesTest {
     }
 
     @Test
-    void a_lost_answer_to_a_grant_makes_no_second_lease() {
+    void a_grant_whose_response_is_lost_creates_only_one_lease() {
         db.put("a", "1");
         member.next(BodyCase.LEASE_GRANT, Action.SERVE_AND_BREAK);
         long id = db.leases().grantOnce(LONG);
@@ -93,7 +93,7 @@ class LeasesTest {
     }
 
     @Test
-    void calls_about_leases_that_are_gone_say_so() {
+    void calls_for_a_missing_lease_throw_lease_not_found() {
         Leases leases = db.leases();
         assertThatThrownBy(() -> leases.keepAlive(5)).isInstanceOf(LeaseNotFoundException.class);
         assertThatThrownBy(() -> leases.revoke(5)).isInstanceOf(LeaseNotFoundException.class);
@@ -103,7 +103,7 @@ class LeasesTest {
     }
 
     @Test
-    void too_many_leases_are_a_limit_with_its_number() {
+    void too_many_leases_throws_limit_reached_with_the_limit() {
         member.next(
                 BodyCase.LEASE_GRANT,
                 Action.error(
@@ -114,7 +114,7 @@ class LeasesTest {
     }
 
     @Test
-    void the_list_is_whole_however_many_pages_it_has() {
+    void list_returns_the_leases_of_all_pages() {
         for (long id = 1; id <= 5; id++) {
             db.leases().grantOnce(LONG, id);
         }
@@ -148,7 +148,7 @@ class LeasesTest {
     }
 
     @Test
-    void listeners_may_wait_for_the_client() {
+    void a_lease_listener_can_make_blocking_client_calls() {
         Lease lease = db.leases().grant(LONG);
         CompletableFuture<Long> written = new CompletableFuture<>();
         lease.onState(state -> written.complete(db.put("state", state.name()).revision()));
@@ -156,7 +156,7 @@ class LeasesTest {
     }
 
     @Test
-    void a_client_that_closes_revokes_what_it_keeps_and_leaves_what_it_gave_up() {
+    void closing_the_client_revokes_managed_leases_but_not_abandoned_or_unmanaged_leases() {
         Lease kept = db.leases().grant(LONG);
         Lease later = db.async().leases().grant(LONG).join();
         Lease abandoned = db.leases().grant(LONG);
@@ -179,7 +179,7 @@ class LeasesTest {
     }
 
     @Test
-    void closing_a_lease_that_is_gone_is_no_failure() {
+    void closing_an_expired_lease_succeeds() {
         Lease lease = db.leases().grant(LONG);
         store.leases().end(lease.id());
         lease.close();
@@ -187,7 +187,7 @@ class LeasesTest {
     }
 
     @Test
-    void ranges_are_protected_and_set_free() {
+    void ranges_can_be_protected_listed_and_unprotected() {
         Admin admin = db.admin();
         assertThat(admin.protect(KeyRange.prefix("jobs/"))).isTrue();
         assertThat(admin.protect(KeyRange.prefix("jobs/"))).isFalse();
@@ -198,7 +198,7 @@ class LeasesTest {
     }
 
     @Test
-    void fences_go_with_every_write_of_the_view_and_with_no_other() {
+    void fences_are_sent_only_with_the_writes_of_the_fenced_view() {
         Kv fenced = db.withFences(Fence.of("jobs/", 7), Fence.of(9));
         fenced.put("jobs/1", "x");
         fenced.transact(tx -> {

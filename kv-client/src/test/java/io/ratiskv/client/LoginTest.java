@@ -83,7 +83,7 @@ class LoginTest {
     }
 
     @Test
-    void a_wrong_password_ends_a_call_immediately_with_the_reason() {
+    void a_wrong_password_fails_the_call_with_permission_denied() {
         try (KvClient db = client("pen").build()) {
             assertThatThrownBy(() -> db.get("greeting"))
                     .isInstanceOf(PermissionDeniedException.class)
@@ -92,7 +92,7 @@ class LoginTest {
     }
 
     @Test
-    void a_new_password_is_asked_for_when_the_client_connects_again() {
+    void the_password_is_fetched_again_on_reconnect() {
         AtomicInteger logins = new AtomicInteger();
         KvClientBuilder builder = TwoMembers.builder(member)
                 .connectTimeout(Duration.ofSeconds(20))
@@ -109,7 +109,7 @@ class LoginTest {
 
     /** On a busy machine that has only just begun to run a program, the hash takes seconds. */
     @Test
-    void a_connection_is_not_given_up_while_its_own_client_takes_long_over_the_password() {
+    void a_slow_password_supplier_does_not_cause_a_connect_timeout() {
         Duration connectTimeout = Duration.ofSeconds(2);
         AtomicInteger logins = new AtomicInteger();
         // The timeout passes once while the password is fetched, and again before the member responds to the proof.
@@ -137,7 +137,7 @@ class LoginTest {
     /** An empty password is refused by the client itself. */
     @ParameterizedTest
     @ValueSource(strings = {"pencil", ""})
-    void a_login_that_outlasts_its_client_ends_quietly(String password) throws InterruptedException {
+    void a_login_that_finishes_after_close_throws_no_uncaught_exception(String password) throws InterruptedException {
         CompletableFuture<Thread> asking = new CompletableFuture<>();
         CompletableFuture<Void> closed = new CompletableFuture<>();
         List<Throwable> uncaught = new CopyOnWriteArrayList<>();
@@ -163,7 +163,7 @@ class LoginTest {
     }
 
     @Test
-    void a_member_that_accepts_a_password_without_knowing_the_user_is_refused() {
+    void a_member_with_an_invalid_server_signature_is_rejected() {
         member.script(request -> (served, login, out) -> {
             ScramServer.Challenge challenge = asked.get(out);
             if (challenge == null) {
@@ -180,7 +180,7 @@ class LoginTest {
     }
 
     @Test
-    void a_password_that_cannot_be_had_is_named_as_the_reason() {
+    void a_failure_of_the_password_supplier_is_reported_in_the_exception() {
         KvClientBuilder builder = TwoMembers.builder(member)
                 .trust(directory.resolve("ca.crt"))
                 .login("ann", () -> {
@@ -192,7 +192,7 @@ class LoginTest {
     }
 
     @Test
-    void a_password_is_not_risked_without_tls() {
+    void a_password_login_without_tls_is_rejected() {
         KvClientBuilder builder = KvClient.builder().endpoints("127.0.0.1:1").login("ann", () -> "pencil");
         assertThatThrownBy(builder::build)
                 .isInstanceOfSatisfying(
@@ -201,7 +201,7 @@ class LoginTest {
     }
 
     @Test
-    void a_member_says_whom_it_speaks_for_before_the_first_call() {
+    void on_behalf_of_is_sent_in_a_single_login_request_before_the_first_call() {
         member.script(request -> request.hasLogin()
                 ? (served, login, out) -> served.answer(out, login, scram(""))
                 : FakeMember.Action.SERVE);

@@ -66,7 +66,7 @@ class LongReadTest {
     }
 
     @Test
-    void reports_of_progress_do_not_count_towards_the_size_of_the_answer() throws Exception {
+    void progress_reports_do_not_count_towards_the_response_size_limit() throws Exception {
         try (KvClient db =
                 client(one).attemptTimeout(TIMEOUT).rangeBytesMax(1_024).build()) {
             CompletableFuture<RangeResult> count = db.async().range(COUNT);
@@ -82,7 +82,7 @@ class LongReadTest {
     }
 
     @Test
-    void the_copy_that_is_ahead_is_kept_and_the_other_is_cancelled() throws Exception {
+    void the_attempt_that_reports_progress_is_kept_and_the_other_attempt_is_cancelled() throws Exception {
         try (KvClient db = client(one, two).build()) {
             CompletableFuture<RangeResult> count = db.async().range(COUNT);
             Copy first = copy(0);
@@ -97,7 +97,7 @@ class LongReadTest {
     }
 
     @Test
-    void a_member_that_stalls_after_some_progress_is_not_asked_again_and_is_overtaken_by_another() throws Exception {
+    void a_read_that_stalls_after_some_progress_is_retried_only_on_another_member() throws Exception {
         try (KvClient db =
                 client(one, two).attemptTimeout(Duration.ofMillis(100)).build()) {
             CompletableFuture<RangeResult> count = db.async().range(COUNT);

@@ -15,7 +15,7 @@ class ManyWritesTest {
     private static final int WRITES = 60_000;
 
     @Test
-    void that_wait_for_the_session_to_be_opened_do_not_hold_up_each_other() throws Exception {
+    void many_writes_waiting_for_the_session_do_not_block_the_network_thread() throws Exception {
         FakeMember member = FakeMember.start(new FakeStore());
         KvClient db = KvClient.builder()
                 .endpoints(member.address())

@@ -24,7 +24,7 @@ class MembershipChangeTest {
             (member, request, out) -> member.members(request.getMembership().getAdd());
 
     @Test
-    void a_change_that_cannot_be_sent_fails_instead_of_never_ending() {
+    void a_change_that_cannot_be_encoded_fails_instead_of_hanging() {
         try (FakeMember member = FakeMember.start(new FakeStore());
                 KvClient db = KvClient.builder().endpoints(member.address()).build()) {
             MembershipChange nowhere = new MembershipChange(MembershipChange.Kind.ADD, new Member("n4", null, null));
@@ -36,7 +36,7 @@ class MembershipChangeTest {
     }
 
     @Test
-    void a_change_whose_first_answer_was_lost_was_made_by_this_call_and_not_before() {
+    void a_change_whose_first_response_was_lost_still_returns_true() {
         try (FakeMember member = FakeMember.start(new FakeStore());
                 KvClient db = KvClient.builder()
                         .endpoints(member.address())

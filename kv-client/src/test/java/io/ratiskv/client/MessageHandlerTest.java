@@ -33,7 +33,7 @@ class MessageHandlerTest extends QueueFixture {
     }
 
     @Test
-    void data_message_effect_and_further_messages_are_two_commits() {
+    void sending_with_data_and_handling_with_effects_take_one_commit_each() {
         db.transact(tx -> {
             tx.put("users/7", "Ann");
             tx.send(Message.to("jobs").group("users/7").header("kind", "user").body("users/7"));
@@ -78,7 +78,7 @@ class MessageHandlerTest extends QueueFixture {
     }
 
     @Test
-    void a_handler_that_throws_has_no_effect_and_its_message_comes_again() {
+    void a_handler_that_throws_has_no_effect_and_its_message_is_redelivered() {
         send("a");
         queues.consume(Consume.from("jobs"), (message, tx) -> {
             tx.put("effect/" + message.failures(), "1");
@@ -131,7 +131,7 @@ class MessageHandlerTest extends QueueFixture {
     }
 
     @Test
-    void a_message_comes_again_if_its_commit_never_arrived() {
+    void a_message_is_redelivered_if_its_commit_never_arrived() {
         try (KvClient other = untimed(one).build()) {
             AtomicInteger lost = new AtomicInteger();
             one.script(request -> request.hasCommit() && hasFirstToken(request) && lost.incrementAndGet() > 0
@@ -156,7 +156,7 @@ class MessageHandlerTest extends QueueFixture {
     }
 
     @Test
-    void lost_connections_deliver_nothing_twice() throws InterruptedException {
+    void lost_connections_cause_no_duplicate_deliveries() throws InterruptedException {
         Semaphore mayContinue = new Semaphore(0);
         queues.consume(Consume.from("jobs").prefetch(5), (message, tx) -> {
             handled.add(message.bodyText());
@@ -176,7 +176,7 @@ class MessageHandlerTest extends QueueFixture {
     }
 
     @Test
-    void a_lost_lease_interrupts_handlers_and_their_messages_come_to_a_new_consumer() {
+    void a_lost_lease_interrupts_handlers_and_their_messages_are_redelivered_to_a_new_consumer() {
         send("a");
         CountDownLatch interrupted = new CountDownLatch(1);
         queues.consume(Consume.from("jobs"), (message, tx) -> {

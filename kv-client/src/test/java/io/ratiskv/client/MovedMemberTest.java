@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 /** Requests that only one member can serve, while that member crashes and restarts. */
 class MovedMemberTest {
     @Test
-    void a_member_whose_host_died_without_a_word_is_found_over_a_new_connection() {
+    void a_silently_dropped_connection_is_replaced_within_the_call() {
         FakeStore store = new FakeStore();
         try (FakeMember member = FakeMember.start(store);
                 KvClient db = shortDeadline(member)) {
@@ -34,7 +34,7 @@ class MovedMemberTest {
     }
 
     @Test
-    void a_member_that_works_on_a_long_answer_is_waited_for_on_the_same_connection() {
+    void a_slow_response_is_awaited_on_the_same_connection() {
         FakeStore store = new FakeStore();
         try (FakeMember member = FakeMember.start(store);
                 KvClient db = shortDeadline(member)) {
@@ -72,7 +72,7 @@ class MovedMemberTest {
     }
 
     @Test
-    void a_member_that_was_started_again_is_asked_again_over_a_new_connection() {
+    void a_call_to_one_member_is_retried_after_a_broken_connection() {
         FakeStore store = new FakeStore();
         try (FakeMember member = FakeMember.start(store);
                 KvClient db =

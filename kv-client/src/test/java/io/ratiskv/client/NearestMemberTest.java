@@ -11,7 +11,7 @@ class NearestMemberTest extends LeaderAndFollower {
     private static final Range LOCAL = Range.key("a").consistency(Consistency.LOCAL);
 
     @Test
-    void the_nearest_member_serves_reads_until_it_is_gone() {
+    void the_nearest_member_serves_reads_until_it_is_down() {
         try (KvClient db = TwoMembers.builder(leader)
                 .attemptTimeout(Duration.ofSeconds(10))
                 .nearest(follower.address())
@@ -29,7 +29,7 @@ class NearestMemberTest extends LeaderAndFollower {
     }
 
     @Test
-    void a_local_read_waits_for_the_revision_that_another_member_has_returned() {
+    void a_local_read_after_failover_requires_the_last_revision_that_the_client_read() {
         try (KvClient db = builder(leader).nearest(follower.address()).build()) {
             db.put("a", "1");
             follower.next(RANGE, Action.BREAK);

@@ -12,7 +12,7 @@ final class OriginTest {
             Origin.named("orders 7 1000", UNTIL).attachTo(Message.to("points").body("order 7"));
 
     @Test
-    void the_header_and_the_id_that_inboxes_store_never_change() {
+    void the_origin_header_and_id_have_a_stable_format() {
         assertThat(SENT.headers())
                 .containsEntry("ratis-kv.origin", "55aba3684d1ce4669b1d4f15830c7b47 1798761600 76edc2f7");
         assertThat(QueueBounds.headersBytes(SENT.headers())).isEqualTo(71);

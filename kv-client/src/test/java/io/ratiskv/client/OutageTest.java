@@ -50,7 +50,7 @@ class OutageTest {
     }
 
     @Test
-    void a_scan_continues_if_it_was_over_before_the_next_page_was_wanted() {
+    void a_scan_continues_after_an_outage_between_two_pages() {
         // It must expire once, and yet suffice for each page on a busy machine.
         Kv hasty = db.withDeadline(Duration.ofSeconds(2));
         begin(Action.LOSE_REQUEST);

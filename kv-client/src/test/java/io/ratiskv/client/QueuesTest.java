@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Queue requests that the client or a member rejects. */
 class QueuesTest extends QueueFixture {
     @Test
-    void what_members_would_refuse_is_refused_before_they_are_asked() {
+    void invalid_arguments_are_rejected_with_the_field_name_before_any_request_is_sent() {
         int before = seen(BodyCase.TXN).size();
         String long256 = "x".repeat(256);
         assertField("send.queue", () -> Message.to(""));
@@ -70,7 +70,7 @@ class QueuesTest extends QueueFixture {
     }
 
     @Test
-    void reasons_are_cut_between_characters() {
+    void a_long_settlement_reason_is_truncated_at_a_character_boundary() {
         ReceivedMessage message = new ReceivedMessage(Message.to("a"), 1, 1, 1, 0, "", 1);
         String reason =
                 Settlement.dead(message, "x" + "\uD83D\uDE00".repeat(300)).reason();
@@ -78,7 +78,7 @@ class QueuesTest extends QueueFixture {
     }
 
     @Test
-    void refusals_name_the_queue_and_undo_everything() {
+    void queue_errors_name_the_queue_and_roll_back_the_transaction() {
         queues.define(QueueSpec.of("small").messagesMax(1));
         queues.send(Message.to("small"));
         assertThatThrownBy(() -> db.transact(tx -> {

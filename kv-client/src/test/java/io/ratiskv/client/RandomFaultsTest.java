@@ -37,7 +37,7 @@ class RandomFaultsTest {
             Action.error(ErrorCode.OVERLOADED));
 
     @Property(tries = 6, shrinking = ShrinkingMode.OFF)
-    void every_write_happens_once_or_not_at_all_just_as_its_caller_learns(@ForAll long seed) {
+    void every_write_is_applied_at_most_once_and_matches_its_reported_outcome(@ForAll long seed) {
         FakeStore store = new FakeStore();
         store.sessions().window(32);
         try (FakeMember one = FakeMember.start(store);

@@ -23,7 +23,7 @@ class RefusalNearDeadlineTest extends TwoMembers {
     }
 
     @Test
-    void a_write_that_found_no_space_says_so() {
+    void a_write_rejected_for_lack_of_space_until_its_deadline_throws_out_of_space() {
         refuseUntilJustBeforeTheDeadline(ErrorCode.OUT_OF_SPACE);
 
         assertThatThrownBy(() -> hasty.put("a", "1")).isInstanceOf(OutOfSpaceException.class);
@@ -31,7 +31,7 @@ class RefusalNearDeadlineTest extends TwoMembers {
     }
 
     @Test
-    void a_write_that_met_overload_says_so() {
+    void a_write_rejected_for_overload_until_its_deadline_throws_overloaded() {
         refuseUntilJustBeforeTheDeadline(ErrorCode.OVERLOADED);
 
         assertThatThrownBy(() -> hasty.put("a", "1")).isExactlyInstanceOf(OverloadedException.class);
@@ -39,7 +39,7 @@ class RefusalNearDeadlineTest extends TwoMembers {
     }
 
     @Test
-    void a_write_that_found_no_leader_is_known_not_to_be_applied() {
+    void a_write_without_a_leader_until_its_deadline_throws_unavailable_and_is_not_unresolved() {
         refuseUntilJustBeforeTheDeadline(ErrorCode.NO_LEADER);
 
         assertThatThrownBy(() -> hasty.put("a", "1"))

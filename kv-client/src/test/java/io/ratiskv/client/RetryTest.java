@@ -57,7 +57,7 @@ class RetryTest extends LeaderAndFollower {
 
     @ParameterizedTest
     @EnumSource
-    void a_write_happens_once_whatever_became_of_its_first_copies(Mishap mishap) {
+    void a_write_is_applied_once_when_its_first_attempts_fail(Mishap mishap) {
         try (KvClient db = builder(leader).build()) {
             leader.next(BodyCase.PUT, mishap.action, mishap.action);
 
@@ -75,7 +75,7 @@ class RetryTest extends LeaderAndFollower {
 
     @ParameterizedTest
     @EnumSource
-    void the_session_is_opened_once_whatever_became_of_its_first_request(Mishap mishap) {
+    void only_one_session_is_opened_when_the_first_attempt_fails(Mishap mishap) {
         try (KvClient db = builder(leader).build()) {
             leader.next(BodyCase.OPEN_SESSION, mishap.action);
 
@@ -87,7 +87,7 @@ class RetryTest extends LeaderAndFollower {
 
     @ParameterizedTest
     @EnumSource
-    void a_read_is_answered_whatever_became_of_its_first_copy(Mishap mishap) {
+    void a_read_succeeds_when_its_first_attempt_fails(Mishap mishap) {
         try (KvClient db = builder(leader, follower).build()) {
             leader.next(BodyCase.RANGE, mishap.action);
 
@@ -96,7 +96,7 @@ class RetryTest extends LeaderAndFollower {
     }
 
     @Test
-    void a_hint_leads_to_a_leader_that_was_not_configured() {
+    void the_client_follows_a_leader_hint_to_a_member_that_was_not_configured() {
         follower.script(request -> Action.notLeader(leader.address()));
         try (KvClient db = longDeadline(follower).build()) {
             db.put("a", "1");
@@ -109,7 +109,7 @@ class RetryTest extends LeaderAndFollower {
     }
 
     @Test
-    void the_greeting_names_the_leader() {
+    void the_client_follows_the_leader_hint_in_the_welcome_message() {
         follower.welcome(Welcome.newBuilder()
                 .setVersion(1)
                 .setLeader(io.ratiskv.protocol.LeaderHint.newBuilder().setClientAddress(leader.address())));
@@ -142,7 +142,7 @@ class RetryTest extends LeaderAndFollower {
     }
 
     @Test
-    void a_leader_that_hangs_costs_one_attempt_and_is_avoided_until_it_answers() {
+    void an_unresponsive_leader_costs_one_attempt_timeout_and_is_then_avoided() {
         try (KvClient db =
                 builder(leader, follower).attemptTimeout(LONG_ATTEMPT).build()) {
             db.put("a", "1");
@@ -163,7 +163,7 @@ class RetryTest extends LeaderAndFollower {
     }
 
     @Test
-    void two_members_that_each_name_the_other_do_not_make_it_spin() {
+    void circular_leader_hints_do_not_cause_a_busy_loop() {
         leader.script(request -> Action.notLeader(follower.address()));
         follower.script(request -> Action.notLeader(leader.address()));
         try (KvClient db =
@@ -192,7 +192,7 @@ class RetryTest extends LeaderAndFollower {
 
     @ParameterizedTest
     @EnumSource(names = {"SHUTTING_DOWN", "UNAVAILABLE"})
-    void a_member_that_goes_or_comes_is_not_waited_for_while_another_serves(ErrorCode code) {
+    void retry_after_of_an_unavailable_or_stopping_member_is_ignored_while_another_member_serves(ErrorCode code) {
         try (KvClient db = longDeadline(leader, follower).build()) {
             db.put("a", "1");
             assertThat(leader.seen(BodyCase.PUT)).as("it leads").hasSize(1);
@@ -207,7 +207,7 @@ class RetryTest extends LeaderAndFollower {
     }
 
     @Test
-    void what_members_say_of_coming_back_counts_when_none_of_them_serves() {
+    void retry_after_is_honoured_when_no_other_member_is_available() {
         leader.next(
                 BodyCase.RANGE,
                 Action.error(Error.newBuilder().setCode(ErrorCode.SHUTTING_DOWN).setRetryAfterMs(300)));
@@ -233,7 +233,7 @@ class RetryTest extends LeaderAndFollower {
     }
 
     @Test
-    void an_overloaded_member_is_asked_again_for_one_call_in_ten_and_the_others_fail_immediately() {
+    void overload_retries_are_limited_by_the_retry_budget() {
         try (KvClient db = longDeadline(leader).withoutThrottling().build()) {
             db.put("a", "1");
             leader.script(request -> request.hasPut() ? Action.error(ErrorCode.OVERLOADED) : Action.SERVE);
@@ -254,7 +254,7 @@ class RetryTest extends LeaderAndFollower {
     }
 
     @Test
-    void a_write_for_which_there_is_no_space_waits_for_it_and_then_says_which_bound_it_met() {
+    void an_out_of_space_write_is_retried_and_then_reports_the_exceeded_quota() {
         Error noSpace = Error.newBuilder()
                 .setCode(ErrorCode.OUT_OF_SPACE)
                 .setField("storage.quota-bytes")
@@ -277,7 +277,7 @@ class RetryTest extends LeaderAndFollower {
     }
 
     @Test
-    void a_member_that_answers_others_but_is_slow_is_not_sent_everything_again() {
+    void retries_to_a_slow_but_responsive_member_are_limited_by_the_retry_budget() {
         store.sessions().window(1_000);
         try (KvClient db = builder(leader)
                 .deadline(Duration.ofSeconds(6))
@@ -322,7 +322,7 @@ class RetryTest extends LeaderAndFollower {
     }
 
     @Test
-    void local_reads_take_turns_and_linearizable_ones_go_to_the_leader() {
+    void local_reads_are_load_balanced_and_linearizable_reads_go_to_one_member() {
         try (KvClient db = longDeadline(leader, follower).build()) {
             db.put("a", "1");
             for (int i = 0; i < 6; i++) {
@@ -339,7 +339,7 @@ class RetryTest extends LeaderAndFollower {
     }
 
     @Test
-    void a_minimum_revision_travels_with_every_read_of_the_view() {
+    void a_read_carries_the_minimum_revision_and_the_deadline_of_its_view() {
         try (KvClient db = builder(leader).build()) {
             db.withMinRevision(1).withDeadline(Duration.ofSeconds(20)).get("a");
             Request request = leader.seen(BodyCase.RANGE).get(0);
@@ -349,7 +349,7 @@ class RetryTest extends LeaderAndFollower {
     }
 
     @Test
-    void a_request_beyond_the_members_limits_is_refused_by_name_before_it_is_sent() {
+    void a_request_beyond_the_member_limits_is_rejected_with_the_field_name_before_it_is_sent() {
         leader.welcome(Welcome.newBuilder()
                 .setVersion(1)
                 .setKeyBytesMax(8)

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 final class RevisionTimesTest {
     @Test
-    void a_time_between_spans_is_exact_and_one_within_a_span_leaves_it_open() {
+    void the_boundary_is_exact_between_spans_and_an_interval_within_a_span() {
         RevisionTimes times = times(9, span(2, 5, 10, 11), span(6, 9, 50, 51));
 
         assertThat(times.boundary(at(5))).isEqualTo(new Boundary(2, 2));
@@ -21,14 +21,14 @@ final class RevisionTimesTest {
     }
 
     @Test
-    void a_clock_that_stepped_back_leaves_open_all_revisions_between_the_two_passages() {
+    void a_backward_clock_step_widens_the_boundary_to_cover_both_occurrences_of_the_time() {
         RevisionTimes times = times(9, span(2, 3, 10, 10), span(4, 5, 40, 40), span(6, 7, 20, 20), span(8, 9, 50, 50));
 
         assertThat(times.boundary(at(30))).isEqualTo(new Boundary(4, 8));
     }
 
     @Test
-    void revisions_without_a_time_are_open_between_their_neighbours() {
+    void revisions_without_a_timestamp_widen_the_boundary_to_the_neighbouring_spans() {
         RevisionTimes times = times(12, span(4, 5, 10, 10), span(8, 9, 50, 50));
 
         assertThat(times.boundary(at(5))).isEqualTo(new Boundary(2, 4));

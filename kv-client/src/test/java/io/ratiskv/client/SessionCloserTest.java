@@ -26,7 +26,7 @@ class SessionCloserTest {
     }
 
     @Test
-    void the_session_of_a_client_without_a_name_ends_with_it() {
+    void closing_an_anonymous_client_closes_its_session() {
         KvClient db = client().build();
         db.put("a", "1");
         assertThat(store.sessions().open()).isEqualTo(1);
@@ -37,7 +37,7 @@ class SessionCloserTest {
     }
 
     @Test
-    void a_client_with_a_name_may_come_back_so_its_session_stays() {
+    void closing_a_named_client_keeps_its_session() {
         KvClient db = client().identity("i").build();
         db.put("a", "1");
 
@@ -48,7 +48,7 @@ class SessionCloserTest {
     }
 
     @Test
-    void a_client_that_never_wrote_has_no_session_to_end() {
+    void a_client_that_never_wrote_sends_no_close_session_request() {
         KvClient db = client().build();
         db.get("a");
 
@@ -58,7 +58,7 @@ class SessionCloserTest {
     }
 
     @Test
-    void a_member_that_does_not_answer_the_last_word_does_not_keep_the_client_open() {
+    void a_lost_close_session_response_does_not_block_close() {
         KvClient db = client().build();
         db.put("a", "1");
         member.script(request -> request.hasCloseSession() ? Action.LOSE_ANSWER : Action.SERVE);

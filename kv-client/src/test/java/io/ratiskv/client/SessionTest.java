@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 /** Sessions: their window of open writes, their end, and other clients with the same identity. */
 class SessionTest extends SessionFixture {
     @Test
-    void a_write_that_waits_for_space_blocks_no_other_request_and_is_done_when_there_is_space() {
+    void an_out_of_space_write_blocks_no_other_request_and_succeeds_when_space_is_freed() {
         store.sessions().window(8);
         Error.Builder noSpace = Error.newBuilder()
                 .setCode(ErrorCode.OUT_OF_SPACE)
@@ -45,7 +45,7 @@ class SessionTest extends SessionFixture {
     }
 
     @Test
-    void a_full_window_holds_writes_back_until_there_is_space() {
+    void writes_beyond_the_session_window_wait_and_are_all_applied() {
         store.sessions().window(4);
         try (KvClient db = open("i")) {
             List<CompletableFuture<PutResult>> puts = new ArrayList<>();
@@ -59,7 +59,7 @@ class SessionTest extends SessionFixture {
 
     /** One failure lets the next write go, which fails as well: that must not need a stack of all of them. */
     @Test
-    void thousands_of_waiting_writes_that_can_only_fail_all_end() {
+    void thousands_of_queued_writes_all_fail_after_a_permanent_error() {
         store.sessions().window(1);
         member.welcome(Welcome.newBuilder().setVersion(1).setClusterId("ours"));
         try (KvClient db = KvClient.builder()
@@ -100,7 +100,7 @@ class SessionTest extends SessionFixture {
     }
 
     @Test
-    void a_write_that_was_sent_before_its_session_expired_stays_unknown() {
+    void a_write_sent_before_its_session_expired_has_an_unknown_outcome() {
         try (KvClient db = open("i")) {
             db.put("a", "1");
             member.script(request -> {
@@ -142,7 +142,7 @@ class SessionTest extends SessionFixture {
     }
 
     @Test
-    void a_write_that_was_fenced_on_its_second_copy_was_not_applied() {
+    void a_write_whose_retry_is_fenced_is_reported_as_not_applied() {
         try (KvClient first = open("i");
                 KvClient second = open("i")) {
             first.put("a", "1");
@@ -161,7 +161,7 @@ class SessionTest extends SessionFixture {
     }
 
     @Test
-    void a_write_that_was_applied_before_the_takeover_still_gets_its_first_answer() {
+    void a_write_applied_before_a_session_takeover_returns_its_original_result() {
         try (KvClient first = open("i");
                 KvClient second = open("i")) {
             first.put("a", "1");
@@ -188,7 +188,7 @@ class SessionTest extends SessionFixture {
     }
 
     @Test
-    void a_session_that_cannot_be_resumed_is_kept_for_as_long_as_a_retry_may_take() {
+    void an_anonymous_session_requests_a_retention_longer_than_the_maximum_deadline() {
         KvClientBuilder builder = KvClient.builder().endpoints(member.address()).deadline(Duration.ofSeconds(20));
         try (KvClient anonymous = builder.build();
                 KvClient chosen = builder.sessionRetention(Duration.ofDays(2)).build();

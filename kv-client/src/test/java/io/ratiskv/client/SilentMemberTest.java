@@ -17,7 +17,7 @@ class SilentMemberTest extends LeaderAndFollower {
     }
 
     @Test
-    void a_call_whose_deadline_is_shorter_than_one_attempt_gets_to_ask_another_member() {
+    void a_call_with_a_deadline_shorter_than_the_attempt_timeout_still_fails_over() {
         try (KvClient db = KvClient.builder()
                 .endpoints(silent.address(), leader.address(), follower.address())
                 .attemptTimeout(Duration.ofSeconds(30))

@@ -43,7 +43,7 @@ class ThrottlingTest {
     }
 
     @Test
-    void of_writes_that_members_refuse_the_client_refuses_most_by_itself() {
+    void the_client_throttles_most_writes_while_members_reject_them_as_overloaded() {
         refuse(BodyCase.PUT);
         try (KvClient db = builder().build()) {
             for (int i = 0; i < CALLS; i++) {
@@ -59,7 +59,7 @@ class ThrottlingTest {
     }
 
     @Test
-    void reads_continue_while_writes_are_refused_and_held_back() {
+    void reads_succeed_while_writes_are_throttled() {
         refuse(BodyCase.PUT);
         try (KvClient db = builder().build()) {
             for (int i = 0; i < CALLS; i++) {
@@ -70,7 +70,7 @@ class ThrottlingTest {
     }
 
     @Test
-    void reads_that_members_refuse_are_held_back_as_well() {
+    void the_client_throttles_most_reads_while_members_reject_them_as_overloaded() {
         refuse(BodyCase.RANGE);
         try (KvClient db = builder().build()) {
             for (int i = 0; i < CALLS; i++) {
@@ -111,7 +111,7 @@ class ThrottlingTest {
     }
 
     @Test
-    void settings_out_of_bounds_are_refused_by_name() {
+    void settings_out_of_range_are_rejected_with_the_field_name() {
         assertThatThrownBy(() -> new Throttling(1, LONG))
                 .isInstanceOf(InvalidArgumentException.class)
                 .hasMessageContaining("throttling.multiplier");

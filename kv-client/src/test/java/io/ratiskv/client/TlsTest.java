@@ -43,7 +43,7 @@ class TlsTest {
     }
 
     @Test
-    void a_client_is_known_by_its_certificate_and_one_without_is_anybody() throws IOException {
+    void a_client_is_identified_by_its_certificate_and_is_anonymous_without_one() throws IOException {
         FakeMember member = member(MEMBERS, 0);
         try (KvClient ann = builder(member).certificates(user("ann")).build();
                 KvClient somebody =
@@ -89,7 +89,7 @@ class TlsTest {
     }
 
     @Test
-    void a_member_that_is_not_the_one_that_was_meant_is_refused_immediately_with_the_reason() throws Exception {
+    void an_untrusted_plaintext_misnamed_or_expired_member_is_rejected_with_the_reason() throws Exception {
         assertRefused(member(OTHERS, 0), "no authority in ca.crt has signed");
         assertRefused(started(FakeMember.start(store)), "speaks without TLS: set security.certificates");
         assertRefused(member(Duration.ofDays(30), "kv-1.example"), "for another host", "127.0.0.1");
@@ -97,7 +97,7 @@ class TlsTest {
     }
 
     @Test
-    void a_member_that_has_answered_the_handshake_late_gets_the_whole_timeout_for_its_greeting() throws Exception {
+    void a_late_handshake_leaves_the_full_timeout_for_the_welcome_message() throws Exception {
         Duration timeout = Duration.ofSeconds(2);
         SSLContext context = MEMBERS.localMember("n1").ordinaryContext(MEMBERS);
         try (ServerSocket port = context.getServerSocketFactory().createServerSocket(0);
@@ -126,7 +126,7 @@ class TlsTest {
     }
 
     @Test
-    void a_connection_that_is_given_up_is_reset_so_that_a_busy_member_is_not_sent_its_handshake_later()
+    void a_connection_that_times_out_during_the_handshake_is_reset()
             throws Exception {
         try (ServerSocket port = new ServerSocket(0);
                 AutoCloseable client = caller(port, Duration.ofSeconds(1));
@@ -162,7 +162,7 @@ class TlsTest {
     }
 
     @Test
-    void a_member_that_wants_tls_or_another_certificate_is_named_with_what_to_do() throws IOException {
+    void a_member_that_requires_tls_or_rejects_the_client_certificate_causes_a_specific_error() throws IOException {
         FakeMember member = member(MEMBERS, 0);
         try (KvClient plain = builder(member).build()) {
             assertThatThrownBy(() -> plain.get("a"))
@@ -179,7 +179,7 @@ class TlsTest {
     }
 
     @Test
-    void after_a_lost_answer_a_member_that_is_not_trusted_leaves_the_outcome_unknown() throws IOException {
+    void a_tls_failure_after_a_lost_response_leaves_the_outcome_unknown() throws IOException {
         FakeMember member = member(MEMBERS, 0);
         member.next(Request.BodyCase.PUT, (served, request, out) -> {
             served.serve(request);
@@ -196,7 +196,7 @@ class TlsTest {
     }
 
     @Test
-    void a_watch_outlives_a_time_in_which_no_member_is_trusted() throws Exception {
+    void a_watch_resumes_after_a_period_in_which_no_member_is_trusted() throws Exception {
         FakeMember member = member(MEMBERS, 0);
         try (KvClient db = builder(member).certificates(user("ann")).build();
                 WatchStream watch = db.watch(Watch.of(KeyRange.all()).fromSnapshot())) {
@@ -225,7 +225,7 @@ class TlsTest {
     }
 
     @Test
-    void files_that_cannot_be_used_are_refused_before_anything_is_sent() throws IOException {
+    void missing_certificate_files_are_rejected_when_the_client_is_built() throws IOException {
         Path files = user("ann");
         Files.delete(files.resolve("tls.key"));
         KvClientBuilder builder = KvClient.builder().endpoints("127.0.0.1:7101");

@@ -14,7 +14,7 @@ class TraceParentTest {
     private static final String TRACE = "00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01";
 
     @Test
-    void the_callers_trace_goes_along_with_reads_and_writes() {
+    void reads_and_writes_carry_the_trace_parent_of_the_caller() {
         ThreadLocal<String> current = new ThreadLocal<>();
         try (FakeMember member = FakeMember.start(new FakeStore());
                 KvClient db = KvClient.builder()
@@ -34,7 +34,7 @@ class TraceParentTest {
     }
 
     @Test
-    void what_is_asked_later_on_other_threads_is_part_of_the_callers_trace_too() {
+    void requests_sent_from_other_threads_carry_the_trace_parent_of_the_caller() {
         ThreadLocal<String> current = new ThreadLocal<>();
         try (FakeMember member = FakeMember.start(new FakeStore());
                 KvClient db = KvClient.builder()
@@ -67,7 +67,7 @@ class TraceParentTest {
     }
 
     @Test
-    void without_one_nothing_goes_along() {
+    void requests_carry_no_trace_parent_by_default() {
         try (FakeMember member = FakeMember.start(new FakeStore());
                 KvClient db = KvClient.builder().endpoints(member.address()).build()) {
             db.put("a", "1");

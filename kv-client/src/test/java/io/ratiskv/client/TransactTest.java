@@ -40,7 +40,7 @@ class TransactTest {
     }
 
     @Test
-    void a_key_that_hangs_on_a_lease_stays_on_it_if_that_is_asked_for() {
+    void writes_keep_the_lease_of_a_key_on_request() {
         db.put("a", "1");
         db.transact(tx -> {
             tx.putKeepingLease(Bytes.of("a"), Bytes.of("2"));
@@ -62,7 +62,7 @@ class TransactTest {
     }
 
     @Test
-    void increments_side_by_side_lose_nothing() {
+    void concurrent_increments_lose_no_update() {
         List<CompletableFuture<Integer>> all = new ArrayList<>();
         AsyncKv longDeadline = db.async().withDeadline(Duration.ofSeconds(30));
         for (int i = 0; i < 40; i++) {
@@ -125,7 +125,7 @@ class TransactTest {
     }
 
     @Test
-    void all_reads_see_the_revision_of_the_first() {
+    void all_reads_see_the_revision_of_the_first_read() {
         db.put("a", "1");
         db.put("b", "1");
         String seen = db.transact(tx -> {
@@ -139,7 +139,7 @@ class TransactTest {
     }
 
     @Test
-    void writes_without_reads_need_no_snapshot() {
+    void a_transaction_without_reads_commits_only_the_last_write_to_a_key() {
         db.transact(tx -> {
             tx.put("a", "1");
             tx.put("a", "2");
@@ -151,7 +151,7 @@ class TransactTest {
     }
 
     @Test
-    void more_can_be_written_than_one_plain_transaction_may_hold() {
+    void a_commit_is_exempt_from_the_txn_operation_limit_but_not_from_the_key_size_limit() {
         member.welcome(Welcome.newBuilder().setVersion(1).setTxnOperationsMax(2).setKeyBytesMax(10));
         for (boolean reads : new boolean[] {false, true}) {
             db.transact(tx -> {
@@ -174,7 +174,7 @@ class TransactTest {
     }
 
     @Test
-    void a_conflict_that_the_body_itself_throws_comes_out_as_it_is() {
+    void a_conflict_exception_thrown_by_the_body_propagates_without_a_retry() {
         ConflictException own = new ConflictException("of somebody else's", Bytes.of("a"), 1, null);
         int[] runs = new int[1];
 
@@ -187,7 +187,7 @@ class TransactTest {
     }
 
     @Test
-    void a_commit_that_compaction_overtook_runs_again() {
+    void a_commit_that_fails_as_compacted_is_retried() {
         db.put("a", "1");
         Committed<Integer> done = db.transactReporting(tx -> {
             tx.get("a");
@@ -209,7 +209,7 @@ class TransactTest {
     }
 
     @Test
-    void what_the_body_throws_comes_out_and_nothing_is_written() {
+    void an_exception_from_the_body_propagates_and_nothing_is_written() {
         assertThatThrownBy(() -> db.transact(tx -> {
                     tx.put("a", "1");
                     throw new IllegalStateException("no");
@@ -220,21 +220,21 @@ class TransactTest {
     }
 
     @Test
-    void a_commit_whose_answer_was_lost_happens_once_and_the_body_runs_once() {
+    void a_commit_whose_response_was_lost_is_applied_once_and_the_body_runs_once() {
         member.next(BodyCase.COMMIT, Action.SERVE_AND_BREAK, Action.SERVE_AND_BREAK);
         assertThat(db.transactReporting(this::increment).attempts()).isEqualTo(1);
         assertThat(db.get("n").orElseThrow().valueText()).isEqualTo("1");
     }
 
     @Test
-    void a_transaction_is_of_no_use_after_its_body() {
+    void a_transaction_cannot_be_used_after_its_body_returns() {
         List<Transaction> kept = new ArrayList<>();
         db.transact(kept::add);
         assertThatThrownBy(() -> kept.get(0).put("a", "1")).isInstanceOf(IllegalStateException.class);
     }
 
     @Test
-    void only_what_can_be_validated_may_be_asked() {
+    void a_read_at_an_explicit_revision_is_rejected_in_a_transaction() {
         assertThatThrownBy(() -> db.transact(tx -> tx.range(Range.all().atRevision(1))))
                 .isInstanceOf(InvalidArgumentException.class);
     }

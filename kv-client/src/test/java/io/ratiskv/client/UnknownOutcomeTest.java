@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The outcome of a write after its deadline, and after a restart of the client. */
 class UnknownOutcomeTest extends SessionFixture {
     @Test
-    void a_write_whose_answers_were_all_lost_is_resolved_to_its_first_answer() {
+    void a_write_whose_responses_were_all_lost_resolves_to_its_original_result() {
         try (KvClient db = open("i")) {
             RequestId id = unknownPut(db, Action.LOSE_ANSWER);
             assertThat(db.unresolved()).containsExactly(id);
@@ -33,7 +33,7 @@ class UnknownOutcomeTest extends SessionFixture {
     }
 
     @Test
-    void a_write_that_never_arrived_is_resolved_to_not_applied_and_can_never_be_applied_then() {
+    void a_lost_write_resolves_to_not_applied_and_a_delayed_duplicate_is_rejected() {
         try (KvClient db = open("i")) {
             RequestId id = unknownPut(db, Action.LOSE_REQUEST);
             var copy = member.seen(BodyCase.PUT).get(0);
@@ -52,7 +52,7 @@ class UnknownOutcomeTest extends SessionFixture {
 
     @ParameterizedTest
     @ValueSource(strings = {"serve and break", "lose the answer", "say that the outcome is unknown", "tear the answer"})
-    void a_copy_that_may_have_arrived_is_not_forgotten_over_later_ones_that_certainly_did_nothing(String first) {
+    void an_unknown_outcome_stays_unknown_when_later_attempts_are_rejected(String first) {
         Action mishap = switch (first) {
             case "serve and break" -> Action.SERVE_AND_BREAK;
             case "lose the answer" -> Action.LOSE_ANSWER;
@@ -73,7 +73,7 @@ class UnknownOutcomeTest extends SessionFixture {
 
     @ParameterizedTest
     @ValueSource(strings = {"lose the answer", "lose the request", "say that the outcome is unknown"})
-    void a_transaction_that_only_reads_never_ends_unknown(String mishap) {
+    void a_read_only_transaction_never_has_an_unknown_outcome(String mishap) {
         Action action = switch (mishap) {
             case "lose the answer" -> Action.LOSE_ANSWER;
             case "lose the request" -> Action.LOSE_REQUEST;
@@ -100,7 +100,7 @@ class UnknownOutcomeTest extends SessionFixture {
     }
 
     @Test
-    void a_transaction_that_only_reads_is_sent_again_when_its_session_expired_under_it() {
+    void a_read_only_transaction_is_retried_when_its_session_expires() {
         try (KvClient db = open("i")) {
             db.put("a", "1");
             member.script(request -> (m, r, out) -> {
@@ -112,7 +112,7 @@ class UnknownOutcomeTest extends SessionFixture {
     }
 
     @Test
-    void the_cluster_is_not_let_forget_the_answer_to_an_unresolved_write() {
+    void the_cluster_retains_the_result_of_an_unresolved_write_until_it_is_abandoned() {
         try (KvClient db = open("i")) {
             RequestId id = unknownPut(db, Action.LOSE_ANSWER);
             for (int i = 0; i < 20; i++) {
@@ -128,7 +128,7 @@ class UnknownOutcomeTest extends SessionFixture {
     }
 
     @Test
-    void at_half_of_the_window_an_unresolved_write_is_settled_by_the_client_itself() {
+    void the_client_resolves_old_unknown_writes_itself_before_the_session_window_fills() {
         store.sessions().window(16);
         try (KvClient db = open("i")) {
             RequestId applied = unknownPut(db, Action.LOSE_ANSWER);
@@ -145,7 +145,7 @@ class UnknownOutcomeTest extends SessionFixture {
     }
 
     @Test
-    void a_restarted_client_learns_what_became_of_its_predecessors_writes() {
+    void a_restarted_client_resolves_the_unknown_writes_of_its_predecessor() {
         RequestId applied;
         RequestId lost;
         try (KvClient first = open("i")) {
@@ -180,7 +180,7 @@ class UnknownOutcomeTest extends SessionFixture {
     }
 
     @Test
-    void request_ids_survive_as_text_whatever_the_identity() {
+    void request_ids_round_trip_through_text_and_malformed_text_is_rejected() {
         RequestId id = new RequestId("a/b/7", 1, 2, 3);
         assertThat(RequestId.parse(id.toString())).isEqualTo(id);
         assertThatThrownBy(() -> RequestId.parse("a/b")).isInstanceOf(InvalidArgumentException.class);

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.condition.JRE;
 class VirtualThreadsTest {
     @Test
     @EnabledForJreRange(min = JRE.JAVA_21)
-    void many_more_threads_than_calls_in_flight_wait_their_turn() throws Exception {
+    void virtual_threads_beyond_the_in_flight_limit_wait_and_all_succeed() throws Exception {
         FakeStore store = new FakeStore();
         try (FakeMember member = FakeMember.start(store);
                 KvClient db = KvClient.builder()

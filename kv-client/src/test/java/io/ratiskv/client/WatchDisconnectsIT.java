@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 /** A watch whose connection breaks repeatedly. */
 class WatchDisconnectsIT {
     @Test
-    void a_thousand_disconnects_in_a_row_lose_nothing_and_leave_nothing() throws InterruptedException {
+    void a_thousand_disconnects_lose_no_event_and_leak_no_thread_or_watch() throws InterruptedException {
         int rounds = 1_000;
         FakeStore store = new FakeStore();
         try (FakeMember one = FakeMember.start(store);

@@ -90,7 +90,7 @@ class WatchFacesTest {
     }
 
     @Test
-    void a_listener_may_call_the_client_even_if_its_executor_runs_tasks_where_they_are_given() {
+    void a_listener_can_call_the_client_even_with_a_direct_executor() {
         try (KvClient direct = KvClient.builder()
                 .endpoints(member.address())
                 .deadline(Duration.ofSeconds(20))
@@ -107,7 +107,7 @@ class WatchFacesTest {
     }
 
     @Test
-    void while_a_listener_works_the_rest_waits_in_the_member_and_others_get_their_turn() throws Exception {
+    void a_slow_listener_applies_backpressure_through_the_watch_window() throws Exception {
         CountDownLatch go = new CountDownLatch(1);
         Recorder slow = new Recorder(item -> pass(go));
         long before = store.revision();
@@ -132,7 +132,7 @@ class WatchFacesTest {
     }
 
     @Test
-    void what_a_listener_throws_ends_its_watch_and_comes_back_to_it() {
+    void a_listener_exception_ends_the_watch_and_is_reported_to_the_listener() {
         IllegalStateException mine = new IllegalStateException("mine");
         Recorder failing = new Recorder(item -> {
             throw mine;
@@ -147,7 +147,7 @@ class WatchFacesTest {
     }
 
     @Test
-    void a_listener_gets_the_end_of_its_watch_and_of_its_client_once() {
+    void a_listener_is_notified_once_when_its_watch_fails_or_its_client_closes() {
         Recorder refused = new Recorder(item -> {});
         Recorder open = new Recorder(item -> {});
         WatchHandle future = db.watch(Watch.key("a").from(store.revision() + 9), refused);
@@ -166,7 +166,7 @@ class WatchFacesTest {
     }
 
     @Test
-    void a_listener_may_close_its_watch_and_the_client() {
+    void a_listener_can_close_the_client() {
         Recorder[] recorder = new Recorder[1];
         recorder[0] = new Recorder(item -> db.close());
         db.watch(Watch.key("a"), recorder[0]);
@@ -207,7 +207,7 @@ class WatchFacesTest {
     }
 
     @Test
-    void a_subscriber_is_given_what_it_asks_for_and_no_more() {
+    void a_subscriber_receives_only_as_many_items_as_it_requests() {
         long before = store.revision();
         for (int i = 0; i < 100; i++) {
             db.put("a", "" + i);
@@ -236,7 +236,7 @@ class WatchFacesTest {
     }
 
     @Test
-    void a_hiccup_is_no_error_and_an_end_is() {
+    void a_subscriber_gets_no_error_on_a_reconnect_but_gets_one_when_the_client_closes() {
         Subscriber subscriber = new Subscriber();
         db.publish(Watch.key("a")).subscribe(subscriber);
         subscriber.subscription.request(Long.MAX_VALUE);
@@ -253,7 +253,7 @@ class WatchFacesTest {
     }
 
     @Test
-    void a_wrong_request_from_within_on_subscribe_is_signalled_after_it() {
+    void an_invalid_request_in_on_subscribe_is_signalled_after_on_subscribe_returns() {
         List<String> order = new CopyOnWriteArrayList<>();
         try (KvClient direct = KvClient.builder()
                 .endpoints(member.address())
@@ -287,7 +287,7 @@ class WatchFacesTest {
     }
 
     @Test
-    void each_subscriber_has_a_watch_of_its_own_and_a_wrong_request_ends_it() {
+    void each_subscriber_has_its_own_watch_which_an_invalid_request_ends() {
         Flow.Publisher<WatchItem> publisher = db.publish(Watch.key("a"));
         Subscriber good = new Subscriber();
         Subscriber wrong = new Subscriber();
@@ -309,7 +309,7 @@ class WatchFacesTest {
     }
 
     @Test
-    void a_subscriber_that_throws_has_cancelled() throws InterruptedException {
+    void a_subscriber_that_throws_cancels_its_watch() throws InterruptedException {
         List<Throwable> uncaught = new CopyOnWriteArrayList<>();
         CountDownLatch set = new CountDownLatch(1);
         single.execute(() -> {

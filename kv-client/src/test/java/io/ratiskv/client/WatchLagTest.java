@@ -11,7 +11,7 @@ class WatchLagTest extends TwoMembers {
     private static final Duration LATE = Duration.ofMillis(100);
 
     @Test
-    void grows_while_a_consumer_hangs_and_is_small_again_once_it_has_caught_up() throws InterruptedException {
+    void watch_lag_grows_while_a_consumer_stalls_and_shrinks_when_it_catches_up() throws InterruptedException {
         assertThat(db.watchLag()).isZero();
         try (WatchStream watch = db.watch(Watch.prefix("a"))) {
             begun(watch);
@@ -28,7 +28,7 @@ class WatchLagTest extends TwoMembers {
     }
 
     @Test
-    void is_that_of_the_slowest_watch() throws InterruptedException {
+    void watch_lag_is_the_lag_of_the_slowest_watch() throws InterruptedException {
         try (WatchStream hangs = db.watch(Watch.prefix("a"));
                 WatchStream follows = db.watch(Watch.prefix("b"))) {
             begun(hangs);

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 /** What a watch delivers when its next changes were compacted away. */
 class WatchResetTest extends TwoMembers {
     @Test
-    void a_watch_behind_compaction_gets_the_state_and_what_is_gone() throws InterruptedException {
+    void a_watch_behind_compaction_gets_a_reset_with_the_current_and_the_removed_keys() throws InterruptedException {
         try (WatchStream watch = db.watch(Watch.prefix("k"))) {
             begun(watch);
             for (int i = 0; i < 5; i++) {
@@ -95,7 +95,7 @@ class WatchResetTest extends TwoMembers {
     }
 
     @Test
-    void a_watch_without_resets_learns_that_it_was_compacted() throws InterruptedException {
+    void a_watch_without_resets_fails_with_a_compacted_exception() throws InterruptedException {
         long first = db.put("a", "1").revision();
         db.put("a", "2");
         db.admin().compact(store.revision());

@@ -135,7 +135,7 @@ class WatchResumptionTest extends TwoMembers {
     }
 
     @Test
-    void an_interrupted_snapshot_that_has_become_old_restarts_at_another_revision() throws InterruptedException {
+    void an_interrupted_snapshot_restarts_at_a_newer_revision_if_keys_have_changed() throws InterruptedException {
         for (int i = 0; i < 8; i++) {
             db.put("k" + i, "v");
         }
@@ -158,7 +158,7 @@ class WatchResumptionTest extends TwoMembers {
     }
 
     @Test
-    void what_is_not_taken_waits_in_the_member_however_often_the_connection_breaks() throws InterruptedException {
+    void unconsumed_events_stay_within_the_window_across_reconnects() throws InterruptedException {
         long before = store.revision();
         int window = 1_000;
         for (int i = 0; i < 200; i++) {
@@ -202,7 +202,7 @@ class WatchResumptionTest extends TwoMembers {
     @EnumSource(
             value = ErrorCode.class,
             names = {"NO_LEADER", "OVERLOADED", "UNAVAILABLE", "SHUTTING_DOWN", "INTERNAL", "DEADLINE_EXCEEDED"})
-    void what_may_pass_is_no_end(ErrorCode code) throws InterruptedException {
+    void a_watch_survives_transient_errors(ErrorCode code) throws InterruptedException {
         one.next(BodyCase.WATCH, Action.error(code), Action.BREAK, Action.GARBAGE, Action.error(code));
         two.next(BodyCase.WATCH, Action.error(code), Action.error(code), Action.TEAR, Action.error(code));
         try (WatchStream watch = db.watch(Watch.key("a"))) {
@@ -213,7 +213,7 @@ class WatchResumptionTest extends TwoMembers {
     }
 
     @Test
-    void a_member_that_falls_silent_is_left_for_another() throws InterruptedException {
+    void a_watch_fails_over_from_an_unresponsive_member() throws InterruptedException {
         try (WatchStream watch = db.watch(Watch.key("a").progressEvery(Duration.ofMillis(100)))) {
             begun(watch);
             FakeMember silent = one.watches().open() > 0 ? one : two;
@@ -253,7 +253,7 @@ class WatchResumptionTest extends TwoMembers {
     }
 
     @Test
-    void the_watches_of_many_clients_are_shared_by_the_members() throws InterruptedException {
+    void the_watches_of_many_clients_are_spread_across_the_members() throws InterruptedException {
         List<KvClient> clients = new ArrayList<>();
         for (int i = 0; i < 20; i++) {
             KvClient client = builder(one, two).build();
@@ -266,7 +266,7 @@ class WatchResumptionTest extends TwoMembers {
     }
 
     @Test
-    void a_member_that_answers_but_sends_no_events_is_left_in_the_end() throws InterruptedException {
+    void a_watch_fails_over_from_a_member_that_responds_but_sends_no_events() throws InterruptedException {
         AtomicReference<FakeMember> stuck = new AtomicReference<>();
         for (FakeMember member : List.of(one, two)) {
             member.watches().script(frame -> {
@@ -284,7 +284,7 @@ class WatchResumptionTest extends TwoMembers {
     }
 
     @Test
-    void a_watch_that_a_member_cancels_before_it_was_there_continues_at_another() throws InterruptedException {
+    void a_watch_that_a_member_cancels_before_creating_it_is_reopened() throws InterruptedException {
         AtomicInteger cancelled = new AtomicInteger();
         for (FakeMember member : List.of(one, two)) {
             member.script(request ->

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 /** What a watch delivers, and how it starts and ends. */
 class WatchTest extends TwoMembers {
     @Test
-    void changes_are_delivered_revision_by_revision_with_what_was_before() throws InterruptedException {
+    void changes_are_delivered_per_revision_with_their_previous_values() throws InterruptedException {
         try (WatchStream watch = db.watch(Watch.prefix("a").withPrevious())) {
             long start = begun(watch);
             db.put("a1", "1");
@@ -48,7 +48,7 @@ class WatchTest extends TwoMembers {
     }
 
     @Test
-    void from_a_revision_on_and_only_what_is_wanted() throws InterruptedException {
+    void a_watch_starts_at_the_given_revision_and_filters_by_event_type() throws InterruptedException {
         long first = db.put("a", "1").revision();
         db.put("a", "2");
         db.delete("a");
@@ -61,7 +61,7 @@ class WatchTest extends TwoMembers {
     }
 
     @Test
-    void a_snapshot_comes_in_parts_and_then_what_changes_after_it() throws InterruptedException {
+    void a_snapshot_is_delivered_in_parts_and_followed_by_later_changes() throws InterruptedException {
         for (String key : List.of("k1", "k2", "k3", "k4")) {
             db.put(key, "v");
         }
@@ -80,7 +80,7 @@ class WatchTest extends TwoMembers {
     }
 
     @Test
-    void a_revision_in_fragments_is_delivered_as_one_and_many_in_a_frame_one_by_one() throws InterruptedException {
+    void each_revision_is_delivered_as_one_item_regardless_of_framing() throws InterruptedException {
         one.watches().frames(4, 2);
         two.watches().frames(4, 2);
         long before = store.revision();
@@ -98,7 +98,7 @@ class WatchTest extends TwoMembers {
     }
 
     @Test
-    void what_is_refused_for_good_ends_it_with_the_reason() {
+    void a_permanent_error_ends_the_watch_with_its_exception() {
         assertThatThrownBy(() -> db.watch(Watch.key(""))).isInstanceOf(InvalidArgumentException.class);
         assertThatThrownBy(() -> db.watch(Watch.of(new KeyRange(Bytes.of("b"), Bytes.of("a")))))
                 .isInstanceOfSatisfying(
@@ -129,7 +129,7 @@ class WatchTest extends TwoMembers {
     }
 
     @Test
-    void two_watches_share_a_connection_and_take_no_capacity_of_the_calls() throws InterruptedException {
+    void two_watches_share_a_connection_and_do_not_count_against_the_in_flight_limit() throws InterruptedException {
         try (FakeMember small = FakeMember.start(store)
                         .welcome(io.ratiskv.protocol.Welcome.newBuilder()
                                 .setVersion(1)
@@ -152,7 +152,7 @@ class WatchTest extends TwoMembers {
     }
 
     @Test
-    void progress_is_delivered_on_request_and_from_time_to_time() throws InterruptedException {
+    void progress_is_delivered_on_request_and_periodically() throws InterruptedException {
         try (WatchStream watch = db.watch(Watch.key("a"))) {
             begun(watch);
             db.put("b", "1");
@@ -174,7 +174,7 @@ class WatchTest extends TwoMembers {
     }
 
     @Test
-    void an_interrupt_takes_nothing_away() throws InterruptedException {
+    void a_watch_stays_usable_after_an_interrupt() throws InterruptedException {
         try (WatchStream watch = db.watch(Watch.key("a"))) {
             begun(watch);
             Thread.currentThread().interrupt();
@@ -211,7 +211,7 @@ class WatchTest extends TwoMembers {
     }
 
     @Test
-    void a_watch_that_is_closed_before_it_is_there_is_not_left_behind() {
+    void a_watch_closed_before_it_is_created_does_not_leak_on_the_member() {
         for (int i = 0; i < 50; i++) {
             db.watch(Watch.key("a")).close();
         }
@@ -246,7 +246,7 @@ class WatchTest extends TwoMembers {
     }
 
     @Test
-    void a_watch_that_is_closed_before_it_is_there_may_get_its_end_alone() {
+    void a_watch_closed_before_it_is_created_sends_no_second_cancel_if_the_member_only_ends_it() {
         CompletableFuture<Boolean> cancelled = new CompletableFuture<>();
         try (FakeMember member = FakeMember.start(store);
                 KvClient client = builder(member).build()) {
@@ -289,7 +289,7 @@ class WatchTest extends TwoMembers {
     }
 
     @Test
-    void progress_comes_in_time_when_nothing_happens() throws InterruptedException {
+    void poll_returns_empty_when_no_event_arrives() throws InterruptedException {
         try (WatchStream watch = db.watch(Watch.key("a"))) {
             begun(watch);
             assertThat(watch.poll(Duration.ofMillis(20))).isEqualTo(Optional.empty());

@@ -22,7 +22,7 @@ class WrongClusterTest extends LeaderAndFollower {
     }
 
     @Test
-    void a_client_without_a_configured_name_stays_with_the_cluster_that_it_found_first() {
+    void a_client_without_a_configured_cluster_id_is_pinned_to_the_first_cluster_it_reaches() {
         leader.welcome(Welcome.newBuilder().setVersion(1).setClusterId("first"));
         try (KvClient db = builder(leader).build()) {
             db.put("a", "1");
@@ -46,7 +46,7 @@ class WrongClusterTest extends LeaderAndFollower {
     }
 
     @Test
-    void another_cluster_is_named_also_when_the_other_members_are_gone() {
+    void a_wrong_cluster_is_reported_even_when_the_other_members_are_down() {
         leader.welcome(Welcome.newBuilder().setVersion(1).setClusterId("first"));
         follower.welcome(Welcome.newBuilder().setVersion(1).setClusterId("first"));
         try (KvClient db =

@@ -27,7 +27,7 @@ class FieldNumbersTest {
     }
 
     @Test
-    void errors_stay_in_the_family_that_their_number_names() {
+    void error_codes_are_in_known_ranges_and_only_outcome_unknown_is_in_the_200_range() {
         List<Integer> unknown = List.of(ErrorCode.OUTCOME_UNKNOWN_VALUE);
 
         for (ErrorCode code : ErrorCode.values()) {
@@ -41,7 +41,7 @@ class FieldNumbersTest {
     }
 
     @Test
-    void request_and_response_of_one_kind_share_their_number() {
+    void matching_request_and_response_fields_have_the_same_field_number() {
         Descriptor response = Response.getDescriptor();
         for (FieldDescriptor request :
                 Request.getDescriptor().getOneofs().get(0).getFields()) {

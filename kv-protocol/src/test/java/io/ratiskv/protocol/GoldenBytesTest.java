@@ -24,7 +24,7 @@ class GoldenBytesTest {
 
     @ParameterizedTest
     @MethodSource("files")
-    void messages_are_written_as_they_always_were(FileDescriptor file) throws IOException {
+    void messages_serialize_to_the_golden_bytes(FileDescriptor file) throws IOException {
         Map<String, String> bytes = new TreeMap<>();
         SampleMessages.of(file).forEach((name, sample) -> bytes.put(name, HEX.formatHex(sample.toByteArray())));
 
@@ -33,7 +33,7 @@ class GoldenBytesTest {
 
     @ParameterizedTest
     @MethodSource("files")
-    void bytes_of_old_are_read_as_what_they_always_meant(FileDescriptor file) throws IOException {
+    void golden_bytes_parse_to_the_sample_messages(FileDescriptor file) throws IOException {
         Map<String, Message> samples = SampleMessages.of(file);
         for (Map.Entry<String, String> line : GoldenFile.read(golden(file)).entrySet()) {
             Message sample = samples.get(line.getKey());
@@ -51,7 +51,7 @@ class GoldenBytesTest {
      */
     @ParameterizedTest
     @MethodSource("files")
-    void generated_classes_keep_every_byte(FileDescriptor file) throws ReflectiveOperationException {
+    void generated_classes_round_trip_every_sample_without_unknown_fields(FileDescriptor file) throws ReflectiveOperationException {
         for (Map.Entry<String, Message> entry : SampleMessages.of(file).entrySet()) {
             Message sample = entry.getValue();
             Class<?> generated = Class.forName(

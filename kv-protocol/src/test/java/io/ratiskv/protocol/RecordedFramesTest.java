@@ -63,7 +63,7 @@ class RecordedFramesTest {
 
     @ParameterizedTest
     @MethodSource("releases")
-    void what_a_release_sent_is_understood_to_the_last_byte(Path release) throws IOException {
+    void frames_recorded_by_a_release_round_trip_without_unknown_fields(Path release) throws IOException {
         Map<String, Message> present = samples();
         for (String line : Files.readAllLines(release.resolve(SENT))) {
             String[] parts = line.split(" = ", 2);
@@ -80,7 +80,7 @@ class RecordedFramesTest {
 
     @ParameterizedTest
     @MethodSource("releases")
-    void a_release_finds_in_what_is_sent_now_everything_that_it_knows(Path release) throws IOException {
+    void the_schema_of_a_release_reads_all_its_known_fields_from_current_frames(Path release) throws IOException {
         Map<String, Descriptor> then = descriptors(release);
         for (Message sample : samples().values()) {
             Descriptor older = then.get(sample.getDescriptorForType().getFullName());

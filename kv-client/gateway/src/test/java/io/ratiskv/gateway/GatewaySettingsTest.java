@@ -91,7 +91,7 @@ class GatewaySettingsTest {
     }
 
     @Test
-    void a_missing_file_and_a_repeated_line_are_named() throws IOException {
+    void a_missing_configuration_file_and_a_duplicate_key_are_reported() throws IOException {
         Path file = directory.resolve("gateway.properties");
         assertThatThrownBy(() -> read(Map.of(), "--config=" + file))
                 .hasMessageContainingAll("a problem", file + " cannot be read: no such file");

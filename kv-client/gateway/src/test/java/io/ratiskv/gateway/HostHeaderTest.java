@@ -18,12 +18,12 @@ class HostHeaderTest {
     private static final List<String> NAMES = List.of("localhost", "10.0.0.1", "KV-0", "page.example");
 
     @Test
-    void a_gateway_on_loopback_serves_no_unknown_name() throws IOException {
+    void a_gateway_on_loopback_rejects_unknown_host_names() throws IOException {
         assertThat(served("127.0.0.1", Map.of())).containsExactly("localhost", "10.0.0.1");
     }
 
     @Test
-    void a_gateway_on_all_addresses_serves_every_name_unless_it_is_given_some() throws IOException {
+    void a_gateway_on_all_addresses_accepts_every_host_name_unless_hosts_are_configured() throws IOException {
         assertThat(served("0.0.0.0", Map.of())).isEqualTo(NAMES);
         assertThat(served("0.0.0.0", Map.of("RATISKV_GATEWAY_HOSTS", "Kv-0, other")))
                 .containsExactly("localhost", "10.0.0.1", "KV-0");

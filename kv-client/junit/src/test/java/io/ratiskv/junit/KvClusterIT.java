@@ -51,7 +51,7 @@ class KvClusterIT {
     @Nested
     class Nested_classes {
         @Test
-        void share_the_cluster_which_keeps_running_after_them(KvClient client) {
+        void nested_tests_share_the_cluster_and_leave_it_running(KvClient client) {
             client.put("nested", "1");
             nestedTestsHaveRun = true;
         }
@@ -68,7 +68,7 @@ class KvClusterIT {
         final KvCluster three = KvCluster.members(3);
 
         @Test
-        void continue_without_a_member_that_is_killed_or_paused() {
+        void the_cluster_stays_available_when_its_leader_is_killed_or_paused() {
             KvClient client = three.client();
             String first = three.leader();
 

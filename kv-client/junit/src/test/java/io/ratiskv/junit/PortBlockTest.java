@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 class PortBlockTest {
     @Test
-    void clusters_at_the_same_time_share_no_port() {
+    void concurrent_port_blocks_do_not_overlap() {
         List<PortBlock> blocks = new ArrayList<>();
         try {
             Set<Integer> ports = new HashSet<>();

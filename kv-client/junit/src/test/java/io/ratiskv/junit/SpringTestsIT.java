@@ -29,7 +29,7 @@ class SpringTestsIT {
     }
 
     @Test
-    void a_cluster_runs_for_as_long_as_the_application_that_test_classes_share() {
+    void a_cluster_runs_until_the_shared_application_context_closes() {
         ContextCustomizer customizer = Objects.requireNonNull(customizer(First.class));
         assertThat(customizer).isEqualTo(customizer(Second.class));
         GenericApplicationContext application = new GenericApplicationContext();
@@ -47,7 +47,7 @@ class SpringTestsIT {
     }
 
     @Test
-    void a_cluster_that_the_test_makes_later_is_left_to_the_test() {
+    void no_context_customizer_is_created_for_a_cluster_that_the_test_creates_later() {
         assertThat(customizer(Late.class)).isNull();
     }
 }

@@ -20,7 +20,7 @@ class AmqpUriTest {
     }
 
     @Test
-    void every_part_is_read_as_it_is_written() {
+    void credentials_host_port_virtual_host_and_tls_are_parsed_from_the_uri() {
         assertThat(read("amqp://shop:pw@mq_1:5000/live")).isEqualTo("shop pw mq_1:5000 live plain");
         assertThat(read("AMQPS://shop:%E2%82%AC+%40:@mq/%2F")).isEqualTo("shop €+@: mq:5671 / tls");
         assertThat(read("amqp://shop:@[::1]/100%2541")).isEqualTo("shop  [::1]:5672 100%41 plain");

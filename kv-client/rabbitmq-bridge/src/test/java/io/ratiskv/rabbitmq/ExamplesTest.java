@@ -12,7 +12,7 @@ class ExamplesTest {
     private static final Path ROOT = Path.of("..", "..");
 
     @Test
-    void the_example_of_the_page_is_the_one_that_compiles() throws IOException {
+    void the_example_in_the_manual_matches_the_compiled_source() throws IOException {
         String page = Files.readString(ROOT.resolve("docs/rabbitmq.md"));
         String source = Files.readString(Path.of("src/test/java/io/ratiskv/rabbitmq/RabbitGuide.java"));
         assertThat(between(page, "```java", "```")).isEqualTo(between(source, "// guide:begin", "// guide:end"));

@@ -42,7 +42,7 @@ class MessageConverterTest {
     }
 
     @Test
-    void what_is_too_long_for_a_property_there_does_not_end_the_route() throws IOException {
+    void overlong_ids_are_hashed_overlong_properties_stay_headers_and_overlong_header_names_are_rejected() throws IOException {
         String long255 = "x".repeat(255);
         BasicProperties out = outbound(received(
                 Message.to(long255).header("amqp.correlation-id", long255 + "x").header(long255, "y")));
@@ -58,7 +58,7 @@ class MessageConverterTest {
     }
 
     @Test
-    void a_message_sent_out_is_persistent_and_has_the_same_id_each_time() {
+    void an_outbound_message_is_persistent_and_has_a_deterministic_id() {
         BasicProperties out = outbound(received(Message.to("orders").body("x")));
         assertThat(out.getDeliveryMode()).isEqualTo(2);
         assertThat(out.getMessageId()).isEqualTo("shop/orders/42");
@@ -78,7 +78,7 @@ class MessageConverterTest {
     }
 
     @Test
-    void the_id_that_the_sender_gave_it_stays() {
+    void the_message_id_of_the_sender_is_preserved_in_both_directions() {
         assertThat(outbound(received(Message.to("orders").messageId("order-7"))).getMessageId())
                 .isEqualTo("order-7");
         assertThat(inbound("orders", properties().messageId("order-7").build(), new byte[0])
@@ -87,7 +87,7 @@ class MessageConverterTest {
     }
 
     @Test
-    void properties_of_rabbitmq_come_through_and_go_back() {
+    void amqp_properties_survive_a_round_trip() {
         Instant time = Instant.parse("2026-01-02T03:04:05Z");
         BasicProperties there = properties()
                 .contentType("application/json")
@@ -115,7 +115,7 @@ class MessageConverterTest {
     }
 
     @Test
-    void headers_of_all_types_are_text_here() {
+    void inbound_headers_of_all_types_are_converted_to_text() {
         Map<String, Object> headers = new TreeMap<>(Map.of(
                 "text",
                 LongStringHelper.asLongString("ä \"b\""),
@@ -154,7 +154,7 @@ class MessageConverterTest {
     }
 
     @Test
-    void an_expiration_is_a_time_to_live() {
+    void an_amqp_expiration_becomes_the_time_to_live() {
         assertThat(inbound("orders", properties().expiration("1500").build(), new byte[0])
                         .timeToLive())
                 .isEqualTo(Duration.ofMillis(1_500));
@@ -193,13 +193,13 @@ class MessageConverterTest {
     }
 
     @Test
-    void a_routing_key_survives_the_way_through_a_queue_of_rabbitmq() {
+    void a_routing_key_survives_a_round_trip_through_a_rabbitmq_queue() {
         BasicProperties out = outbound(received(Message.to("users").routingKey("user.created")));
         assertThat(inbound("users", out, new byte[0]).routingKey()).isEqualTo("user.created");
     }
 
     @Test
-    void a_message_with_a_derived_id_goes_back_with_its_original_one() {
+    void a_message_with_a_derived_id_is_published_with_its_original_id() {
         Message derived = MessageConverter.withDerivedId(Message.to("orders").messageId("1"), "abc");
         assertThat(derived.messageId()).isEqualTo("amqp:abc");
         assertThat(outbound(received(derived)).getMessageId()).isEqualTo("1");
@@ -237,7 +237,7 @@ class MessageConverterTest {
     }
 
     @Test
-    void what_is_too_large_for_the_cluster_is_refused_by_name() {
+    void an_oversized_inbound_body_or_header_is_rejected_with_the_field_name() {
         assertThatThrownBy(() -> inbound("orders", properties().build(), new byte[Message.BODY_BYTES_MAX + 1]))
                 .isInstanceOf(TooLargeException.class)
                 .hasMessageContaining("body");

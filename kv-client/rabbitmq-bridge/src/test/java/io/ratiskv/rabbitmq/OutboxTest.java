@@ -86,7 +86,7 @@ class OutboxTest {
     }
 
     @Test
-    void a_message_waits_for_a_full_queue_however_long_and_the_stall_is_reported() throws InterruptedException {
+    void a_nacked_message_is_retried_indefinitely_and_the_stall_is_reported() throws InterruptedException {
         add(1);
         for (int i = 0; i < 2_000; i++) {
             assertThat(publish()).containsExactly(1L);
@@ -106,7 +106,7 @@ class OutboxTest {
     }
 
     @Test
-    void a_message_waits_for_a_deleted_queue_and_for_a_permission() throws InterruptedException {
+    void a_message_is_retried_after_its_queue_is_missing_or_access_is_refused() throws InterruptedException {
         add(1);
         publish();
         outbox.returned(1, "NO_ROUTE");
@@ -122,7 +122,7 @@ class OutboxTest {
     }
 
     @Test
-    void a_message_for_one_of_several_targets_gives_up_its_slot() throws InterruptedException {
+    void a_repeatedly_nacked_message_for_an_exchange_is_postponed_to_free_its_slot() throws InterruptedException {
         outbox = outbox(TO_QUEUE.toExchange("events"));
         add(1);
         for (int i = 0; i < 3; i++) {
@@ -135,7 +135,7 @@ class OutboxTest {
     }
 
     @Test
-    void after_a_closed_channel_only_the_message_that_closes_it_alone_fails() throws InterruptedException {
+    void after_a_channel_error_messages_are_resent_singly_and_only_the_offending_message_fails() throws InterruptedException {
         add(1, 2, 3);
         publish();
         outbox.channelClosed(AMQP.PRECONDITION_FAILED, "bad header");
@@ -153,7 +153,7 @@ class OutboxTest {
     }
 
     @Test
-    void nothing_is_published_during_an_alarm_and_its_time_does_not_delay_a_confirm() throws InterruptedException {
+    void an_alarm_pauses_publishing_and_does_not_count_towards_the_confirm_timeout() throws InterruptedException {
         add(1);
         publish();
         outbox.alarm("low on memory");

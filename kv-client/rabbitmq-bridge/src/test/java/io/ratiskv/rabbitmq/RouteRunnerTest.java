@@ -33,7 +33,7 @@ class RouteRunnerTest {
     }
 
     @Test
-    void a_route_ends_though_the_broker_does_not_answer() throws InterruptedException {
+    void a_route_stops_even_if_the_broker_does_not_respond() throws InterruptedException {
         ConnectionFactory broker = new ConnectionFactory() {
             @Override
             public Connection newConnection(String name) {

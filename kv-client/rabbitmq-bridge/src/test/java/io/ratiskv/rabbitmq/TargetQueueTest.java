@@ -61,7 +61,7 @@ class TargetQueueTest {
     }
 
     @Test
-    void an_invalid_message_does_not_cost_the_next_one_its_routing_key() throws InterruptedException {
+    void an_invalid_message_does_not_disable_routing_keys_for_later_messages() throws InterruptedException {
         TargetQueue target = target(message -> message.bodyText().equals("invalid"));
         assertThatThrownBy(() -> target.commit(batch(KEYED.body("invalid"))))
                 .isInstanceOf(InvalidArgumentException.class);
@@ -70,7 +70,7 @@ class TargetQueueTest {
     }
 
     @Test
-    void without_a_receipt_queue_the_fingerprint_replaces_the_id_and_the_route_says_so() throws InterruptedException {
+    void without_a_receipt_queue_the_fingerprint_replaces_the_id_and_the_route_reports_a_problem() throws InterruptedException {
         target(message -> false).commit(batch(KEYED.messageId("7")));
         assertThat(committed).containsExactly(KEYED.messageId("amqp:hash").header("amqp.message-id", "7"));
         assertThat(monitor.status().problem().orElseThrow()).contains("orders.bridge-receipts");

@@ -24,7 +24,7 @@ class CacheContentsTest {
     }
 
     @Test
-    void of_two_concurrent_readers_the_one_served_later_sees_no_older_state() {
+    void a_late_load_never_returns_an_older_state_than_a_concurrent_load() {
         contents.asks(KEY);
         contents.asks(KEY);
         assertThat(contents.loaded(KEY, answer(6))).isEqualTo(answer(6));
@@ -34,7 +34,7 @@ class CacheContentsTest {
     }
 
     @Test
-    void also_if_what_the_first_one_was_shown_is_not_kept_any_more() {
+    void a_late_load_returns_no_older_state_than_a_concurrent_load_even_after_a_reset() {
         contents.delivered(1, List.of());
         contents.asks(KEY);
         contents.asks(KEY);
@@ -48,7 +48,7 @@ class CacheContentsTest {
     }
 
     @Test
-    void also_if_it_was_the_watch_that_delivered_the_newer_state() {
+    void a_late_load_returns_no_older_state_than_the_watch_delivered_even_after_a_reset() {
         contents.delivered(1, List.of());
         contents.asks(KEY);
         contents.loaded(KEY, answer(3));
@@ -62,7 +62,7 @@ class CacheContentsTest {
     }
 
     @Test
-    void an_abandoned_request_leaves_nothing_behind() {
+    void the_last_returned_state_is_discarded_when_no_request_is_in_flight() {
         contents.asks(KEY);
         contents.loaded(KEY, answer(6));
         contents.answered(KEY);

@@ -85,7 +85,7 @@ class NearCacheTest {
     }
 
     @Test
-    void a_value_is_asked_for_once_and_an_absent_key_too() {
+    void present_and_absent_keys_are_loaded_only_once() {
         writer.put("k1", "v");
         try (NearCache cache = watching(cache())) {
             assertThat(text(cache.get("k1"))).contains("v");
@@ -101,7 +101,7 @@ class NearCacheTest {
     }
 
     @Test
-    void what_the_watch_delivers_is_there_without_a_question() {
+    void watch_events_update_cached_keys_without_a_load() {
         writer.put("k1", "1");
         try (NearCache cache = watching(cache())) {
             cache.get("k1");
@@ -119,7 +119,7 @@ class NearCacheTest {
 
     /** The classic race: the result was read before the change, and arrives after the cache has applied the change. */
     @Test
-    void an_answer_that_was_overtaken_by_a_change_is_not_kept() throws Exception {
+    void a_response_that_is_older_than_a_watch_event_is_not_cached() throws Exception {
         writer.put("k1", "old");
         CountDownLatch read = new CountDownLatch(1);
         CountDownLatch overtaken = new CountDownLatch(1);
@@ -139,7 +139,7 @@ class NearCacheTest {
     }
 
     @Test
-    void of_two_concurrent_callers_the_later_response_shows_nothing_older() throws Exception {
+    void the_later_response_to_concurrent_callers_is_never_older() throws Exception {
         writer.put("k1", "old");
         CountDownLatch read = new CountDownLatch(1);
         CountDownLatch overtaken = new CountDownLatch(1);
@@ -191,7 +191,7 @@ class NearCacheTest {
     }
 
     @Test
-    void an_answer_that_is_ahead_of_the_watch_is_not_taken_back_by_it() {
+    void older_watch_events_do_not_overwrite_a_newer_loaded_value() {
         writer.put("k1", "0");
         try (NearCache cache = watching(cache())) {
             member.watches().script(frame -> frame.getKind() == WatchResponse.Kind.EVENTS ? pausedFate() : Fate.SEND);
@@ -217,7 +217,7 @@ class NearCacheTest {
     }
 
     @Test
-    void nothing_older_than_the_greatest_age_is_answered_even_if_the_watch_delivers_nothing() {
+    void no_value_older_than_the_maximum_age_is_returned_even_if_the_watch_stalls() {
         Duration maxAge = Duration.ofMillis(150);
         writer.put("k1", "0");
         try (NearCache cache = watching(cache().maxAge(maxAge))) {
@@ -244,7 +244,7 @@ class NearCacheTest {
     }
 
     @Test
-    void one_answer_proves_the_age_of_everything_that_the_watch_keeps_right() {
+    void one_load_refreshes_the_age_of_all_watched_entries() {
         writer.put("k1", "1");
         try (NearCache cache = watching(cache())) {
             cache.get("k1");
@@ -272,7 +272,7 @@ class NearCacheTest {
     }
 
     @Test
-    void a_linearizable_cache_is_always_right_and_is_sent_only_what_is_new() {
+    void a_linearizable_cache_returns_the_latest_value_and_reloads_only_changed_keys() {
         writer.put("k1", "0");
         try (NearCache cache = watching(cache().linearizable())) {
             member.watches().script(frame -> Fate.STALL);
@@ -293,7 +293,7 @@ class NearCacheTest {
     }
 
     @Test
-    void keys_and_bytes_are_bounded() {
+    void the_entry_and_byte_limits_cause_evictions() {
         for (int i = 0; i < 50; i++) {
             writer.put("k" + i, "v".repeat(1_000));
         }
@@ -312,7 +312,7 @@ class NearCacheTest {
     }
 
     @Test
-    void history_that_was_compacted_away_takes_the_cache_with_it() {
+    void a_compacted_watch_resets_the_cache() {
         writer.put("k1", "old");
         try (NearCache cache = watching(cache())) {
             cache.get("k1");
@@ -328,7 +328,7 @@ class NearCacheTest {
     }
 
     @Test
-    void a_user_that_lost_read_permission_finds_nothing_in_the_cache_either() {
+    void losing_read_permission_clears_the_cache_and_fails_reads() {
         writer.put("k1", "1");
         try (NearCache cache = watching(cache())) {
             cache.get("k1");
@@ -341,7 +341,7 @@ class NearCacheTest {
     }
 
     @Test
-    void without_its_watch_a_cache_asks_every_time() {
+    void a_closed_cache_reads_from_the_cluster_every_time() {
         writer.put("k1", "1");
         NearCache cache = watching(cache());
         cache.get("k1");
@@ -359,7 +359,7 @@ class NearCacheTest {
 
     /** Writers increment counters and sometimes delete them. No reader may ever see a count decrease. */
     @Property(tries = 5, shrinking = ShrinkingMode.OFF)
-    void no_key_ever_goes_back_whatever_happens_to_the_watch(@ForAll long seed) {
+    void reads_of_a_key_are_monotonic_under_random_watch_faults(@ForAll long seed) {
         Random random = new Random(seed);
         FakeStore shared = new FakeStore();
         try (FakeMember faulty = FakeMember.start(shared);

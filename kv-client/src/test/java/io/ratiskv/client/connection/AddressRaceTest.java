@@ -31,7 +31,7 @@ class AddressRaceTest {
     private final FakeStore store = new FakeStore();
 
     @Test
-    void a_call_finds_the_one_address_that_answers() throws IOException {
+    void a_call_finds_the_only_responsive_address_of_a_host() throws IOException {
         try (FakeMember member = FakeMember.start(store, loopback(4), 0);
                 SilentHost hangs = SilentHost.start(loopback(2), member.port());
                 SilentHost gone = SilentHost.dropping(loopback(3), member.port())) {
@@ -46,7 +46,7 @@ class AddressRaceTest {
     }
 
     @Test
-    void when_none_answers_each_is_named_with_its_failure() throws IOException {
+    void the_failure_of_each_address_is_reported_when_none_responds() throws IOException {
         FakeMember gone = FakeMember.start(store, loopback(2), 0);
         gone.close();
         // A process that has just begun needs longer than that for its first call.
@@ -58,7 +58,7 @@ class AddressRaceTest {
     }
 
     @Test
-    void when_a_member_falls_silent_the_next_address_is_asked() {
+    void a_call_fails_over_to_the_next_address_when_a_member_stops_responding() {
         // A client that waited the three seconds of a single-address host would fail every time; a busy machine fails
         // only occasionally.
         await().atMost(Duration.ofSeconds(40))

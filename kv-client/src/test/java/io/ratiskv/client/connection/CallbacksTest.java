@@ -25,7 +25,7 @@ class CallbacksTest {
     }
 
     @Test
-    void one_that_waits_for_another_of_the_same_turn_does_not_hold_it_up() throws InterruptedException {
+    void a_callback_that_waits_for_a_later_callback_of_its_batch_does_not_deadlock() throws InterruptedException {
         Callbacks callbacks = new Callbacks(network.eventLoop(), later::add, pool);
         CountDownLatch second = new CountDownLatch(1);
         CountDownLatch both = new CountDownLatch(2);
@@ -49,7 +49,7 @@ class CallbacksTest {
     }
 
     @Test
-    void when_the_client_closes_none_is_left_behind_one_that_waits() throws InterruptedException {
+    void close_runs_callbacks_that_are_queued_behind_a_blocked_callback() throws InterruptedException {
         Callbacks callbacks = new Callbacks(network.eventLoop(), later::add, pool);
         CountDownLatch closed = new CountDownLatch(1);
         CountDownLatch last = new CountDownLatch(1);
@@ -63,7 +63,7 @@ class CallbacksTest {
     }
 
     @Test
-    void those_of_one_turn_are_handed_over_together() {
+    void callbacks_of_one_event_loop_iteration_are_submitted_as_one_task() {
         List<Runnable> handedOver = new ArrayList<>();
         Callbacks callbacks = new Callbacks(network.eventLoop(), later::add, handedOver::add);
         List<Integer> run = new ArrayList<>();
@@ -79,7 +79,7 @@ class CallbacksTest {
     }
 
     @Test
-    void after_the_end_of_the_pool_they_still_run() {
+    void callbacks_still_run_after_the_pool_is_shut_down() {
         pool.shutdownNow();
         Callbacks callbacks = new Callbacks(network.eventLoop(), later::add, pool);
         List<String> run = new ArrayList<>();

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 final class ClientThreadsTest {
     @Test
-    void a_machine_may_have_any_number_of_processors() throws Exception {
+    void the_pool_runs_tasks_on_a_machine_with_1024_processors() throws Exception {
         ClientThreads threads = new ClientThreads("test", 1_024);
         try {
             assertThat(threads.pool().submit(() -> "done").get(10, TimeUnit.SECONDS))

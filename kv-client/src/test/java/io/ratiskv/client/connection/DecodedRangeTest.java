@@ -32,7 +32,7 @@ class DecodedRangeTest {
     private static final int UNKNOWN_FIELD = 90;
 
     @Property
-    void whole_answers_are_read_as_protobuf_reads_them(@ForAll("answers") Response response) {
+    void complete_responses_decode_as_with_protobuf(@ForAll("answers") Response response) {
         DecodedRange read = DecodedRange.read(response.toByteArray());
         assertThat(read).isNotNull();
         assertThat(read.requestId()).isEqualTo(response.getRequestId());
@@ -41,7 +41,7 @@ class DecodedRangeTest {
     }
 
     @Property
-    void order_of_fields_and_fields_of_newer_members_change_nothing(
+    void field_order_and_unknown_fields_do_not_change_the_result(
             @ForAll("answers") Response response, @ForAll Random random) {
         byte[] body = Response.newBuilder()
                 .setRequestId(response.getRequestId())
@@ -55,7 +55,7 @@ class DecodedRangeTest {
     }
 
     @Property(tries = 10_000)
-    void damaged_answers_are_read_as_protobuf_reads_them_or_left_to_it(
+    void corrupt_responses_decode_as_with_protobuf_or_fall_back_to_protobuf(
             @ForAll("answers") Response response,
             @ForAll @Size(min = 1, max = 4) List<@From("damages") Damage> damages) {
         byte[] body = response.toByteArray();
@@ -70,7 +70,7 @@ class DecodedRangeTest {
     }
 
     @Test
-    void parts_of_answers_and_answers_to_others_are_left_to_protobuf() {
+    void partial_and_non_range_responses_fall_back_to_protobuf() {
         Response.Builder response = Response.newBuilder().setRequestId(7);
         assertThat(DecodedRange.read(response.build().toByteArray())).isNull();
         assertThat(DecodedRange.read(

@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class DialerTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void a_look_up_that_outlasts_its_client_ends_quietly(boolean found) {
+    void a_host_name_lookup_that_finishes_after_close_throws_no_exception(boolean found) {
         ClientThreads threads = new ClientThreads("test");
         List<Runnable> lookUps = new ArrayList<>();
         Dialer.HostNames names = host -> {

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 class ErrorsTest {
     @Test
-    void the_reason_of_a_refusal_is_the_one_that_the_member_spells() {
+    void the_reason_of_a_rejection_is_parsed_from_the_error() {
         assertThat(refused(ErrorCode.MEMBERSHIP_REFUSED, "still-alive"))
                 .isInstanceOfSatisfying(
                         MembershipException.class,
@@ -23,7 +23,7 @@ class ErrorsTest {
     }
 
     @Test
-    void a_reason_of_a_later_version_is_some_other_one() {
+    void an_unknown_rejection_reason_maps_to_other() {
         assertThat(refused(ErrorCode.MEMBERSHIP_REFUSED, "moon-is-full"))
                 .isInstanceOfSatisfying(
                         MembershipException.class,

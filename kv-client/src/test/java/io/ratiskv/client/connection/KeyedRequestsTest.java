@@ -19,7 +19,7 @@ class KeyedRequestsTest {
                 "lease_revoke {}",
                 "protect {}"
             })
-    void a_write_carries_the_key(String text) throws TextFormat.ParseException {
+    void a_write_carries_the_idempotency_key(String text) throws TextFormat.ParseException {
         Request.Builder request = TextFormat.parse(text, Request.class).toBuilder();
         KeyedRequests.add(request, "k");
 
@@ -36,7 +36,7 @@ class KeyedRequestsTest {
                 "membership {}",
                 "txn { idempotency_key: 'other' }"
             })
-    void a_write_that_cannot_carry_it_is_refused(String text) throws TextFormat.ParseException {
+    void a_write_that_cannot_carry_an_idempotency_key_is_rejected(String text) throws TextFormat.ParseException {
         Request.Builder request = TextFormat.parse(text, Request.class).toBuilder();
 
         assertThatThrownBy(() -> KeyedRequests.add(request, "k")).isInstanceOf(InvalidArgumentException.class);

@@ -32,7 +32,7 @@ class MembersTest {
     private final Members members = new Members(List.of(ONE, TWO, THREE), dialer);
 
     @Test
-    void an_unresponsive_member_is_reconnected_while_others_are_asked() {
+    void an_unresponsive_member_is_reconnected_in_the_background_while_others_are_chosen() {
         members.connection(ONE).close("no greeting within 2000 ms", null);
         lookUps.clear();
 
@@ -51,7 +51,7 @@ class MembersTest {
     }
 
     @Test
-    void an_unresponsive_member_is_asked_when_no_other_is_left() {
+    void an_unresponsive_member_is_chosen_when_no_other_is_left() {
         members.connection(ONE);
         members.connection(ONE).overdue(System.nanoTime());
 
@@ -60,7 +60,7 @@ class MembersTest {
     }
 
     @Test
-    void a_connection_that_is_not_made_when_an_answer_is_due_is_not_waited_for_again() {
+    void a_member_whose_connection_is_overdue_is_avoided() {
         members.connection(ONE)
                 .overdue(System.nanoTime() - Duration.ofSeconds(1).toNanos());
 

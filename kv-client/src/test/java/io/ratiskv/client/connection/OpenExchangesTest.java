@@ -33,7 +33,7 @@ class OpenExchangesTest {
 
     /** Steps: below 60 % one more is asked, else one of those that are open ends, any of them. */
     @Property
-    void each_is_found_by_its_id_until_it_ends(
+    void an_exchange_is_found_by_its_id_until_it_is_removed(
             @ForAll @Size(max = 600) List<@IntRange(min = 0, max = 99_999) Integer> steps) {
         OpenExchanges open = new OpenExchanges(1);
         Map<Long, Exchange> model = new HashMap<>();
@@ -64,13 +64,13 @@ class OpenExchangesTest {
     }
 
     @Test
-    void an_id_that_was_not_used_is_not_given_again() {
+    void an_unused_id_is_not_reissued() {
         OpenExchanges open = new OpenExchanges(1);
         assertThat(open.nextId()).isNotEqualTo(open.nextId());
     }
 
     @Test
-    void an_id_is_not_given_again_while_an_old_exchange_continues() {
+    void the_id_of_a_long_running_exchange_is_not_reissued() {
         OpenExchanges open = new OpenExchanges(1);
         Exchange stream = new Silent();
         long first = open.nextId();

@@ -28,7 +28,7 @@ class OutgoingTest {
     private final ChannelHandlerContext context = channel.pipeline().lastContext();
 
     @Test
-    void its_bytes_are_those_of_the_whole_message() {
+    void an_outgoing_request_encodes_to_the_same_bytes_as_the_protobuf_message() {
         new FrameWriter(context).write(new Outgoing(1_000, 500, WRITE_ID, REST));
         new FrameWriter(context).write(Outgoing.of(5, REST));
 
@@ -43,7 +43,7 @@ class OutgoingTest {
     }
 
     @Test
-    void what_is_written_in_one_turn_leaves_together() {
+    void requests_written_in_one_event_loop_iteration_are_flushed_together() {
         FrameWriter writer = new FrameWriter(context);
         writer.write(Outgoing.of(1, REST));
         writer.write(Outgoing.of(2, REST));
@@ -55,7 +55,7 @@ class OutgoingTest {
     }
 
     @Test
-    void a_request_larger_than_a_buffer_keeps_its_place() {
+    void a_request_larger_than_the_buffer_is_sent_in_order() {
         Request large = Request.newBuilder()
                 .setPut(PutRequest.newBuilder().setValue(ByteString.copyFrom(new byte[200_000])))
                 .build();

@@ -18,7 +18,7 @@ final class PasswordHashesTest {
     }
 
     @Test
-    void what_was_not_used_for_longest_is_forgotten() {
+    void recently_used_hashes_stay_cached_when_the_cache_is_full() {
         Object first = hashes.keys("pencil", salt(0));
         for (int i = 1; i < 16; i++) {
             hashes.keys("pencil", salt(i));

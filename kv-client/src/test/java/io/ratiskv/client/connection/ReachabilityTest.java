@@ -27,7 +27,7 @@ class ReachabilityTest {
                     null));
 
     @Test
-    void a_late_connection_counts_only_at_a_foreign_address_that_has_not_accepted_it() {
+    void a_pending_connection_is_blocked_only_at_a_foreign_address_that_never_accepted_or_worked() {
         assertThat(foreign.isBlocked(connection(Progress.NONE))).isTrue();
         assertThat(foreign.isBlocked(connection(Progress.ACCEPTED))).isFalse();
         assertThat(configured.isBlocked(connection(Progress.NONE))).isFalse();

@@ -25,13 +25,13 @@ import org.junit.jupiter.api.Test;
 
 class ResponseDecoderTest {
     @Property
-    void every_frame_says_what_protobuf_reads_in_it_whatever_came_before(
+    void any_sequence_of_fragmented_frames_decodes_to_the_responses_that_were_sent(
             @ForAll List<@From("responses") Response> sent, @ForAll @IntRange(min = 1, max = 50) int pieces) {
         assertThat(received(sent, pieces)).isEqualTo(sent);
     }
 
     @Test
-    void watches_that_receive_the_same_get_the_same_objects() {
+    void identical_frames_for_different_watches_share_the_decoded_objects() {
         Response first = event(7, 300);
         EmbeddedChannel channel = new EmbeddedChannel(new ResponseDecoder());
         channel.writeInbound(
@@ -45,7 +45,7 @@ class ResponseDecoderTest {
     }
 
     @Test
-    void a_large_frame_is_not_kept_for_others() {
+    void a_large_frame_is_decoded_again_instead_of_being_shared() {
         Response large = event(7, RepeatedFrame.BYTES_MAX);
         EmbeddedChannel channel = new EmbeddedChannel(new ResponseDecoder());
         channel.writeInbound(frames(List.of(large, large)));

@@ -8,12 +8,12 @@ class RetryBudgetTest {
     private final RetryBudget budget = new RetryBudget();
 
     @Test
-    void a_client_that_has_done_nothing_yet_may_retry_a_hundred_times() {
+    void a_new_client_has_the_full_retry_budget() {
         assertThat(taken(1_000)).isEqualTo(RetryBudget.SAVED_MAX);
     }
 
     @Test
-    void after_that_one_copy_for_ten_calls() {
+    void an_exhausted_budget_allows_one_retry_per_ten_calls() {
         taken(1_000);
         for (int i = 0; i < 201; i++) {
             budget.called();
@@ -22,7 +22,7 @@ class RetryBudgetTest {
     }
 
     @Test
-    void calls_that_need_no_retry_save_up_no_more_than_a_hundred() {
+    void the_budget_never_grows_beyond_its_maximum() {
         for (int i = 0; i < 100_000; i++) {
             budget.called();
         }

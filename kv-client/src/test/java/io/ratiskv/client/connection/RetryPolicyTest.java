@@ -11,7 +11,7 @@ import net.jqwik.api.constraints.LongRange;
 
 class RetryPolicyTest {
     @Property
-    void a_back_off_is_jittered_bounded_and_never_shorter_than_asked_for(
+    void a_backoff_is_bounded_and_never_shorter_than_retry_after(
             @ForAll @IntRange(max = 1_000) int round,
             @ForAll @LongRange(max = 100_000) long retryAfterMs,
             @ForAll long seed) {
@@ -27,7 +27,7 @@ class RetryPolicyTest {
     }
 
     @Property
-    void the_timeout_for_a_silent_member_grows_and_stays_finite(@ForAll @IntRange(max = 1_000) int attempt) {
+    void the_attempt_timeout_never_shrinks_and_is_bounded(@ForAll @IntRange(max = 1_000) int attempt) {
         RetryPolicy policy = new RetryPolicy(Duration.ofHours(1), new SplittableRandom(1));
         assertThat(policy.attemptNanos(attempt)).isPositive();
         assertThat(policy.attemptNanos(attempt + 1)).isGreaterThanOrEqualTo(policy.attemptNanos(attempt));

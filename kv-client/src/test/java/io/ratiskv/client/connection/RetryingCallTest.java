@@ -30,7 +30,7 @@ class RetryingCallTest {
     private final List<Failure> failures = new ArrayList<>();
 
     @Test
-    void without_time_to_retry_it_reports_why_other_calls_reached_no_member() {
+    void an_expired_call_reports_the_connection_failures_of_earlier_calls() {
         members.connection(ONE).close("cannot connect: Connection refused", null);
         members.connection(TWO).close("no such host: two.example", null);
 
@@ -44,7 +44,7 @@ class RetryingCallTest {
     }
 
     @Test
-    void it_reports_nothing_about_members_that_were_never_asked() {
+    void an_expired_call_does_not_list_members_that_were_never_contacted() {
         call(System.nanoTime()).start();
 
         assertThat(failures).hasSize(1);
@@ -52,7 +52,7 @@ class RetryingCallTest {
     }
 
     @Test
-    void a_member_that_is_asked_again_keeps_its_last_failure_until_it_responds() {
+    void a_member_keeps_its_last_failure_while_it_is_reconnected() {
         members.connection(ONE).close("cannot connect: Connection refused", null);
         members.connection(ONE);
 
@@ -62,7 +62,7 @@ class RetryingCallTest {
     }
 
     @Test
-    void while_it_waits_for_the_first_answer_it_lists_whom_it_has_asked() {
+    void a_pending_call_lists_the_member_that_has_not_responded_yet() {
         RetryingCall call = call(System.nanoTime() + Duration.ofMinutes(1).toNanos());
         call.start();
 
@@ -73,7 +73,7 @@ class RetryingCallTest {
     }
 
     @Test
-    void a_call_that_must_end_sooner_does_not_wait_for_those_before_it() {
+    void a_call_with_an_earlier_deadline_times_out_before_calls_that_started_earlier() {
         Network network = network();
         call(network, System.nanoTime() + Duration.ofMinutes(1).toNanos()).start();
         call(network, System.nanoTime() + Duration.ofMillis(5).toNanos()).start();

@@ -73,7 +73,7 @@ class SequenceWindowTest {
     }
 
     @Property
-    void the_oldest_is_never_past_an_open_sequence(@ForAll("chains") ActionChain<Both> chain) {
+    void the_oldest_sequence_never_passes_an_open_sequence(@ForAll("chains") ActionChain<Both> chain) {
         chain.run();
     }
 
@@ -99,7 +99,7 @@ class SequenceWindowTest {
     }
 
     @Property
-    void once_all_are_answered_everything_may_be_forgotten(
+    void nothing_is_retained_once_all_sequences_are_answered(
             @ForAll @Size(min = 1, max = 50) List<@IntRange(min = 0, max = 1_000) Integer> order) {
         SequenceWindow window = new SequenceWindow(1, List.of());
         List<Long> open = new ArrayList<>();

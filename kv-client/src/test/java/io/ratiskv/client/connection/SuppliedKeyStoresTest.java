@@ -24,7 +24,7 @@ class SuppliedKeyStoresTest {
     }
 
     @Test
-    void new_stores_are_used_and_a_supplier_that_fails_leaves_them_in_use() throws Exception {
+    void renewed_key_stores_are_used_and_stay_in_use_when_the_supplier_fails() throws Exception {
         TestCertificates next = AUTHORITY.user("next");
         Queue<KeyStores> supplied = new ArrayDeque<>(List.of(storesOf(AUTHORITY.user("first")), storesOf(next)));
         LiveCertificates certificates = LiveCertificates.ofKeyStores(new SuppliedKeyStores(supplied::remove));

@@ -21,7 +21,7 @@ class ThrottleTest {
             new Throttle(new Throttling(1.2, Duration.ofSeconds(1)), () -> nowNanos, new SplittableRandom(1));
 
     @Test
-    void while_members_take_everything_everything_is_sent() {
+    void nothing_is_throttled_while_members_accept_every_request() {
         assertThat(sent(10 * WINDOW, 50, 1_000)).isEqualTo(10 * WINDOW * 50);
     }
 
@@ -36,14 +36,14 @@ class ThrottleTest {
     }
 
     @Test
-    void of_three_times_what_members_take_a_fifth_more_than_they_take_is_sent() {
+    void at_threefold_overload_about_a_fifth_more_than_members_accept_is_sent() {
         sent(3 * WINDOW, 30, 10);
 
         assertThat(sent(5 * WINDOW, 30, 10)).isBetween(5 * WINDOW * 11, 5 * WINDOW * 14);
     }
 
     @Test
-    void when_all_are_refused_one_in_twenty_still_goes() {
+    void about_one_request_in_twenty_is_sent_when_all_are_rejected() {
         sent(3 * WINDOW, 40, 0);
 
         assertThat(sent(10 * WINDOW, 40, 0)).isBetween(10 * WINDOW * 3 / 2, 10 * WINDOW * 3);
@@ -58,7 +58,7 @@ class ThrottleTest {
     }
 
     @Test
-    void when_members_can_do_twice_as_much_it_is_used_within_two_windows() {
+    void the_send_rate_follows_a_doubled_capacity_within_two_windows() {
         sent(3 * WINDOW, 30, 5);
         sent(2 * WINDOW, 30, 10);
 
@@ -72,7 +72,7 @@ class ThrottleTest {
     }
 
     @Test
-    void what_is_held_back_was_not_applied_and_has_the_time_at_which_members_want_to_be_asked_again() {
+    void a_throttled_call_is_not_applied_and_carries_the_retry_after_of_the_members() {
         sent(WINDOW, 40, 0);
         throttle.refused(700);
 
@@ -88,7 +88,7 @@ class ThrottleTest {
     }
 
     @Test
-    void switched_off_it_holds_nothing_back() {
+    void a_disabled_throttle_rejects_nothing() {
         Throttle off = new Throttle(null, () -> nowNanos, new SplittableRandom(1));
         for (int i = 0; i < 1_000; i++) {
             assertThatCode(off::enter).doesNotThrowAnyException();

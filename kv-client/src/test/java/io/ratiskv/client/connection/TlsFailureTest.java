@@ -30,7 +30,7 @@ final class TlsFailureTest {
     }
 
     @Test
-    void one_that_is_refused_for_another_reason_is_refused_for_good() {
+    void a_rejected_certificate_that_has_not_expired_causes_permission_denied() {
         Certificate good = USERS.user("ann").certificate();
 
         assertThat(refused.knowing(new Certificate[] {good}).toException(MEMBER))

@@ -17,7 +17,7 @@ class UnresolvedWritesTest {
     }
 
     @Test
-    void beyond_its_bound_the_oldest_goes_and_is_handed_back_so_that_the_cluster_may_forget_it() {
+    void the_oldest_write_is_evicted_and_returned_when_the_limit_is_exceeded() {
         for (int i = 0; i < UnresolvedWrites.REMEMBERED_MAX; i++) {
             assertThat(unresolved.add(id(i))).isEmpty();
         }
@@ -27,7 +27,7 @@ class UnresolvedWritesTest {
     }
 
     @Test
-    void what_was_found_out_holds_nothing_in_the_cluster_but_is_still_listed() {
+    void a_resolved_write_releases_its_sequence_but_is_still_listed() {
         unresolved.add(id(1));
         unresolved.add(id(2));
         unresolved.found(new Resolution(id(1), Outcome.APPLIED, Optional.empty(), Optional.empty()));

@@ -51,7 +51,7 @@ class WatchAssemblerTest {
     }
 
     @Test
-    void nothing_is_delivered_twice_or_backwards() {
+    void duplicate_and_out_of_order_frames_are_rejected() {
         assertThat(assembler.items(events(12, false, put("k", 11), put("k", 12))))
                 .hasSize(2);
         assertThat(assembler.request().getStartRevision()).isEqualTo(13);
@@ -64,7 +64,7 @@ class WatchAssemblerTest {
     }
 
     @Test
-    void a_partial_delivery_is_repeated_and_nothing_comes_in_between() {
+    void a_partial_revision_admits_no_progress_frame_and_is_requested_again_after_a_disconnect() {
         assertThat(assembler.items(events(12, true, put("k1", 11), put("k1", 12))))
                 .hasSize(1);
         assertRefused(frame(Kind.PROGRESS, 12).build());
@@ -77,7 +77,7 @@ class WatchAssemblerTest {
     }
 
     @Test
-    void a_reset_makes_void_what_was_delivered_in_part() {
+    void a_reset_discards_a_partially_received_revision() {
         assertThat(assembler.items(events(12, true, put("k1", 12)))).isEmpty();
         WatchItem reset = assembler
                 .items(frame(Kind.RESET, 20).addKvs(entry("k2", 5)).build())
@@ -92,7 +92,7 @@ class WatchAssemblerTest {
     }
 
     @Test
-    void a_reset_that_was_cut_is_asked_for_as_a_snapshot() {
+    void an_interrupted_reset_is_requested_again_as_a_snapshot() {
         assembler.items(frame(Kind.RESET, 20)
                 .addKvs(entry("k1", 5))
                 .setMore(true)
@@ -112,7 +112,7 @@ class WatchAssemblerTest {
     }
 
     @Test
-    void of_more_keys_than_are_remembered_it_says_that_it_does_not_know() {
+    void a_reset_reports_removed_keys_as_unknown_when_too_many_keys_were_tracked() {
         assembler.items(events(11, false, put("k1", 11), put("k2", 11), put("k3", 11), put("k4", 11)));
         WatchItem.Reset unknown = (WatchItem.Reset) assembler
                 .items(frame(Kind.RESET, 20).addKvs(entry("k1", 5)).build())

@@ -33,12 +33,12 @@ final class CarrierFaultsTest {
     }
 
     @Test
-    void a_link_without_the_compare_is_caught() {
+    void the_simulation_detects_a_link_that_omits_the_compare() {
         assertThat(failingSeeds(Mutant.WITHOUT_COMPARE).findFirst()).isPresent();
     }
 
     @Test
-    void a_link_that_takes_messages_before_it_reads_the_ledger_is_caught() {
+    void the_simulation_detects_a_link_that_takes_messages_before_it_reads_the_ledger() {
         assertThat(failingSeeds(Mutant.TAKES_BEFORE_READING).findFirst()).isPresent();
     }
 

@@ -26,7 +26,7 @@ class BarrierTest {
     }
 
     @Test
-    void a_latch_opens_when_it_was_counted_down() throws Exception {
+    void a_latch_opens_when_its_count_reaches_zero() throws Exception {
         CountDownLatch latch = CountDownLatch.of(alice, "latches/a");
         CompletableFuture<Boolean> early = Elsewhere.run(() -> {
             CountDownLatch.of(bob, "latches/a").await();
@@ -49,7 +49,7 @@ class BarrierTest {
     }
 
     @Test
-    void a_latch_that_is_not_there_cannot_be_counted() {
+    void counting_down_a_missing_latch_and_a_negative_count_are_rejected() {
         assertThatThrownBy(CountDownLatch.of(alice, "latches/a")::countDown)
                 .isInstanceOf(IllegalStateException.class)
                 .hasMessageContaining("latches/a");
@@ -120,7 +120,7 @@ class BarrierTest {
     }
 
     @Test
-    void counters_count_each_once_and_hold_numbers_only() {
+    void a_counter_updates_atomically_and_rejects_overflow_and_non_numeric_values() {
         AtomicCounter counter = AtomicCounter.of(alice, "counters/a");
         assertThat(counter.get()).isZero();
         assertThat(counter.incrementAndGet()).isEqualTo(1);

@@ -52,7 +52,7 @@ class EtcdWaitersTest {
         "a/7fffffffffffffff, 9223372036854775807",
         "a/9223372036854775807, 9223372036854775807"
     })
-    void a_key_that_is_named_after_its_lease_holds_the_name(String key, long lease) throws Exception {
+    void an_etcd_key_named_after_its_lease_blocks_locks_and_elections_of_that_name(String key, long lease) throws Exception {
         long token = put(key, "go", lease);
         ReadWriteLock shared = ReadWriteLock.of(db, "a", TTL);
 
@@ -96,7 +96,7 @@ class EtcdWaitersTest {
     }
 
     @Test
-    void other_keys_and_other_names_do_not_hold_the_name() throws Exception {
+    void unrelated_keys_and_other_lock_names_do_not_block_a_lock_or_an_election() throws Exception {
         other.put("a/10000004b", "no lease");
         put("a/17", "another lease", LEASE);
         put("a/17", "rewritten", LEASE);
@@ -135,7 +135,7 @@ class EtcdWaitersTest {
     }
 
     @Test
-    void leaders_of_both_kinds_are_reported_in_order() throws Exception {
+    void java_and_etcd_leaders_are_reported_in_order() throws Exception {
         List<String> seen = new CopyOnWriteArrayList<>();
         Observer<Optional<Leader>> observer = leader -> seen.add(proposal(leader));
         try (WatchHandle watching = election.observe(observer)) {
@@ -162,7 +162,7 @@ class EtcdWaitersTest {
     }
 
     @Test
-    void a_user_who_may_read_only_the_java_queue_is_refused_and_leaves_it() {
+    void a_user_who_may_read_only_the_java_queue_is_denied_and_leaves_no_lease() {
         InvocationHandler onlyTheQueue = (proxy, method, arguments) -> {
             if (arguments != null
                     && arguments[0] instanceof Range range

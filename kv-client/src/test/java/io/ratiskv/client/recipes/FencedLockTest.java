@@ -35,7 +35,7 @@ class FencedLockTest {
     }
 
     @Test
-    void one_has_it_at_a_time_and_fences_grow() throws Exception {
+    void the_lock_is_exclusive_and_fencing_tokens_increase() throws Exception {
         long first = alices.lockAndGetFence();
         assertThat(alices.isHeld()).isTrue();
         assertThat(bobs.tryLock()).isEmpty();
@@ -48,7 +48,7 @@ class FencedLockTest {
     }
 
     @Test
-    void a_name_that_begins_like_another_one_is_free() throws Exception {
+    void nested_lock_and_election_names_are_independent() throws Exception {
         FencedLock.of(alice, "dir/q", TTL).lockAndGetFence();
         FencedLock.of(alice, "dir/q/0", TTL).lockAndGetFence();
         assertThat(FencedLock.of(bob, "dir", TTL).tryLock()).isPresent();
@@ -62,7 +62,7 @@ class FencedLockTest {
     }
 
     @Test
-    void the_key_names_the_fence_and_the_holder() throws Exception {
+    void the_lock_key_records_the_fencing_token_and_the_holder() throws Exception {
         long fence = alices.lockAndGetFence();
         KeyValue key = bob.range(Range.prefix("locks/a/q/")).entries().get(0);
         assertThat(key.createRevision()).isEqualTo(fence);
@@ -74,7 +74,7 @@ class FencedLockTest {
     }
 
     @Test
-    void a_thread_may_lock_it_again_and_must_unlock_as_often() throws Exception {
+    void the_lock_is_reentrant_and_needs_one_unlock_per_lock() throws Exception {
         long fence = alices.lockAndGetFence();
         assertThat(alices.lockAndGetFence()).isEqualTo(fence);
         assertThat(alices.tryLock()).hasValue(fence);
@@ -88,7 +88,7 @@ class FencedLockTest {
     }
 
     @Test
-    void unlocking_what_is_not_held_names_it() {
+    void unlocking_without_holding_the_lock_and_an_invalid_name_throw_with_the_lock_name() {
         assertThatThrownBy(alices::unlock)
                 .isInstanceOf(IllegalMonitorStateException.class)
                 .hasMessageContaining("'locks/a' is not held by thread");
@@ -97,7 +97,7 @@ class FencedLockTest {
     }
 
     @Test
-    void a_try_that_takes_too_long_leaves_nothing_behind() throws Exception {
+    void a_try_lock_that_times_out_leaves_no_lease_or_watch() throws Exception {
         alices.lockAndGetFence();
         long revision = db.revision();
         assertThat(bobs.tryLock()).isEmpty();
@@ -108,7 +108,7 @@ class FencedLockTest {
     }
 
     @Test
-    void an_interrupted_waiter_leaves_nothing_behind() throws Exception {
+    void an_interrupted_waiter_leaves_no_lease_or_watch() throws Exception {
         alices.lockAndGetFence();
         CompletableFuture<Thread> waiter = new CompletableFuture<>();
         CompletableFuture<Long> waiting = Elsewhere.run(() -> {
@@ -123,7 +123,7 @@ class FencedLockTest {
     }
 
     @Test
-    void waiters_acquire_it_in_arrival_order() throws Exception {
+    void waiters_acquire_the_lock_in_arrival_order() throws Exception {
         alices.lockAndGetFence();
         List<Integer> order = new CopyOnWriteArrayList<>();
         List<CompletableFuture<Void>> waiting = new ArrayList<>();
@@ -143,7 +143,7 @@ class FencedLockTest {
     }
 
     @Test
-    void each_waiter_watches_only_the_one_before_it() throws Exception {
+    void each_waiter_watches_only_its_predecessor() throws Exception {
         alices.lockAndGetFence();
         List<CompletableFuture<Long>> waiting = new ArrayList<>();
         for (int i = 0; i < 4; i++) {
@@ -194,7 +194,7 @@ class FencedLockTest {
     }
 
     @Test
-    void a_holder_that_is_alive_keeps_it_for_as_long_as_it_likes() throws Exception {
+    void a_live_holder_keeps_the_lock_beyond_its_ttl() throws Exception {
         alices.lockAndGetFence();
         db.pass(Duration.ofHours(1));
         assertThat(alices.isHeld()).isTrue();
@@ -203,7 +203,7 @@ class FencedLockTest {
     }
 
     @Test
-    void a_paused_holder_knows_that_it_lost_it_and_its_fence_is_stale() throws Exception {
+    void a_paused_holder_detects_the_lost_lock_and_its_fence_is_rejected() throws Exception {
         alice.admin().protect(KeyRange.prefix("data/"));
         alices.lockAndGetFence();
         alice.withFences(alices.fence()).put("data/x", "alice");
@@ -226,7 +226,7 @@ class FencedLockTest {
     }
 
     @Test
-    void at_no_time_do_two_believe_to_hold_it() throws Exception {
+    void a_partitioned_holder_loses_the_lock_before_the_next_waiter_acquires_it() throws Exception {
         alices.lockAndGetFence();
         alice.cut(true);
         CompletableFuture<Long> next = Elsewhere.run(bobs::lockAndGetFence);
@@ -241,7 +241,7 @@ class FencedLockTest {
     }
 
     @Test
-    void a_waiter_that_paused_too_long_takes_the_last_place() throws Exception {
+    void a_waiter_whose_lease_expires_rejoins_at_the_end_of_the_queue() throws Exception {
         alices.lockAndGetFence();
         MemoryKv carol = db.client("carol");
         CompletableFuture<Long> paused = Elsewhere.run(FencedLock.of(carol, "locks/a", TTL)::lockAndGetFence);
@@ -283,14 +283,14 @@ class FencedLockTest {
     }
 
     @Test
-    void a_lock_that_cannot_be_had_for_want_of_a_store_says_so_and_leaves_nothing() {
+    void locking_fails_with_unavailable_and_leaves_no_lease_when_the_store_is_unreachable() {
         alice.cut(true);
         assertThatThrownBy(alices::lockAndGetFence).isInstanceOf(UnavailableException.class);
         assertThat(db.leases()).isEmpty();
     }
 
     @Test
-    void many_threads_of_many_clients_never_meet_inside() {
+    void the_lock_is_mutually_exclusive_across_threads_and_clients() {
         AtomicInteger inside = new AtomicInteger();
         AtomicLong newest = new AtomicLong();
         List<CompletableFuture<Integer>> workers = new ArrayList<>();

@@ -22,7 +22,7 @@ class HeldTaskTest {
     private final FencedLock alices = FencedLock.of(alice, "locks/a", TTL);
 
     @Test
-    void a_task_runs_while_it_is_held_and_gets_the_fence() throws Exception {
+    void a_task_runs_while_the_lock_is_held_and_gets_the_fence() throws Exception {
         alice.admin().protect(KeyRange.prefix("data/"));
         String answer = alices.whileHeld(fence -> {
             alice.withFences(fence).put("data/x", "1");
@@ -35,7 +35,7 @@ class HeldTaskTest {
     }
 
     @Test
-    void what_the_task_throws_comes_out_and_the_lock_is_free() {
+    void a_task_exception_propagates_and_the_lock_is_released() {
         assertThatThrownBy(() -> alices.whileHeld(fence -> {
                     throw new java.io.IOException("theirs");
                 }))
@@ -73,7 +73,7 @@ class HeldTaskTest {
     }
 
     @Test
-    void a_task_is_interrupted_however_many_run_within_it() throws Exception {
+    void nested_tasks_are_all_interrupted_when_the_lock_is_at_risk() throws Exception {
         CompletableFuture<Boolean> started = new CompletableFuture<>();
         CompletableFuture<Object> task = Elsewhere.run(() -> alices.whileHeld(fence -> {
             try {
@@ -98,7 +98,7 @@ class HeldTaskTest {
     }
 
     @Test
-    void the_interrupt_of_a_task_does_not_wait_for_listeners_of_the_program() throws Exception {
+    void the_interrupt_of_a_task_does_not_wait_for_application_listeners() throws Exception {
         CompletableFuture<Boolean> started = new CompletableFuture<>();
         CompletableFuture<Boolean> interrupted = new CompletableFuture<>();
         List<Boolean> before = new CopyOnWriteArrayList<>();
@@ -130,7 +130,7 @@ class HeldTaskTest {
     }
 
     @Test
-    void a_task_that_ends_well_after_the_lock_was_lost_has_not_ended_well() {
+    void a_task_that_returns_after_the_lock_was_lost_throws_lock_lost() {
         assertThatThrownBy(() -> alices.whileHeld(fence -> {
                     alice.pause();
                     db.pass(TTL);
@@ -141,7 +141,7 @@ class HeldTaskTest {
     }
 
     @Test
-    void a_task_that_ends_while_it_is_at_risk_has_ended_in_time() throws Exception {
+    void a_task_that_returns_while_the_lock_is_at_risk_succeeds() throws Exception {
         String answer = alices.whileHeld(fence -> {
             alice.cut(true);
             db.pass(TTL.multipliedBy(9).dividedBy(10));
@@ -152,7 +152,7 @@ class HeldTaskTest {
     }
 
     @Test
-    void as_many_tasks_may_stand_on_one_hold_as_come() throws Exception {
+    void one_lock_acquisition_can_run_many_tasks_in_sequence() throws Exception {
         alices.lockAndGetFence();
         for (int i = 0; i < 1_100; i++) {
             String answer = alices.whileHeld(fence -> "done");

@@ -88,7 +88,7 @@ class JdbcFenceTest {
     }
 
     @Test
-    void the_holder_passes_again_where_the_driver_counts_changed_rows_only() throws SQLException {
+    void the_same_token_passes_again_when_the_driver_counts_only_changed_rows() throws SQLException {
         for (int i = 0; i < 3; i++) {
             try (Connection tx = transaction()) {
                 fences.check(countingChangesOnly(tx), "stock", 6);
@@ -104,7 +104,7 @@ class JdbcFenceTest {
     }
 
     @Test
-    void a_holder_that_was_overtaken_writes_nothing() throws SQLException {
+    void a_stale_token_is_rejected_and_writes_nothing() throws SQLException {
         sell(5);
         sell(5);
         sell(9);
@@ -120,7 +120,7 @@ class JdbcFenceTest {
     }
 
     @Test
-    void a_transaction_that_is_rolled_back_leaves_its_fence_unseen() throws SQLException {
+    void a_rolled_back_transaction_does_not_record_its_token() throws SQLException {
         sell(5);
         try (Connection tx = transaction()) {
             fences.check(tx, "stock", 9);
@@ -131,7 +131,7 @@ class JdbcFenceTest {
     }
 
     @Test
-    void the_older_one_waits_for_the_younger_ones_transaction_and_is_refused() throws Exception {
+    void an_older_token_is_rejected_after_a_concurrent_transaction_with_a_newer_token_commits() throws Exception {
         sell(5);
         try (Connection tx = transaction()) {
             fences.check(tx, "stock", 9);
@@ -148,7 +148,7 @@ class JdbcFenceTest {
     }
 
     @Test
-    void two_that_name_a_resource_for_the_first_time_do_not_both_commit_unseen() throws Exception {
+    void an_older_token_fails_when_it_races_with_the_first_check_of_a_resource() throws Exception {
         try (Connection tx = transaction()) {
             fences.check(tx, "stock", 9);
             CompletableFuture<Boolean> other = Elsewhere.run(() -> {
@@ -163,14 +163,14 @@ class JdbcFenceTest {
     }
 
     @Test
-    void a_check_outside_of_a_transaction_would_protect_nothing_and_says_so() {
+    void a_check_in_auto_commit_mode_is_rejected() {
         assertThatThrownBy(() -> fences.check(keepsItOpen, "stock", 5))
                 .isInstanceOf(IllegalStateException.class)
                 .hasMessageContaining("auto-commit");
     }
 
     @Test
-    void names_are_checked() throws SQLException {
+    void invalid_table_and_resource_names_are_rejected() throws SQLException {
         assertThatThrownBy(() -> JdbcFence.inTable("fences; drop table stock"))
                 .isInstanceOf(InvalidArgumentException.class);
         assertThat(JdbcFence.inTable("public.fences").newest(keepsItOpen, "stock"))

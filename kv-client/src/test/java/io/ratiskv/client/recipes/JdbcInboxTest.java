@@ -110,7 +110,7 @@ class JdbcInboxTest {
     }
 
     @Test
-    void a_process_that_knows_no_origins_and_a_current_one_recognize_each_others_messages() throws SQLException {
+    void messages_with_and_without_an_origin_are_deduplicated_against_each_other() throws SQLException {
         assertThat(sell(message(1, 1))).isTrue();
         assertThat(sell(row(1, "first"))).isFalse();
 
@@ -119,7 +119,7 @@ class JdbcInboxTest {
     }
 
     @Test
-    void a_message_that_comes_again_has_no_second_effect() throws SQLException {
+    void a_redelivered_message_has_no_second_effect() throws SQLException {
         assertThat(sell(message(5, 1))).isTrue();
         assertThat(sell(message(5, 2))).isFalse();
         assertThat(sell(message(6, 3))).isTrue();
@@ -127,7 +127,7 @@ class JdbcInboxTest {
     }
 
     @Test
-    void a_transaction_that_is_rolled_back_has_received_nothing() throws SQLException {
+    void a_rolled_back_transaction_does_not_mark_the_message_as_received() throws SQLException {
         try (Connection tx = transaction()) {
             assertThat(inbox.receive(tx, message(5, 1))).isTrue();
             execute(tx, "UPDATE stock SET left_over = left_over - 1");
@@ -138,7 +138,7 @@ class JdbcInboxTest {
     }
 
     @Test
-    void two_that_have_the_message_at_the_same_time_do_not_both_commit() throws Exception {
+    void only_one_of_two_concurrent_transactions_for_a_message_commits() throws Exception {
         try (Connection tx = transaction()) {
             inbox.receive(tx, message(5, 1));
             CompletableFuture<Boolean> other = Elsewhere.run(() -> sell(message(5, 2)));
@@ -159,7 +159,7 @@ class JdbcInboxTest {
     }
 
     @Test
-    void old_rows_are_deleted_and_young_ones_kept() throws SQLException {
+    void forget_deletes_old_rows_and_keeps_recent_rows() throws SQLException {
         sell(message(5, 1));
         assertThat(inbox.forget(keepsItOpen, Duration.ofDays(7))).isZero();
         assertThat(sell(message(5, 2))).isFalse();
@@ -237,7 +237,7 @@ class JdbcInboxTest {
     }
 
     @Test
-    void what_a_call_does_depends_on_what_came_before_and_refused_calls_leave_nothing() throws SQLException {
+    void the_result_of_a_saga_call_depends_on_the_earlier_calls_of_its_step() throws SQLException {
         checkCalls("", "", "ran", "contradiction", "");
         checkCalls("begin", "", "ran", "contradiction", "ran");
         checkCalls("once", "", "", "ran", "ran");
@@ -248,7 +248,7 @@ class JdbcInboxTest {
     }
 
     @Test
-    void calls_of_one_step_that_race_wait_for_each_other_and_agree() throws Exception {
+    void concurrent_run_and_undo_calls_of_one_step_leave_no_effect() throws Exception {
         for (int round = 0; round < 20; round++) {
             String key = "race-" + round;
             int before = apples();
@@ -266,7 +266,7 @@ class JdbcInboxTest {
     }
 
     @Test
-    void outside_of_a_transaction_it_would_protect_nothing_and_says_so() {
+    void auto_commit_mode_and_an_invalid_table_name_are_rejected() {
         assertThatThrownBy(() -> inbox.receive(keepsItOpen, message(5, 1)))
                 .isInstanceOf(IllegalStateException.class)
                 .hasMessageContaining("auto-commit");

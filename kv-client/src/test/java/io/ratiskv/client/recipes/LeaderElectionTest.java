@@ -25,7 +25,7 @@ class LeaderElectionTest {
     private final LeaderElection bobs = LeaderElection.of(db.client("bob"), "elections/a", TTL);
 
     @Test
-    void one_leads_and_the_next_one_follows_with_a_greater_token() throws Exception {
+    void the_next_candidate_leads_with_a_greater_token_after_the_leader_resigns() throws Exception {
         assertThat(alices.leader()).isEmpty();
         Leadership first = alices.campaign("alice:1");
         assertThat(bobs.leader()).contains(new Leader(Bytes.of("alice:1"), first.token()));
@@ -39,7 +39,7 @@ class LeaderElectionTest {
     }
 
     @Test
-    void a_leader_that_pauses_is_followed_and_knows_it_when_it_wakes() throws Exception {
+    void a_paused_leader_is_replaced_and_detects_the_loss() throws Exception {
         Leadership first = alices.campaign("alice");
         List<Lease.State> states = new CopyOnWriteArrayList<>();
         first.onState(states::add);
@@ -55,7 +55,7 @@ class LeaderElectionTest {
     }
 
     @Test
-    void leading_can_be_a_task_that_is_cancelled_at_risk() throws Exception {
+    void a_leader_task_gets_the_fence_and_is_interrupted_when_the_lease_is_at_risk() throws Exception {
         Leadership leadership = alices.campaign("alice");
         assertThat(leadership.<Long>whileLeading(fence -> fence.token())).isEqualTo(leadership.token());
         assertThat(leadership.isLeader()).isTrue();
@@ -69,7 +69,7 @@ class LeaderElectionTest {
     }
 
     @Test
-    void a_campaign_that_takes_too_long_is_withdrawn() throws Exception {
+    void a_campaign_that_times_out_is_withdrawn() throws Exception {
         try (Leadership first = alices.campaign("alice")) {
             assertThat(bobs.campaign(Bytes.of("bob"), Duration.ofMillis(30))).isEmpty();
             assertThat(db.leases()).hasSize(1);
@@ -78,7 +78,7 @@ class LeaderElectionTest {
     }
 
     @Test
-    void observers_are_notified_of_the_leader_and_of_their_end() throws Exception {
+    void an_observer_is_notified_of_each_leader_change_and_of_the_end_of_the_watch() throws Exception {
         List<String> leaders = new CopyOnWriteArrayList<>();
         Observer<Optional<Leader>> observer = new Observer<>() {
             @Override

@@ -45,7 +45,7 @@ class LinearizableRecipesTest {
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("recipes")
-    void no_recipe_reads_as_its_client_does_by_default(String name, Use recipe) throws Exception {
+    void recipes_read_linearizably_regardless_of_the_client_default(String name, Use recipe) throws Exception {
         recipe.of(local, db.client("other"));
         assertThat(local.reads()).isNotEmpty().containsOnly(Consistency.LINEARIZABLE);
     }

@@ -24,7 +24,7 @@ class RangeMirrorTest {
             });
 
     @Test
-    void a_restarted_state_transfer_leaves_nothing_of_the_interrupted_one() {
+    void a_restarted_snapshot_discards_the_parts_of_the_interrupted_snapshot() {
         mirror.told(new WatchItem.Snapshot(5, List.of(entry("gone")), false));
         mirror.told(new WatchItem.Snapshot(7, List.of(entry("there")), true));
 
@@ -32,7 +32,7 @@ class RangeMirrorTest {
     }
 
     @Test
-    void parts_of_one_revision_belong_together() {
+    void snapshot_parts_of_one_revision_are_merged() {
         mirror.told(new WatchItem.Snapshot(5, List.of(entry("a")), false));
         mirror.told(new WatchItem.Snapshot(5, List.of(entry("b")), true));
 

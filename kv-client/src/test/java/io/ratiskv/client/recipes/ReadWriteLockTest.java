@@ -19,7 +19,7 @@ class ReadWriteLockTest {
     private final ReadWriteLock bobs = ReadWriteLock.of(db.client("bob"), "locks/rw", TTL);
 
     @Test
-    void readers_share_and_writers_do_not() throws Exception {
+    void read_locks_are_shared_and_write_locks_are_exclusive() throws Exception {
         alices.readLock().lockAndGetFence();
         assertThat(bobs.readLock().tryLock()).isPresent();
         assertThat(Elsewhere.run(bobs.writeLock()::tryLock).join()).isEmpty();
@@ -70,7 +70,7 @@ class ReadWriteLockTest {
     }
 
     @Test
-    void a_thread_that_would_wait_for_itself_gets_an_exception() throws Exception {
+    void upgrading_a_read_lock_to_a_write_lock_throws() throws Exception {
         alices.readLock().lockAndGetFence();
         assertThatThrownBy(alices.writeLock()::lockAndGetFence)
                 .isInstanceOf(IllegalMonitorStateException.class)

@@ -27,7 +27,7 @@ class SemaphoreTest {
     private final Semaphore bobs = Semaphore.of(db.client("bob"), "limits/a", TTL);
 
     @Test
-    void there_are_as_many_as_the_first_one_has_set() {
+    void the_first_init_sets_the_permits_and_set_changes_them() {
         assertThat(alices.permits()).isZero();
         assertThat(alices.init(3)).isEqualTo(3);
         assertThat(bobs.init(5)).isEqualTo(3);
@@ -36,7 +36,7 @@ class SemaphoreTest {
     }
 
     @Test
-    void no_more_are_out_than_there_are() throws Exception {
+    void no_more_permits_are_acquired_than_exist() throws Exception {
         alices.init(3);
         Permit two = alices.acquire(2);
         Permit one = bobs.acquire();
@@ -50,7 +50,7 @@ class SemaphoreTest {
     }
 
     @Test
-    void a_request_for_many_is_not_overtaken() throws Exception {
+    void a_request_for_many_permits_is_not_overtaken_by_a_smaller_request() throws Exception {
         alices.init(2);
         Permit held = alices.acquire();
         CompletableFuture<Permit> many = Elsewhere.run(() -> bobs.acquire(2));
@@ -64,7 +64,7 @@ class SemaphoreTest {
     }
 
     @Test
-    void more_permits_let_more_in() throws Exception {
+    void adding_permits_wakes_a_waiter() throws Exception {
         CompletableFuture<Permit> waiting = Elsewhere.run(alices::acquire);
         await().until(() -> db.openWatches().size() == 1);
         bobs.set(1);
@@ -93,7 +93,7 @@ class SemaphoreTest {
     }
 
     @Test
-    void the_permit_of_a_crashed_holder_comes_back() throws Exception {
+    void the_permit_of_a_crashed_holder_is_released_when_its_lease_expires() throws Exception {
         alices.init(1);
         Permit lost = alices.acquire();
         List<Lease.State> states = new ArrayList<>();
@@ -108,7 +108,7 @@ class SemaphoreTest {
     }
 
     @Test
-    void nonsense_is_refused_by_name() {
+    void invalid_permit_counts_are_rejected() {
         assertThatThrownBy(() -> alices.acquire(0)).isInstanceOf(InvalidArgumentException.class);
         assertThatThrownBy(() -> alices.init(-1))
                 .isInstanceOf(InvalidArgumentException.class)
@@ -116,7 +116,7 @@ class SemaphoreTest {
     }
 
     @Test
-    void many_threads_never_hold_more_than_there_are() {
+    void concurrent_threads_never_hold_more_permits_than_exist() {
         alices.init(3);
         AtomicInteger out = new AtomicInteger();
         AtomicInteger most = new AtomicInteger();

@@ -32,7 +32,7 @@ class ServiceRegistryTest {
     }
 
     @Test
-    void an_instance_is_listed_while_it_is_well() {
+    void an_instance_is_listed_until_it_closes_or_its_lease_expires() {
         Registration one = alices.register("shop", "s1", "10.0.0.1:80");
         Registration two = bobs.register("shop", "s2", "10.0.0.2:80");
         bobs.register("shops", "other", "x");
@@ -63,7 +63,7 @@ class ServiceRegistryTest {
     }
 
     @Test
-    void it_comes_back_by_itself_after_a_pause() {
+    void a_registration_is_restored_after_a_pause() {
         Registration one = alices.register("shop", "s1", "a");
         alice.pause();
         db.pass(TTL.multipliedBy(2));
@@ -76,7 +76,7 @@ class ServiceRegistryTest {
     }
 
     @Test
-    void it_comes_back_when_the_store_can_be_reached_again() {
+    void a_registration_is_restored_when_the_store_is_reachable_again() {
         Registration one = alices.register("shop", "s1", "a");
         alice.cut(true);
         db.pass(TTL.multipliedBy(2));
@@ -88,7 +88,7 @@ class ServiceRegistryTest {
     }
 
     @Test
-    void a_restarted_instance_replaces_its_own_ghost() {
+    void a_restarted_instance_replaces_its_stale_registration() {
         Registration ghost = alices.register("shop", "s1", "old");
         Registration next = bobs.register("shop", "s1", "new");
         alice.pause();
@@ -116,7 +116,7 @@ class ServiceRegistryTest {
     }
 
     @Test
-    void subscribers_get_the_members_as_they_come_and_go() {
+    void subscribers_are_notified_when_instances_register_and_deregister() {
         List<Integer> sizes = new CopyOnWriteArrayList<>();
         Registration one = alices.register("shop", "s1", "a");
         try (WatchHandle subscription = bobs.subscribe("shop", members -> sizes.add(members.size()))) {
@@ -134,7 +134,7 @@ class ServiceRegistryTest {
     }
 
     @Test
-    void names_that_would_mix_services_up_are_refused() {
+    void a_service_name_with_a_slash_and_an_empty_instance_name_are_rejected() {
         assertThatThrownBy(() -> alices.register("a/b", "s1", "x")).hasMessageContaining("'a/b'");
         assertThatThrownBy(() -> alices.register("a", "", "x")).hasMessageContaining("name");
     }

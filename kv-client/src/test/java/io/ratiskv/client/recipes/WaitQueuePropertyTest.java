@@ -71,7 +71,7 @@ class WaitQueuePropertyTest {
     }
 
     @Property(tries = 400)
-    void at_most_one_holds_it_and_turns_are_taken_in_order(@ForAll("schedules") List<Step> schedule)
+    void at_most_one_waiter_holds_the_lock_and_waiters_acquire_it_in_order(@ForAll("schedules") List<Step> schedule)
             throws InterruptedException {
         MemoryStore db = new MemoryStore();
         List<MemoryKv> clients = new ArrayList<>();

@@ -63,7 +63,7 @@ class WaitingTest {
     }
 
     @Test
-    void an_interrupt_is_an_interrupt_also_while_the_store_is_asked() {
+    void every_recipe_throws_interrupted_exception_when_interrupted_during_a_store_call() {
         Map<String, Callable<?>> waits = Map.of(
                 "lock", alices::lockAndGetFence,
                 "try", alices::tryLock,
@@ -83,7 +83,7 @@ class WaitingTest {
     }
 
     @Test
-    void a_waiter_keeps_its_place_while_the_store_is_away_and_its_lease_is_valid() throws Exception {
+    void a_waiter_keeps_its_position_during_an_outage_while_its_lease_is_valid() throws Exception {
         alices.lockAndGetFence();
         CompletableFuture<Long> waiting = Elsewhere.run(bobs::lockAndGetFence);
         await().until(() -> db.openWatches().size() == 1);

@@ -47,7 +47,7 @@ class ClientMetricsTest {
     }
 
     @Test
-    void open_telemetry_shows_the_same() throws Exception {
+    void open_telemetry_shows_stalled_consumers_and_abandoned_handlers() throws Exception {
         InMemoryMetricReader reader = InMemoryMetricReader.create();
         Map<String, Long> values = new HashMap<>();
         try (OpenTelemetrySdk telemetry = OpenTelemetrySdk.builder()

@@ -78,7 +78,7 @@ class MicrometerObserverTest {
     }
 
     @Test
-    void the_trace_goes_to_members_and_comes_from_senders() {
+    void the_trace_parent_is_propagated_to_calls_and_extracted_from_messages() {
         assertThat(observer.call("put").traceParent()).isEqualTo(TRACE);
 
         observer.message(Messages.sentWithin(Messages.TRACE_ID, Messages.SENDER))

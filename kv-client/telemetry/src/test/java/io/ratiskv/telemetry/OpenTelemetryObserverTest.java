@@ -48,7 +48,7 @@ class OpenTelemetryObserverTest {
     }
 
     @Test
-    void members_are_given_the_calls_own_span() {
+    void the_trace_parent_sent_to_members_identifies_the_span_of_the_call() {
         Observation get = observer.call("range");
         String given = get.traceParent();
         get.ended(1, null);
@@ -58,7 +58,7 @@ class OpenTelemetryObserverTest {
     }
 
     @Test
-    void work_on_a_message_continues_the_senders_trace_and_has_the_handlers_calls_below_it() {
+    void a_message_span_continues_the_trace_of_the_sender_and_is_the_parent_of_handler_calls() {
         Observation work = observer.message(Messages.sentWithin(Messages.TRACE_ID, Messages.SENDER));
         observer.call("commit").ended(1, null);
         work.ended(2, null);
@@ -74,7 +74,7 @@ class OpenTelemetryObserverTest {
     }
 
     @Test
-    void what_the_client_does_by_itself_is_no_trace() {
+    void a_lease_keep_alive_creates_no_span() {
         observer.call("lease_keep_alive").ended(1, null);
 
         assertThat(telemetry.getSpans()).isEmpty();

@@ -32,7 +32,7 @@ class BackupFileTest {
     Path directory;
 
     @Test
-    void what_was_written_is_read_and_a_draft_has_another_name_until_it_is_whole() throws IOException {
+    void a_backup_round_trips_and_gets_its_final_name_only_when_it_is_finished() throws IOException {
         Path target = directory.resolve("b");
         try (BackupFileWriter writer = BackupFileWriter.begin(directory.resolve("b.part"), manifest())) {
             addFrom(writer, Integer.MAX_VALUE);
@@ -45,7 +45,7 @@ class BackupFileTest {
     }
 
     @Test
-    void a_flipped_bit_is_found_in_whichever_byte_it_is() throws IOException {
+    void a_flipped_bit_in_any_byte_is_detected() throws IOException {
         byte[] whole = Files.readAllBytes(finished("b"));
         Path flipped = directory.resolve("flipped");
         for (int at = 0; at < whole.length; at++) {
@@ -57,7 +57,7 @@ class BackupFileTest {
     }
 
     @Test
-    void one_that_is_cut_off_is_found_wherever_that_is() throws IOException {
+    void truncation_at_any_length_and_trailing_bytes_are_detected() throws IOException {
         byte[] whole = Files.readAllBytes(finished("b"));
         Path cut = directory.resolve("cut");
         for (int length = 0; length < whole.length; length++) {
@@ -71,7 +71,7 @@ class BackupFileTest {
     }
 
     @Test
-    void pieces_that_were_taken_out_or_exchanged_are_found_though_each_is_as_it_was() throws IOException {
+    void missing_and_duplicated_records_are_detected() throws IOException {
         byte[] whole = Files.readAllBytes(finished("b"));
         // Header, manifest, then pieces of 100 bytes, all with heads of the same size.
         int first = BackupFormat.HEADER_BYTES + recordBytes(whole, BackupFormat.HEADER_BYTES);
@@ -108,7 +108,7 @@ class BackupFileTest {
     }
 
     @Test
-    void a_draft_is_gone_on_with_wherever_it_was_cut_off() throws IOException {
+    void a_draft_truncated_at_any_point_resumes_to_an_identical_backup() throws IOException {
         byte[] whole = Files.readAllBytes(finished("b"));
         Path draft = directory.resolve("c.part");
         for (int length = 0; length < whole.length; length += 13) {
@@ -125,7 +125,7 @@ class BackupFileTest {
     }
 
     @Test
-    void a_draft_with_a_damaged_byte_is_not_gone_on_with() throws IOException {
+    void a_corrupt_draft_is_not_resumed() throws IOException {
         Path draft = directory.resolve("b.part");
         try (BackupFileWriter writer = BackupFileWriter.begin(draft, manifest())) {
             addFrom(writer, 2);
@@ -148,7 +148,7 @@ class BackupFileTest {
     }
 
     @Test
-    void no_file_is_written_over() throws IOException {
+    void finish_never_overwrites_an_existing_file() throws IOException {
         Path target = finished("b");
         try (BackupFileWriter writer = BackupFileWriter.begin(directory.resolve("x.part"), manifest())) {
             addFrom(writer, Integer.MAX_VALUE);
@@ -157,7 +157,7 @@ class BackupFileTest {
     }
 
     @Test
-    void two_do_not_write_the_same_draft() throws IOException {
+    void a_draft_cannot_be_opened_by_two_writers() throws IOException {
         Path draft = directory.resolve("b.part");
         try (BackupFileWriter writer = BackupFileWriter.begin(draft, manifest())) {
             assertThat(writer.isComplete()).isFalse();
@@ -220,7 +220,7 @@ class BackupFileTest {
     }
 
     @Test
-    void what_a_power_cut_took_from_a_draft_is_rewritten() throws IOException {
+    void a_draft_zeroed_by_a_power_failure_is_rewritten_from_the_start() throws IOException {
         Path draft = Files.write(directory.resolve("b.part"), new byte[4_096]);
         assertThat(BackupFileWriter.resume(draft)).isEmpty();
         try (BackupFileWriter writer = BackupFileWriter.begin(draft, manifest())) {
@@ -229,7 +229,7 @@ class BackupFileTest {
     }
 
     @Test
-    void a_backup_is_for_its_owners_eyes() throws IOException {
+    void a_backup_file_is_accessible_only_to_its_owner() throws IOException {
         assertThat(Files.getPosixFilePermissions(finished("b")))
                 .containsExactlyInAnyOrder(PosixFilePermission.OWNER_READ, PosixFilePermission.OWNER_WRITE);
     }

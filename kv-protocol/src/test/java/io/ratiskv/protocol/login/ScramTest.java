@@ -51,7 +51,7 @@ final class ScramTest {
 
     @ParameterizedTest
     @MethodSource("examples")
-    void both_sides_say_what_the_rfc_says(Example example) throws ScramException {
+    void client_and_server_messages_match_the_rfc_examples(Example example) throws ScramException {
         PasswordKeys keys = PasswordKeys.of(example.hash(), "pencil", salt(example.salt()));
         String nonce = example.nonce() + example.continued();
 
@@ -84,7 +84,7 @@ final class ScramTest {
     }
 
     @Test
-    void what_the_cluster_keeps_is_not_enough_to_log_in() throws ScramException {
+    void the_stored_verifier_is_not_enough_to_log_in() throws ScramException {
         ScramClient client = new ScramClient("ann", HERE);
         ScramServer.Challenge asked = ScramServer.begin(client.first(), HERE).challenge(KEYS.verifier());
         String withoutProof =
@@ -106,14 +106,14 @@ final class ScramTest {
     }
 
     @Test
-    void a_login_without_the_members_certificate_is_refused() {
+    void a_login_without_channel_binding_is_refused() {
         assertThatThrownBy(() -> ScramServer.begin(new ScramClient("ann", NONE).first(), HERE))
                 .isInstanceOf(ScramException.class)
                 .hasMessageContaining("SCRAM-SHA-256-PLUS");
     }
 
     @Test
-    void a_recorded_login_cannot_be_repeated() throws ScramException {
+    void a_recorded_login_cannot_be_replayed() throws ScramException {
         ScramClient client = new ScramClient("ann", HERE);
         ScramServer.Challenge first = ScramServer.begin(client.first(), HERE).challenge(KEYS.verifier());
         String recorded = client.prove(client.challenge(first.message()), KEYS).message();
@@ -134,13 +134,13 @@ final class ScramTest {
 
     @ParameterizedTest
     @CsvSource({"4095", "10000001", "-1", "many", "99999999999"})
-    void a_server_cannot_ask_for_a_weak_hash_or_one_that_is_too_expensive(String iterations) {
+    void the_client_rejects_an_iteration_count_that_is_too_low_or_too_high(String iterations) {
         assertThatThrownBy(() -> new ScramClient("ann", HERE, "abc").challenge("r=abcdef,s=AAAA,i=" + iterations))
                 .isInstanceOf(ScramException.class);
     }
 
     @Test
-    void a_server_that_does_not_know_the_user_is_found_out() throws ScramException {
+    void the_client_rejects_an_invalid_server_signature_or_a_server_error() throws ScramException {
         ScramClient client = new ScramClient("ann", HERE, "abc");
         ScramClient.Proof proof = client.prove(client.challenge("r=abcdef,s=W22ZaJ0SNY7soEsUEjb6gQ==,i=4096"), KEYS);
         assertThatThrownBy(() -> proof.check("v=AAAA")).isInstanceOf(ScramException.class);
@@ -150,12 +150,12 @@ final class ScramTest {
     @ParameterizedTest
     @ValueSource(
             strings = {"", "n=ann", "r=x,n=ann", "m=new,n=ann,r=x", "n=,r=x", "n=a=b,r=x", "n=ann,r=", "n=ann,,r=x"})
-    void what_is_no_login_is_refused(String first) {
+    void a_malformed_client_first_message_is_rejected(String first) {
         assertThatThrownBy(() -> ScramServer.begin(HERE.header() + first, HERE)).isInstanceOf(ScramException.class);
     }
 
     @Test
-    void a_name_that_no_user_can_have_is_refused() {
+    void an_overlong_user_name_is_rejected() {
         String name = "x".repeat(3 * 255);
         assertThatThrownBy(() -> ScramServer.begin(HERE.header() + "n=" + name + "x,r=x", HERE))
                 .isInstanceOf(ScramException.class)
@@ -163,27 +163,27 @@ final class ScramTest {
     }
 
     @Test
-    void a_message_of_any_length_costs_little() {
+    void an_oversized_message_is_rejected() {
         assertThatThrownBy(() -> ScramServer.begin(HERE.header() + "n=" + "x".repeat(60_000) + ",r=x", HERE))
                 .isInstanceOf(ScramException.class)
                 .hasMessageContaining("at most");
     }
 
     @Test
-    void a_password_is_the_same_on_every_keyboard() {
+    void passwords_are_unicode_normalized() {
         assertThat(PasswordKeys.of("Zoe\u0308\u00a0x", SALT).verifier())
                 .isEqualTo(PasswordKeys.of("Zo\u00eb x", SALT).verifier())
                 .isNotEqualTo(PasswordKeys.of("Zoe x", SALT).verifier());
     }
 
     @Test
-    void a_password_with_the_end_of_its_files_line_is_named_as_such() {
+    void an_empty_password_and_a_trailing_newline_are_rejected_with_the_reason() {
         assertThatThrownBy(() -> PasswordKeys.of("pencil\n", SALT)).hasMessageContaining("the end of the line");
         assertThatThrownBy(() -> PasswordKeys.of("", SALT)).hasMessageContaining("empty");
     }
 
     @Test
-    void equal_passwords_of_two_users_look_different() {
+    void salts_are_random_and_use_600000_iterations() {
         assertThat(PasswordSalt.random()).isNotEqualTo(PasswordSalt.random());
         assertThat(PasswordSalt.random().iterations()).isEqualTo(600_000);
     }
@@ -197,7 +197,7 @@ final class ScramTest {
         "MD5withRSA,SHA-256",
         "Ed25519,SHA-256"
     })
-    void the_certificate_is_hashed_as_it_is_signed_but_never_weakly(String signature, String hash) {
+    void channel_binding_uses_the_hash_of_the_certificate_signature_unless_it_is_weak(String signature, String hash) {
         assertThat(ChannelBinding.hashOf(signature)).isEqualTo(hash);
     }
 

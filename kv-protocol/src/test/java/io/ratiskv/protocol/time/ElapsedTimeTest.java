@@ -14,7 +14,7 @@ final class ElapsedTimeTest {
     private long up = 77 * SECOND;
 
     @Test
-    void sleep_counts_although_the_monotonic_clock_stood_still() {
+    void system_suspend_counts_although_the_monotonic_clock_stops() {
         ElapsedTime time = new ElapsedTime(() -> nanos, () -> wallMillis, () -> OptionalLong.of(up));
         long before = time.getAsLong();
         awake(2);
@@ -27,7 +27,7 @@ final class ElapsedTimeTest {
     }
 
     @Test
-    void a_step_of_the_wall_clock_is_no_sleep_where_the_kernel_knows() {
+    void a_wall_clock_step_is_ignored_when_the_kernel_reports_uptime() {
         ElapsedTime time = new ElapsedTime(() -> nanos, () -> wallMillis, () -> OptionalLong.of(up));
         long before = time.getAsLong();
         wallMillis += Duration.ofHours(1).toMillis();
@@ -40,7 +40,7 @@ final class ElapsedTimeTest {
     }
 
     @Test
-    void elsewhere_a_step_forward_counts_as_sleep_and_one_back_does_not_take_time_away() {
+    void without_uptime_a_forward_clock_step_counts_as_suspend_and_a_backward_step_is_ignored() {
         ElapsedTime time = new ElapsedTime(() -> nanos, () -> wallMillis, OptionalLong::empty);
         long before = time.getAsLong();
         asleep(10);
@@ -50,7 +50,7 @@ final class ElapsedTimeTest {
     }
 
     @Test
-    void the_time_of_this_process_advances() {
+    void nano_time_does_not_go_backwards() {
         long first = ElapsedTime.nanoTime();
         assertThat(ElapsedTime.nanoTime()).isGreaterThanOrEqualTo(first);
     }

@@ -88,7 +88,7 @@ class CompanyChainTest {
     }
 
     @Test
-    void revoking_an_intermediate_or_a_trust_anchor_refuses_what_it_issued() throws Exception {
+    void revoking_an_intermediate_or_a_trust_anchor_rejects_the_certificates_it_issued() throws Exception {
         TestCertificates other = POLICY.subordinate("other members");
         X509Certificate[] n2 = other.localMember("n2").chain(other, POLICY);
         assertThat(read().identify(n2)).isEqualTo(Authority.MEMBERS);
@@ -101,7 +101,7 @@ class CompanyChainTest {
     }
 
     @Test
-    void a_client_applies_the_list_of_an_issuer_that_only_the_member_presents() throws Exception {
+    void a_client_applies_the_crl_of_an_issuer_that_only_the_member_presents() throws Exception {
         TestCertificates n2 = MEMBERS.localMember("n2");
         Path trust = directory.resolve("ca.crt");
         Files.writeString(trust, MEMBERS.revocationList(DAY, n2), StandardOpenOption.APPEND);
@@ -111,7 +111,7 @@ class CompanyChainTest {
     }
 
     @Test
-    void a_list_revokes_a_trusted_authority_whose_issuer_is_in_no_file() throws Exception {
+    void a_crl_revokes_a_trusted_authority_whose_issuer_is_in_no_file() throws Exception {
         MEMBERS.localMember("n1").writeChain(directory, MEMBERS);
         TestCertificates.writeMembersCa(directory, MEMBERS);
         Files.writeString(directory.resolve("crl.pem"), POLICY.revocationList(DAY, USERS));
@@ -121,7 +121,7 @@ class CompanyChainTest {
     }
 
     @Test
-    void the_expiry_of_a_file_is_that_of_its_next_authority_without_a_renewal() throws Exception {
+    void a_ca_file_expires_with_its_earliest_authority_that_has_no_renewal() throws Exception {
         TestCertificates expiring = TestCertificates.authority("partner").renewed(DAY);
         TestCertificates.writeUsersCa(directory, USERS, expiring);
         assertThat(read().ends()).containsEntry(CertificateFile.USERS_CA, Chains.end(expiring.certificate()));
@@ -139,7 +139,7 @@ class CompanyChainTest {
     }
 
     @Test
-    void a_list_with_the_signature_of_another_key_revokes_nothing() throws Exception {
+    void a_crl_signed_by_another_key_revokes_nothing() throws Exception {
         Files.writeString(
                 directory.resolve("crl.pem"),
                 TestCertificates.authority("users").revocationList(DAY, ANN));
@@ -154,7 +154,7 @@ class CompanyChainTest {
     }
 
     @Test
-    void a_stale_list_stays_in_force_and_is_reported() throws Exception {
+    void a_stale_crl_stays_in_force_and_is_reported() throws Exception {
         Files.writeString(directory.resolve("crl.pem"), USERS.revocationList(DAY.negated(), ANN));
         CertificateSet set = read();
 
@@ -167,7 +167,7 @@ class CompanyChainTest {
     }
 
     @Test
-    void the_own_certificate_ends_with_the_first_of_its_chain() throws IOException {
+    void a_certificate_expires_with_the_earliest_expiry_in_its_chain() throws IOException {
         TestCertificates issuing = ROOT.issue(TestCertificates.ecKeys(), "CN=issuing", true, DAY.multipliedBy(2));
         issuing.localMember("n1").writeChain(directory, issuing);
         assertThat(read().ends()).containsEntry(CertificateFile.CERTIFICATE, Chains.end(issuing.certificate()));

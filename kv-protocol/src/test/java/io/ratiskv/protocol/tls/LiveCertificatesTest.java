@@ -127,7 +127,7 @@ class LiveCertificatesTest {
     }
 
     @Test
-    void replaced_files_are_used_once_they_are_the_same_twice() throws IOException {
+    void replaced_files_are_used_after_two_checks_find_the_same_content() throws IOException {
         TestCertificates next = MEMBERS.localMember("n1-next");
         next.writeOwn(directory);
 
@@ -140,7 +140,7 @@ class LiveCertificatesTest {
     }
 
     @Test
-    void no_session_is_resumed_which_would_show_an_earlier_certificate() throws IOException {
+    void a_new_connection_presents_the_renewed_certificate_instead_of_resuming_a_session() throws IOException {
         Path files = Files.createTempDirectory(directory, "ann");
         ANN.writeOwn(files);
         TestCertificates.writeMembersCa(files, MEMBERS);
@@ -155,7 +155,7 @@ class LiveCertificatesTest {
     }
 
     @Test
-    void a_set_that_does_not_fit_leaves_the_old_one_working_and_is_reported_once() throws IOException {
+    void a_mismatched_certificate_and_key_are_reported_once_and_the_old_pair_stays_in_use() throws IOException {
         Files.writeString(
                 directory.resolve("tls.crt"), MEMBERS.localMember("n1").certificatePem());
 
@@ -197,7 +197,7 @@ class LiveCertificatesTest {
     }
 
     @Test
-    void kubernetes_replaces_all_files_atomically() throws IOException {
+    void an_atomic_kubernetes_volume_update_is_loaded_at_the_first_check() throws IOException {
         Path volume = directory.resolve("volume");
         Path old = files(volume.resolve("..old"), N1);
         Files.createSymbolicLink(volume.resolve("..data"), old.getFileName());
@@ -222,7 +222,7 @@ class LiveCertificatesTest {
     }
 
     @Test
-    void an_authority_is_exchanged_in_three_steps() throws IOException {
+    void a_certificate_authority_can_be_rotated_in_three_steps() throws IOException {
         TestCertificates nextCa = TestCertificates.authority("members");
         TestCertificates next = nextCa.localMember("n1");
         LiveCertificates other = client(N1, MEMBERS);
@@ -246,7 +246,7 @@ class LiveCertificatesTest {
     }
 
     @Test
-    void files_are_read_as_editors_save_them() throws IOException {
+    void pem_files_with_a_bom_crlf_comments_or_utf16_encoding_are_read() throws IOException {
         TestCertificates rsa =
                 MEMBERS.issue(TestCertificates.rsaKeys(), "CN=n1", false, Duration.ofDays(1), "localhost");
         rsa.writeOwn(directory);

@@ -96,7 +96,7 @@ class SetReaderTest {
     }
 
     @Test
-    void other_formats_are_named() throws Exception {
+    void unsupported_certificate_formats_are_identified_in_the_error() throws Exception {
         Path file = directory.resolve("tls.crt");
         String pem = Files.readString(file);
         for (Map.Entry<String, String> type :
@@ -140,7 +140,7 @@ class SetReaderTest {
     }
 
     @Test
-    void a_certificate_that_was_cut_off_is_refused() throws IOException {
+    void a_truncated_certificate_is_refused() throws IOException {
         String pem = Files.readString(directory.resolve("tls.crt"));
         Files.writeString(directory.resolve("tls.crt"), pem.substring(0, pem.length() - 10));
         assertRefused("tls.crt is cut off or damaged");
@@ -187,7 +187,7 @@ class SetReaderTest {
     }
 
     @Test
-    void only_authorities_sign() throws IOException {
+    void a_ca_file_with_a_non_ca_certificate_is_refused() throws IOException {
         TestCertificates.writeMembersCa(directory, MEMBERS.localMember("n2"));
         assertRefused("ca.crt has a certificate of no authority");
     }

@@ -26,7 +26,7 @@ class CallTest {
     }
 
     @Test
-    void the_writes_of_a_stream_take_over_their_reservation_and_leave_that_of_its_requests() {
+    void a_stream_write_takes_over_its_reservation_and_leaves_the_request_bytes_reserved() {
         call.reserve(100);
         call.reserve(MEBIBYTE);
 

@@ -31,7 +31,7 @@ class RangeSlotsTest {
     }
 
     @Test
-    void users_with_equally_many_slots_take_turns() {
+    void users_with_the_same_number_of_slots_are_served_round_robin() {
         Stream.of("ann 1", "ann 2", "bob 1", "bob 2", "eve 1", "eve 2").forEach(this::read);
 
         List<String> inTurns = List.of("ann 1", "bob 1", "eve 1", "ann 2", "bob 2", "eve 2");
@@ -84,7 +84,7 @@ class RangeSlotsTest {
     }
 
     @Test
-    void a_slot_that_is_on_its_way_to_a_call_that_ends_is_released() {
+    void a_slot_granted_to_a_call_that_disconnects_before_its_read_starts_is_released() {
         read("ann 1");
         Call gone = calls.of("bob");
         read(gone, "bob 1");

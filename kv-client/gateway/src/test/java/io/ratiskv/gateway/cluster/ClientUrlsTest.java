@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 
 class ClientUrlsTest {
     @Test
-    void gateways_on_one_machine_have_ports_as_far_apart_as_their_members() {
+    void client_urls_on_one_machine_have_the_same_port_offsets_as_their_members() {
         assertThat(urls(2380, Map.of(), "127.0.0.1:7101", "127.0.0.1:7102"))
                 .containsExactly("https://127.0.0.1:2379", "https://127.0.0.1:2380");
     }
@@ -24,7 +24,7 @@ class ClientUrlsTest {
     }
 
     @Test
-    void a_configured_url_takes_precedence_and_an_unknown_address_gives_none() {
+    void a_configured_url_takes_precedence_and_a_member_without_an_address_has_no_url() {
         assertThat(urls(2379, Map.of("n2", URI.create("http://front.example")), "", "b.example:7100"))
                 .containsExactly("http://front.example");
     }
@@ -40,7 +40,7 @@ class ClientUrlsTest {
     }
 
     @Test
-    void a_gateway_on_one_address_lists_it_instead_of_its_members_address_but_keeps_a_name() {
+    void a_gateway_bound_to_one_address_lists_it_instead_of_the_member_ip_but_keeps_host_names() {
         assertThat(urls("10.0.0.2", 2379, Map.of(), "", "[fd00::2]:7100")).containsExactly("https://10.0.0.2:2379");
         assertThat(urls("10.0.0.2", 2379, Map.of(), "a.example:7100", "b.example:7100"))
                 .containsExactly("https://a.example:2379", "https://b.example:2379");

@@ -45,7 +45,7 @@ class WatchBacklogTest {
     }
 
     @Test
-    void another_user_gets_a_few_events_through_a_full_backlog_and_does_not_queue_behind_all_paused_watches() {
+    void a_full_backlog_still_admits_a_few_events_of_another_user_and_reopens_users_round_robin() {
         backlog.tryAdd("ann", LIMIT);
         IntStream.range(0, 100).forEach(i -> backlog.await("ann", () -> reopened.add(i)));
 

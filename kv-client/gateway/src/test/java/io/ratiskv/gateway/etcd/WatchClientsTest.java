@@ -53,7 +53,7 @@ class WatchClientsTest {
     }
 
     @Test
-    void watches_beyond_one_connection_get_another_client_that_is_closed_with_the_last_of_them() {
+    void watches_beyond_one_connection_use_an_extra_client_that_closes_with_its_last_watch() {
         WatchClients clients = new WatchClients(vertx, 10_000);
         User user = new User("ann");
         List<WatchClients.Slot> slots = acquire(clients, user, 1000);

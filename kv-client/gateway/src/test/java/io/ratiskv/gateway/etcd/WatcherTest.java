@@ -77,7 +77,7 @@ class WatcherTest {
     }
 
     @Test
-    void a_watch_whose_token_ends_meanwhile_does_not_continue() {
+    void a_paused_watch_fails_instead_of_resuming_after_its_token_is_invalidated() {
         call.outliveToken();
         watchFrom(LATEST);
         pauseAt(LATEST);

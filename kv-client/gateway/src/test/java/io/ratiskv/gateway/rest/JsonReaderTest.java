@@ -41,7 +41,7 @@ class JsonReaderTest {
                 "[]|the body: must be a JSON object",
                 "{'a': 10000000000000000000000000000000000000000}|a: has too many digits"
             })
-    void what_parsers_could_read_differently_is_refused_with_its_field(String json, String message) {
+    void malformed_or_ambiguous_json_is_rejected_with_the_field_name(String json, String message) {
         assertRefused(() -> read(json), message);
     }
 
@@ -51,7 +51,7 @@ class JsonReaderTest {
     }
 
     @Test
-    void text_beyond_the_basic_plane_is_read_escaped_or_not() {
+    void supplementary_characters_are_parsed_both_escaped_and_as_utf8() {
         Fields json = read("{'a': '\\ud83d\\ude00', 'b': '\360\237\230\200'}");
 
         assertThat(json.text("a")).isEqualTo(json.text("b")).isEqualTo(Character.toString(0x1F600));
@@ -68,7 +68,7 @@ class JsonReaderTest {
     }
 
     @Test
-    void a_short_time_does_not_become_zero_and_a_long_one_does_not_overflow() {
+    void a_tiny_duration_is_rounded_up_to_a_millisecond_and_a_huge_duration_is_rejected() {
         assertThat(read("{'a': 1e-9}").seconds("a", Fields.TIME_MAX)).isEqualTo(Duration.ofMillis(1));
         assertThat(read("{'a': 1.1}").seconds("a", Fields.TIME_MAX)).isEqualTo(Duration.ofMillis(1_100));
         assertRefused(() -> read("{'a': 1e999999999}").seconds("a", Fields.TIME_MAX), "a: must be 0 to");

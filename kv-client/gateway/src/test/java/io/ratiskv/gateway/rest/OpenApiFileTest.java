@@ -24,7 +24,7 @@ class OpenApiFileTest {
     private final JsonObject file = new JsonObject(new String(RestApi.openApi(), UTF_8));
 
     @Test
-    void it_describes_exactly_the_routes_with_their_query_parameters_and_headers() {
+    void the_file_describes_exactly_the_routes_with_their_query_parameters_and_headers() {
         List<String> described = new ArrayList<>();
         JsonObject paths = file.getJsonObject("paths");
         for (String path : paths.fieldNames()) {
@@ -83,7 +83,7 @@ class OpenApiFileTest {
     }
 
     @Test
-    void it_and_the_manual_list_every_type_of_problem() throws IOException {
+    void the_file_and_the_manual_list_every_problem_type() throws IOException {
         JsonObject type = file.getJsonObject("components")
                 .getJsonObject("schemas")
                 .getJsonObject("Problem")

@@ -25,7 +25,7 @@ class WaitingLinesTest {
     }
 
     @Test
-    void polls_share_one_request_and_only_as_many_get_a_turn_as_can_take_the_messages() {
+    void polls_share_one_request_and_only_enough_polls_for_the_available_messages_are_woken() {
         List<WaitingLines.Place> places = List.of(join(1), join(1), join(2), join(1));
         places.get(0).leave();
 
@@ -38,7 +38,7 @@ class WaitingLinesTest {
     }
 
     @Test
-    void a_failure_reaches_all_polls_of_that_user_and_no_other() {
+    void a_failed_request_fails_all_waiting_polls_of_its_user_and_none_of_another_user() {
         List<WaitingLines.Place> places = List.of(join(1), join(1), lines.join("bob", queues, "jobs", 1));
 
         requests.get(0).completeExceptionally(new IllegalStateException());
@@ -47,7 +47,7 @@ class WaitingLinesTest {
     }
 
     @Test
-    void a_line_counts_against_its_user_until_its_request_has_ended() {
+    void a_waiting_line_counts_against_the_user_limit_until_its_request_completes() {
         for (int i = 0; i < WaitingLines.LINES_PER_USER_MAX; i++) {
             lines.join("ann", queues, "queue " + i, 1).leave();
         }

@@ -50,7 +50,7 @@ class JsonRequestsTest {
     }
 
     @Test
-    void two_operands_are_rejected_unless_one_is_null() {
+    void two_fields_of_a_oneof_are_rejected_unless_one_is_null() {
         Compare compare = Compare.getDefaultInstance();
 
         assertThatThrownBy(() -> parse("{'version':1,'lease':2}", compare)).hasMessageContaining("exclude each other");

@@ -32,7 +32,7 @@ class ProtobufRequestsTest {
     }
 
     @Test
-    void a_request_of_very_many_empty_fields_is_not_parsed() {
+    void a_request_with_too_many_empty_fields_is_rejected_as_too_many_operations() {
         byte[] request = TxnRequest.newBuilder()
                 .addAllCompare(Collections.nCopies(200_001, Compare.getDefaultInstance()))
                 .build()

@@ -33,7 +33,7 @@ class RpcExceptionTest {
     }
 
     @Test
-    void a_limit_that_a_retry_does_not_lift_is_a_failed_precondition() {
+    void a_permanent_limit_maps_to_failed_precondition_and_a_temporary_limit_to_too_many_requests() {
         assertThat(told(new LimitReachedException("lease 7 has too many keys", 10_000, true, null)))
                 .isEqualTo("FAILED_PRECONDITION ratis-kv: lease 7 has too many keys");
         assertThat(told(new LimitReachedException("too many watches", 10_000, null)))
@@ -49,7 +49,7 @@ class RpcExceptionTest {
     }
 
     @Test
-    void the_detail_fits_in_a_header_whatever_the_request_contained() {
+    void the_error_detail_is_sanitized_and_truncated_to_fit_in_a_header() {
         String detail = RpcException.of(new BusyException("a\r\nSet-Cookie: é" + "x".repeat(100_000)))
                 .detail();
 

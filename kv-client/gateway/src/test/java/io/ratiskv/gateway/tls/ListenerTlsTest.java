@@ -76,7 +76,7 @@ class ListenerTlsTest {
     }
 
     @Test
-    void http_1_0_is_served_as_it_is_without_tls() throws IOException {
+    void an_http_1_0_request_is_served_over_tls() throws IOException {
         SSLContext client = users.user("ann").ordinaryContext(members);
         try (SSLSocket socket = (SSLSocket) client.getSocketFactory().createSocket("127.0.0.1", port)) {
             socket.setSoTimeout(30_000);

@@ -77,7 +77,7 @@ class IdentitiesTest {
     }
 
     @Test
-    void without_members_known_tokens_stay_valid_and_others_are_looked_up_later() {
+    void during_an_outage_cached_tokens_stay_valid_and_unknown_tokens_fail_until_it_ends() {
         use("a").close();
         reachable = false;
         nanos += Identities.RECHECK_AFTER.toNanos();
@@ -91,7 +91,7 @@ class IdentitiesTest {
     }
 
     @Test
-    void certificates_that_cannot_be_checked_lose_their_calls_and_tokens_are_still_checked_and_renewed() {
+    void a_rejected_certificate_recheck_ends_its_calls_and_tokens_are_still_checked_and_renewed() {
         List<String> ended = new ArrayList<>();
         use(chain(authority.user("ann"))).onInvalid(() -> ended.add("certificate"));
         use("a").onInvalid(() -> ended.add("a"));
@@ -107,7 +107,7 @@ class IdentitiesTest {
     }
 
     @Test
-    void a_cluster_that_fails_during_a_check_ends_no_call() {
+    void a_cluster_outage_during_a_recheck_invalidates_no_call() {
         AtomicBoolean ended = new AtomicBoolean();
         use(chain(authority.user("ann"))).onInvalid(() -> ended.set(true));
         whenAskedForChains = () -> reachable = false;
@@ -127,7 +127,7 @@ class IdentitiesTest {
     }
 
     @Test
-    void one_certificate_has_only_a_few_chains_in_the_cache() {
+    void the_number_of_cached_chains_per_certificate_is_limited() {
         TestCertificates ann = authority.user("ann");
         List<Identities.Use> open = new ArrayList<>();
         for (int i = 0; i < Identities.CHAINS_PER_CERTIFICATE_MAX; i++) {

@@ -35,7 +35,7 @@ class LoginQueueTest {
     }
 
     @Test
-    void a_login_whose_client_has_given_up_is_not_hashed() {
+    void a_login_that_waited_too_long_fails_without_being_hashed() {
         CompletableFuture<String> late = submit("a", "ann");
         nanos += LoginQueue.WAIT_MAX.toNanos() + 1;
 
@@ -46,7 +46,7 @@ class LoginQueueTest {
     }
 
     @Test
-    void a_full_address_makes_room_for_another_user() {
+    void a_login_of_another_user_is_admitted_when_the_queue_of_its_address_is_full() {
         for (int i = 0; i < LoginQueue.WAITING_PER_ADDRESS_MAX; i++) {
             submit("a", "guess " + i % 4);
         }
@@ -59,7 +59,7 @@ class LoginQueueTest {
     }
 
     @Test
-    void a_full_queue_makes_room_for_another_address() {
+    void a_login_from_another_address_is_admitted_when_the_queue_is_full() {
         for (int i = 0; i < LoginQueue.WAITING_MAX; i++) {
             submit("flood " + i % 32, "ann");
         }

@@ -30,7 +30,7 @@ class LoginsTest {
             () -> nanos);
 
     @Test
-    void after_a_few_wrong_passwords_the_right_one_waits_like_them_until_a_minute_has_passed() {
+    void repeated_wrong_passwords_disable_the_fast_path_for_their_address_until_the_failures_expire() {
         logIn("a");
         logIn("b");
         for (int i = 0; i < Logins.MISSES_MAX; i++) {
@@ -49,7 +49,7 @@ class LoginsTest {
     }
 
     @Test
-    void guesses_that_were_never_hashed_count_too() {
+    void cancelled_wrong_passwords_also_count_as_failed_attempts() {
         logIn("a");
         for (int i = 0; i < Logins.MISSES_MAX; i++) {
             logins.login(new Logins.Attempt("ann", "guess " + i, "a", () -> true));
@@ -60,7 +60,7 @@ class LoginsTest {
     }
 
     @Test
-    void from_a_new_address_the_right_password_waits_like_a_wrong_one() {
+    void a_correct_password_from_a_new_address_does_not_take_the_fast_path() {
         logIn("a");
 
         assertThat(logins.login(attempt(RIGHT, "b"))).isNotDone();
@@ -68,7 +68,7 @@ class LoginsTest {
     }
 
     @Test
-    void repeated_logins_get_the_same_token_while_it_lasts_five_more_minutes() {
+    void repeated_logins_reuse_a_token_while_it_is_valid_for_five_more_minutes() {
         String first = logIn("a");
         nanos += Duration.ofMinutes(2).toNanos();
         assertThat(logIn("a")).isEqualTo(first);

@@ -28,7 +28,7 @@ class UserClientsTest {
     }
 
     @Test
-    void only_a_client_that_no_call_uses_makes_room_for_another_user() {
+    void at_the_client_limit_only_an_unused_client_is_evicted_for_another_user() {
         UserClients.Shared first = clients.acquire("first", "");
         for (int i = 1; i < UserClients.CLIENTS_MAX; i++) {
             clients.acquire("user" + i, "");
@@ -42,7 +42,7 @@ class UserClientsTest {
     }
 
     @Test
-    void an_idle_client_is_closed_and_one_with_a_stream_is_not() {
+    void an_idle_client_is_closed_and_a_client_in_use_stays_open() {
         clients.acquire("idle", "").release();
         clients.acquire("watching", "");
         nanos += UserClients.IDLE_MAX.toNanos() + 1;

@@ -101,7 +101,7 @@ class LeaseKeeperTest {
     }
 
     @Test
-    void it_is_asked_for_at_a_third_of_its_time_and_stays_alive() {
+    void a_lease_is_renewed_every_third_of_its_ttl_and_stays_alive() {
         Lease lease = granted(1);
         world.pass(Duration.ofMillis(890));
         assertThat(world.asked).isEmpty();
@@ -118,7 +118,7 @@ class LeaseKeeperTest {
 
     /** The store counts in whole milliseconds: its time to live of 3 s may end one before. */
     @Test
-    void without_an_answer_it_is_at_risk_a_fifth_before_its_end_and_then_lost_a_millisecond_early() {
+    void an_unrenewed_lease_is_at_risk_at_four_fifths_of_its_ttl_and_lost_a_millisecond_before_expiry() {
         Lease lease = granted(1);
         lease.onState(states::add);
         world.pass(Duration.ofMillis(2_398));
@@ -132,7 +132,7 @@ class LeaseKeeperTest {
     }
 
     @Test
-    void its_time_counts_from_when_the_answered_request_was_sent() {
+    void the_remaining_time_counts_from_when_the_keep_alive_was_sent() {
         Lease lease = granted(1);
         world.pass(Duration.ofSeconds(1));
         // Sent by now; the response takes 1.3 s.
@@ -145,7 +145,7 @@ class LeaseKeeperTest {
     }
 
     @Test
-    void an_answer_in_time_makes_it_safe_again() {
+    void a_keep_alive_response_before_expiry_makes_an_at_risk_lease_alive_again() {
         Lease lease = granted(1);
         lease.onState(states::add);
         world.pass(Duration.ofMillis(2_500));
@@ -154,7 +154,7 @@ class LeaseKeeperTest {
     }
 
     @Test
-    void an_answer_after_its_end_does_not_bring_it_back() {
+    void a_keep_alive_response_after_expiry_does_not_revive_the_lease() {
         Lease lease = granted(1);
         world.pass(Duration.ofSeconds(2));
         world.stall(Duration.ofSeconds(1));
@@ -167,7 +167,7 @@ class LeaseKeeperTest {
     }
 
     @Test
-    void a_holder_that_wakes_after_a_pause_knows_before_anything_else_has_run() {
+    void a_lease_reports_lost_after_a_process_pause_before_any_timer_runs() {
         Lease lease = granted(1);
         lease.onState(states::add);
         world.stall(Duration.ofSeconds(3));
@@ -187,7 +187,7 @@ class LeaseKeeperTest {
     }
 
     @Test
-    void it_is_lost_immediately_when_the_store_no_longer_has_it() {
+    void a_lease_is_lost_immediately_when_the_store_no_longer_has_it() {
         Lease lease = granted(1);
         lease.onState(states::add);
         world.pass(Duration.ofSeconds(1));
@@ -197,7 +197,7 @@ class LeaseKeeperTest {
     }
 
     @Test
-    void it_is_lost_when_its_id_has_another_owner() {
+    void a_lease_is_lost_when_the_keep_alive_response_has_a_different_ttl() {
         Lease lease = granted(1);
         world.pass(Duration.ofSeconds(1));
         world.last().answer().complete(List.of(TTL.plusMillis(1)));
@@ -205,7 +205,7 @@ class LeaseKeeperTest {
     }
 
     @Test
-    void it_is_asked_for_again_and_again_until_its_end() {
+    void failed_keep_alives_are_retried_until_the_lease_expires() {
         Lease lease = granted(1);
         for (int i = 0; i < 40 && lease.state() != LOST; i++) {
             world.pass(Duration.ofMillis(100));
@@ -222,7 +222,7 @@ class LeaseKeeperTest {
     }
 
     @Test
-    void a_request_ends_in_time_for_another_one() {
+    void the_keep_alive_deadline_is_a_third_of_the_ttl_and_at_most_ten_seconds() {
         granted(1);
         keeper.keep(LeaseRef.any(2), Duration.ofHours(24), world.nanos);
         world.pass(Duration.ofSeconds(1));
@@ -233,7 +233,7 @@ class LeaseKeeperTest {
     }
 
     @Test
-    void those_that_are_due_about_the_same_time_go_in_one_request() {
+    void keep_alives_that_are_due_at_about_the_same_time_are_batched() {
         granted(1);
         world.pass(Duration.ofMillis(300));
         granted(2);
@@ -244,7 +244,7 @@ class LeaseKeeperTest {
     }
 
     @Test
-    void no_request_names_more_than_a_thousand() {
+    void a_keep_alive_request_holds_at_most_a_thousand_leases() {
         for (long id = 1; id <= 2_500; id++) {
             granted(id);
         }
@@ -253,7 +253,7 @@ class LeaseKeeperTest {
     }
 
     @Test
-    void a_listener_that_fails_keeps_nothing_from_the_others() {
+    void a_listener_that_throws_an_exception_does_not_affect_other_listeners() {
         Thread thread = Thread.currentThread();
         List<Throwable> uncaught = new ArrayList<>();
         thread.setUncaughtExceptionHandler((where, failure) -> uncaught.add(failure));
@@ -271,7 +271,7 @@ class LeaseKeeperTest {
     }
 
     @Test
-    void a_listener_that_ends_in_an_error_keeps_nothing_from_the_others() {
+    void a_listener_that_throws_an_error_does_not_affect_other_listeners() {
         Thread thread = Thread.currentThread();
         List<Throwable> uncaught = new ArrayList<>();
         thread.setUncaughtExceptionHandler((where, failure) -> uncaught.add(failure));
@@ -287,7 +287,7 @@ class LeaseKeeperTest {
     }
 
     @Test
-    void a_listener_may_wait_for_another_thread_that_asks_the_lease() {
+    void a_listener_can_wait_for_another_thread_that_reads_the_lease_state() {
         Lease lease = granted(1);
         List<Lease.State> seen = new ArrayList<>();
         // Listeners run on the thread that finds out: it must hold no lock by then that the other thread needs.
@@ -312,7 +312,7 @@ class LeaseKeeperTest {
     }
 
     @Test
-    void a_listener_may_close_leases_from_within() {
+    void a_listener_can_close_leases() {
         Lease one = granted(1);
         Lease two = granted(2);
         one.onState(state -> {
@@ -342,7 +342,7 @@ class LeaseKeeperTest {
     }
 
     @Test
-    void a_lost_one_is_left_to_the_store_since_its_id_may_have_another_owner() {
+    void a_lost_lease_without_a_grant_number_is_not_revoked_on_close() {
         Lease lease = granted(1);
         world.pass(TTL);
         lease.close();
@@ -351,7 +351,7 @@ class LeaseKeeperTest {
     }
 
     @Test
-    void one_that_was_lost_is_revoked_if_its_grant_has_a_number() {
+    void a_lost_lease_with_a_grant_number_is_revoked_on_close() {
         LeaseRef numbered = new LeaseRef(1, 17);
         Lease lease = keeper.keep(numbered, TTL, world.nanos);
         world.pass(TTL);
@@ -360,7 +360,7 @@ class LeaseKeeperTest {
     }
 
     @Test
-    void one_whose_id_this_client_was_granted_again_is_lost_and_does_not_end_the_new_one() {
+    void a_lease_whose_id_is_granted_again_is_lost_and_closing_it_does_not_revoke_the_new_lease() {
         Lease before = granted(1);
         before.onState(states::add);
         Lease now = granted(1);
@@ -373,7 +373,7 @@ class LeaseKeeperTest {
     }
 
     @Test
-    void a_closed_keeper_takes_nothing_and_names_what_is_to_be_revoked() {
+    void closing_the_keeper_returns_the_leases_to_revoke_and_rejects_new_leases() {
         Lease one = granted(1);
         granted(2).close();
         assertThat(keeper.close()).containsExactly(LeaseRef.any(1));

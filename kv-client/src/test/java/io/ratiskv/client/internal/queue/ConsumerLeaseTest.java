@@ -80,7 +80,7 @@ class ConsumerLeaseTest {
     }
 
     @Test
-    void a_consumer_on_a_lease_that_was_lost_before_it_stood_in_line_gets_another() {
+    void a_consumer_whose_lease_is_lost_while_it_opens_gets_a_new_lease() {
         assertThat(consumer().open()).isCompletedWithValue(true);
         assertThat(leases).startsWith(1L).endsWith(2L);
     }

@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Test;
 
 class HandlerFailureTest {
     @Test
-    void a_cycle_of_causes_has_a_reason() {
+    void the_reason_of_an_exception_with_cyclic_causes_lists_each_cause_once() {
         Exception first = new Exception("first");
         first.initCause(new Exception("second", first));
         assertThat(new HandlerFailure(first).reason())
