@@ -57,7 +57,7 @@ class AdminServerIT {
     }
 
     @Test
-    void a_member_without_a_majority_is_live_and_is_ready_as_soon_as_there_is_one() throws Exception {
+    void a_member_without_a_majority_is_live_and_becomes_ready_when_the_majority_returns() throws Exception {
         await().atMost(SOON).until(() -> status(0, "/readyz") == 200 && status(1, "/readyz") == 200);
         servers.remove(1).close();
         await().atMost(SOON).until(() -> body(0, "/readyz").contains("[-] leader: none is known"));
@@ -68,7 +68,7 @@ class AdminServerIT {
     }
 
     @Test
-    void every_metric_of_the_page_is_reported_by_a_running_member_as_a_number() throws Exception {
+    void a_running_member_reports_every_documented_metric_except_those_of_rare_events() throws Exception {
         await().atMost(SOON).until(() -> status(0, "/readyz") == 200 && status(1, "/readyz") == 200);
         Map<String, String> described = NAME.matcher(Files.readString(Path.of("..", "docs", "metrics.md")))
                 .results()
@@ -102,7 +102,7 @@ class AdminServerIT {
     }
 
     @Test
-    void a_default_port_that_is_taken_costs_the_metrics_and_not_the_member() throws Exception {
+    void a_member_starts_although_its_default_http_port_is_in_use() throws Exception {
         int client = ports.get(3 * 2 + 1);
         try (ServerSocket taken = new ServerSocket(client + 200, 1, InetAddress.getLoopbackAddress())) {
             assertThat(taken.isBound()).isTrue();

@@ -37,7 +37,7 @@ class ConversionsTest {
     }
 
     @Test
-    void every_setting_does_something() {
+    void every_setting_is_read_by_production_code() {
         JavaClasses classes = new ClassFileImporter()
                 .withImportOption(new WithoutTests())
                 .importPackages(PackageDependenciesTest.ROOT);
@@ -70,7 +70,7 @@ class ConversionsTest {
     }
 
     @Test
-    void no_setting_lets_a_command_in_that_apply_would_refuse() {
+    void request_limits_cannot_be_configured_above_the_protocol_limits() {
         CommandLimits fixed = CommandLimits.PROTOCOL;
         LimitsConfig most = config(
                         "--limits.max-key-bytes=" + fixed.keyBytesMax(),
@@ -88,7 +88,7 @@ class ConversionsTest {
     }
 
     @Test
-    void large_requests_that_arrive_have_what_the_heap_can_spare() {
+    void the_budget_for_partial_frames_depends_on_the_heap_size() {
         assertThat(Conversions.frontEnd(config(), 512 << 20).memory().partialFrameBytesMax())
                 .isEqualTo(128 << 20);
         assertThat(Conversions.frontEnd(config(), 416 << 20).memory().partialFrameBytesMax())
@@ -96,14 +96,14 @@ class ConversionsTest {
     }
 
     @Test
-    void there_is_an_audit_log_only_with_certificates() {
+    void the_audit_log_is_enabled_only_with_certificates() {
         assertThat(Conversions.audit(config())).isEqualTo(AuditLevel.OFF);
         assertThat(Conversions.audit(config("--security.audit=writes"))).isEqualTo(AuditLevel.OFF);
         assertThat(Conversions.audit(config("--security.certificates=tls"))).isEqualTo(AuditLevel.CHANGES);
     }
 
     @Test
-    void what_is_set_by_default_suits_every_package() {
+    void the_default_configuration_converts_to_valid_settings_for_each_package() {
         ServerConfig config = config();
 
         assertThat(Conversions.raft(config, MemberId.drawn("n1"), List.of(), null)

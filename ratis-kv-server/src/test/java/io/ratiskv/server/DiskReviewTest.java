@@ -105,7 +105,7 @@ class DiskReviewTest implements AddressProbe {
     }
 
     @Test
-    void what_another_member_has_revealed_is_remembered_after_that_member_has_restarted() throws Exception {
+    void a_disk_that_another_member_reported_as_stale_stays_stale_after_that_member_restarts() throws Exception {
         runs("n2", 7);
         assertThatThrownBy(() -> review(THREE)).hasMessageContaining("n2 knows it to have had entry 7");
 

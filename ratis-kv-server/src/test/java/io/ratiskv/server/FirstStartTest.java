@@ -89,7 +89,7 @@ class FirstStartTest {
     }
 
     @Property(tries = 60)
-    void one_that_loses_its_disk_besides_keeps_the_others_from_nothing(@ForAll long seed) {
+    void one_group_with_a_majority_forms_even_if_a_crashed_member_also_loses_its_disk(@ForAll long seed) {
         dieAtRandom(seed, true);
 
         NAMES.stream().filter(name -> !running.containsKey(name)).forEach(this::start);

@@ -33,7 +33,7 @@ class OrderlyStopTest {
 
     @ParameterizedTest
     @MethodSource("faults")
-    void a_service_that_does_not_close_cleanly_is_no_reason_to_call_the_stop_a_fault(OrderlyStop.Member unclean) {
+    void an_unclean_close_is_logged_and_still_exits_with_code_0(OrderlyStop.Member unclean) {
         new OrderlyStop(unclean, () -> {}, Duration.ofMinutes(1), exitCodes::add).run();
 
         assertThat(exitCodes).containsExactly(0);
@@ -68,7 +68,7 @@ class OrderlyStopTest {
 
     @Test
     @Timeout(value = 30, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
-    void a_member_that_has_closed_has_stopped_whatever_hangs_afterwards() {
+    void a_hang_after_the_member_has_closed_still_exits_with_code_0() {
         new OrderlyStop(() -> {}, new CompletableFuture<>()::join, Duration.ofSeconds(2), exitCodes::add).run();
 
         assertThat(exitCodes).containsExactly(0);

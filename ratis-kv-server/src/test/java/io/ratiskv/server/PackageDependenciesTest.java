@@ -207,7 +207,7 @@ class PackageDependenciesTest {
     }
 
     @ArchTest
-    static void every_package_has_its_place_and_its_note(JavaClasses classes) {
+    static void every_package_has_a_dependency_rule_and_is_null_marked(JavaClasses classes) {
         Map<String, JavaClass> packages = new TreeMap<>();
         classes.forEach(type -> packages.putIfAbsent(nameOf(type), type));
         packages.remove("");
@@ -245,7 +245,7 @@ class PackageDependenciesTest {
             .resideInAPackage("io.netty..");
 
     @ArchTest
-    static final ArchRule protobuf_stops_above_the_data = noClasses()
+    static final ArchRule mvcc_lease_and_storage_do_not_depend_on_protobuf_or_commands = noClasses()
             .that()
             .resideInAnyPackage(below("mvcc"), below("lease"), below("storage"))
             .should()
@@ -261,7 +261,7 @@ class PackageDependenciesTest {
             .dependOnClassesThat(resideInAPackage("com.google.protobuf.."));
 
     @ArchTest
-    static final ArchRule replicated_packages_read_no_clock_and_no_chance = noClasses()
+    static final ArchRule replicated_packages_use_no_clock_and_no_randomness = noClasses()
             .that()
             .resideInAnyPackage(REPLICATED)
             .should()
@@ -293,7 +293,7 @@ class PackageDependenciesTest {
 
     /** Their iteration order is an accident; sorted and linked ones are fine. */
     @ArchTest
-    static final ArchRule replicated_packages_have_no_order_of_chance = noClasses()
+    static final ArchRule replicated_packages_create_no_unordered_hash_collections = noClasses()
             .that()
             .resideInAnyPackage(REPLICATED)
             .and()
@@ -326,7 +326,7 @@ class PackageDependenciesTest {
                             "java.lang.Long.getLong")));
 
     @ArchTest
-    static final ArchRule nothing_static_changes = fields().that()
+    static final ArchRule static_fields_are_final_and_not_atomics_concurrent_maps_or_thread_locals = fields().that()
             .areStatic()
             .and()
             .areDeclaredInClassesThat(handWritten())
@@ -352,7 +352,7 @@ class PackageDependenciesTest {
             .notHaveRawType(DescribedPredicate.describe("array", JavaClass::isArray));
 
     @ArchTest
-    static final ArchRule nobody_prints = noClasses()
+    static final ArchRule only_main_classes_use_stdout_and_stderr = noClasses()
             .that()
             .doNotHaveSimpleName("KvServerMain")
             .and()
@@ -365,7 +365,7 @@ class PackageDependenciesTest {
 
     /** An executor drops a periodic task silently after it has thrown once. */
     @ArchTest
-    static final ArchRule periodic_tasks_go_on_after_whatever_they_throw = noClasses()
+    static final ArchRule periodic_tasks_are_not_scheduled_directly_on_an_executor = noClasses()
             .that()
             .doNotHaveSimpleName("PeriodicTask")
             .and()

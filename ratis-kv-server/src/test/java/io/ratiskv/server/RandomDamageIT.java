@@ -96,7 +96,7 @@ class RandomDamageIT {
     @Test
     @Tag("soak")
     @Timeout(4 * 3600)
-    void the_same_holds_for_hundreds_of_damaged_files() throws Exception {
+    void a_member_heals_or_stops_and_never_returns_wrong_data_over_hundreds_of_damaged_files() throws Exception {
         run(
                 Long.getLong("damage.seed", ThreadLocalRandom.current().nextLong(1_000_000_000)),
                 Collections.nCopies(Integer.getInteger("damage.rounds", 300), RandomDamage::inflict));

@@ -22,18 +22,18 @@ final class WebConsoleTest {
     private static final String FIRST = "--cluster.peers=n1=h1:7200/h1:7100,n2=h2:7200/h2:7100";
 
     @Test
-    void a_member_that_was_added_is_reached_by_a_name_that_its_certificate_has() {
+    void the_console_of_an_added_member_connects_to_a_host_name_from_its_certificate() {
         assertThat(endpoints("n4", "--cluster.bootstrap=false")).containsExactly("localhost:7100");
         assertThat(endpoints("n4", "--cluster.bootstrap=false", FIRST)).containsExactly("localhost:7100");
     }
 
     @Test
-    void one_of_the_first_members_is_reached_as_the_others_know_it() {
+    void the_console_of_an_initial_member_connects_to_the_configured_member_addresses() {
         assertThat(endpoints("n1", FIRST)).containsExactly("h1:7100", "h2:7100");
     }
 
     @Test
-    void browsers_may_call_each_member_as_the_cluster_does_now() {
+    void the_allowed_hosts_of_the_console_follow_the_current_cluster_configuration() {
         AtomicReference<MemberConsole.Member> served = new AtomicReference<>();
         WebConsole console = new WebConsole(config("n4", "--cluster.bootstrap=false"), Optional.of(member -> {
             served.set(member);

@@ -19,7 +19,7 @@ class LogClockTest {
     private final LogClock clock = new LogClock(() -> applied, nanos);
 
     @Test
-    void runs_from_the_last_applied_time_once_the_leader_is_ready() {
+    void log_time_runs_from_the_last_applied_time_once_the_leader_is_ready() {
         clock.observe(FakeLog.leader(1));
         passes(Duration.ofMillis(300));
 
@@ -27,7 +27,7 @@ class LogClockTest {
     }
 
     @Test
-    void stands_still_while_there_is_no_leader() {
+    void log_time_stands_still_while_there_is_no_leader() {
         clock.observe(FakeLog.leader(1));
         nanos.advance(Duration.ofMillis(100));
         applied = clock.stamp(FakeLog.leader(1));
@@ -38,7 +38,7 @@ class LogClockTest {
     }
 
     @Test
-    void does_not_restart_within_a_term_and_never_goes_down() {
+    void log_time_does_not_restart_within_a_term_and_never_decreases() {
         clock.observe(FakeLog.leader(1));
         nanos.advance(Duration.ofMillis(100));
         clock.observe(FakeLog.leader(1));
@@ -48,7 +48,7 @@ class LogClockTest {
     }
 
     @Test
-    void what_a_clock_catches_up_after_it_drifted_back_is_not_counted_twice() {
+    void time_that_the_system_clock_regains_after_drifting_back_is_not_counted_twice() {
         clock.observe(FakeLog.leader(1));
         nanos.advance(Duration.ofMillis(100));
         clock.observe(FakeLog.leader(1));
@@ -63,7 +63,7 @@ class LogClockTest {
     }
 
     @Test
-    void a_jump_ahead_counts_for_nothing_and_time_continues_from_there() {
+    void a_forward_clock_jump_is_ignored_and_log_time_continues() {
         clock.observe(FakeLog.leader(1));
         passes(Duration.ofSeconds(1));
         nanos.advance(Duration.ofHours(1));
@@ -74,7 +74,7 @@ class LogClockTest {
     }
 
     @Test
-    void a_jump_back_counts_for_nothing_and_does_not_stop_time() {
+    void a_backward_clock_jump_is_ignored_and_log_time_continues() {
         clock.observe(FakeLog.leader(1));
         nanos.advance(Duration.ofHours(-1));
         assertThat(clock.stamp(FakeLog.leader(1))).isEqualTo(5_000);
@@ -84,7 +84,7 @@ class LogClockTest {
     }
 
     @Test
-    void steps_up_to_the_longest_that_counts_are_time() {
+    void a_clock_step_counts_only_if_it_is_at_most_the_maximum_step() {
         clock.observe(FakeLog.leader(1));
         nanos.advance(LogClock.STEP_MAX);
         assertThat(clock.stamp(FakeLog.leader(1))).isEqualTo(5_000 + LogClock.STEP_MAX.toMillis());
@@ -94,19 +94,19 @@ class LogClockTest {
     }
 
     @Test
-    void a_later_term_starts_from_what_was_applied_in_between() {
+    void a_later_term_starts_from_the_log_time_applied_in_between() {
         clock.observe(FakeLog.leader(1));
         applied = 9_000; // another member led, and stamped
         assertThat(clock.stamp(FakeLog.leader(3))).isEqualTo(9_000);
     }
 
     @Test
-    void only_a_ready_leader_stamps() {
+    void a_follower_cannot_issue_timestamps() {
         assertThatThrownBy(() -> clock.stamp(FakeLog.follower(1))).isInstanceOf(IllegalArgumentException.class);
     }
 
     @Property(tries = 200)
-    void never_runs_ahead_of_true_time_whatever_jumps_and_pauses_do(@ForAll long seed) {
+    void log_time_never_runs_ahead_of_real_time_despite_clock_jumps_and_pauses(@ForAll long seed) {
         Random random = new Random(seed);
         ManualClock wrong = new ManualClock();
         LogClock tested = new LogClock(() -> 0, wrong);

@@ -13,13 +13,13 @@ class LogTimeBoundTest {
     private final LogTimeBound bound = new LogTimeBound(() -> own, nanos);
 
     @Test
-    void nothing_is_known_at_first() {
+    void the_bound_is_zero_before_any_log_time_is_reported() {
         nanos.advance(Duration.ofHours(1));
         assertThat(bound.atMostMs()).isZero();
     }
 
     @Test
-    void a_follower_adds_all_the_time_since_it_asked() {
+    void a_follower_adds_the_time_elapsed_since_it_sent_the_request() {
         long asked = nanos.getAsLong();
         nanos.advance(Duration.ofMillis(30)); // the response was in flight
         bound.noted(5_000, asked);
@@ -28,7 +28,7 @@ class LogTimeBoundTest {
     }
 
     @Test
-    void the_answer_to_the_latest_question_counts() {
+    void the_response_to_the_latest_request_determines_the_bound() {
         long first = nanos.getAsLong();
         nanos.advance(Duration.ofMillis(50));
         bound.noted(4_000, nanos.getAsLong()); // from a leader that continued from an older timestamp
@@ -37,7 +37,7 @@ class LogTimeBoundTest {
     }
 
     @Test
-    void a_leader_goes_by_its_own_clock_and_what_came_of_it() {
+    void a_leader_uses_its_own_clock_and_extrapolates_from_it_after_losing_leadership() {
         bound.noted(9_000, nanos.getAsLong());
         nanos.advance(Duration.ofMillis(1));
         own = OptionalLong.of(7_000);
@@ -48,7 +48,7 @@ class LogTimeBoundTest {
     }
 
     @Test
-    void a_member_that_had_no_clock_says_nothing() {
+    void a_reported_log_time_of_zero_is_ignored() {
         bound.noted(0, nanos.getAsLong());
         assertThat(bound.atMostMs()).isZero();
     }

@@ -38,7 +38,7 @@ class FastFailoverTest {
     }
 
     @Test
-    void a_leader_whose_connection_is_refused_is_followed_immediately() {
+    void a_refused_connection_to_the_leader_starts_an_election_immediately() {
         group.refuse("n1");
         failover.check();
         assertThat(stoodFor).containsExactly("n1");
@@ -54,7 +54,7 @@ class FastFailoverTest {
     }
 
     @Test
-    void a_question_that_could_not_be_asked_is_asked_again() {
+    void a_failed_query_is_retried_at_the_next_check() {
         group.refuse("n1");
         group.broken = true;
         failover.check();
@@ -73,7 +73,7 @@ class FastFailoverTest {
     }
 
     @Test
-    void the_member_with_more_of_the_log_goes_first() {
+    void a_member_starts_no_election_if_another_member_has_a_longer_log() {
         group.refuse("n1");
         leadership.endsWith(BEHIND);
         failover.check();
@@ -86,7 +86,7 @@ class FastFailoverTest {
     }
 
     @Test
-    void a_later_term_counts_for_more_than_a_longer_log() {
+    void a_member_defers_to_a_log_with_a_later_term_even_if_that_log_is_shorter() {
         group.refuse("n1");
         group.ends.put("n3", new LogPosition(4, 2));
         failover.check();
@@ -94,7 +94,7 @@ class FastFailoverTest {
     }
 
     @Test
-    void among_equals_only_the_least_id_stands() {
+    void among_members_with_equal_logs_a_higher_id_starts_no_election() {
         FakeLeadership other = new FakeLeadership(following("n1"), "n3", "n1", "n2", "n3");
         other.endsWith(LAST);
         group.ends.put("n2", LAST);
@@ -112,7 +112,7 @@ class FastFailoverTest {
     }
 
     @Test
-    void an_unreachable_minority_does_not_prevent_it() {
+    void an_unreachable_minority_does_not_prevent_the_election() {
         FakeLeadership five = new FakeLeadership(following("n1"), "n2", "n1", "n2", "n3", "n4", "n5");
         five.endsWith(LAST);
         group.ends.put("n4", LAST);
@@ -148,7 +148,7 @@ class FastFailoverTest {
     }
 
     @Test
-    void a_message_that_was_in_flight_when_the_leader_crashed_does_not_prevent_it() {
+    void a_message_that_was_in_flight_when_the_leader_crashed_does_not_prevent_the_election() {
         group.refuse("n1");
         leaderHeardNanos = nanos;
         failover.check();
@@ -178,7 +178,7 @@ class FastFailoverTest {
     }
 
     @Test
-    void it_starts_at_most_one_election_per_election_timeout() {
+    void a_member_starts_at_most_one_election_per_election_timeout() {
         group.refuse("n1");
         failover.check();
         nanos += ELECTION_TIMEOUT.toNanos() - 1;

@@ -59,7 +59,7 @@ class HangingConnectionsTest {
     }
 
     @Test
-    void one_that_is_only_just_back_is_given_time_to_be_found_by_raft() {
+    void a_member_that_has_only_just_returned_is_not_reconnected_yet() {
         silences.put("n2", 9_000L);
         connected.put("n2", HangingConnections.SETTLED.minusNanos(1));
         hanging.check();
@@ -67,7 +67,7 @@ class HangingConnectionsTest {
     }
 
     @Test
-    void one_that_is_silent_on_the_connection_it_always_had_is_busy_and_left_alone() {
+    void a_silent_member_with_a_long_standing_connection_is_not_reconnected() {
         silences.put("n2", 9_000L);
         connected.put("n2", Duration.ofHours(1));
         hanging.check();
@@ -75,14 +75,14 @@ class HangingConnectionsTest {
     }
 
     @Test
-    void one_that_is_away_is_waited_for() {
+    void an_unreachable_member_is_not_reconnected() {
         silences.put("n2", 9_000L);
         hanging.check();
         assertThat(reconnected).isEmpty();
     }
 
     @Test
-    void a_short_silence_of_one_that_has_just_come_is_no_hanging() {
+    void a_short_silence_of_a_returned_member_causes_no_reconnect() {
         silences.put("n2", HangingConnections.SILENCE.toMillis() - 1);
         connected.put("n2", Duration.ofMillis(100));
         hanging.check();
@@ -90,7 +90,7 @@ class HangingConnectionsTest {
     }
 
     @Test
-    void what_did_not_help_is_tried_again_but_not_at_every_look() {
+    void a_reconnect_is_repeated_only_after_the_retry_interval() {
         silences.put("n2", 9_000L);
         connected.put("n2", Duration.ofSeconds(1));
         hanging.check();
@@ -130,7 +130,7 @@ class HangingConnectionsTest {
     }
 
     @Test
-    void without_a_leader_a_member_that_moved_long_ago_is_reconnected_since_a_follower_did_not_talk_to_it() {
+    void without_a_leader_a_long_connected_member_is_reconnected_after_the_silence_timeout() {
         nowNanos += Duration.ofHours(2).toNanos();
         hanging.check();
         leadership.become(new LogStatus(Role.CANDIDATE, 2, false, null, null, 61, 61));
@@ -192,7 +192,7 @@ class HangingConnectionsTest {
     }
 
     @Test
-    void without_a_leader_connections_that_were_made_since_the_others_came_are_given_more_time() {
+    void without_a_leader_connections_renewed_since_the_peers_returned_get_a_longer_timeout() {
         leadership.become(new LogStatus(Role.FOLLOWER, 2, false, "n3", "host-n3:7100", 61, 61));
         silences.clear();
         later(Duration.ofSeconds(1));
@@ -214,7 +214,7 @@ class HangingConnectionsTest {
 
     /** The members' other connections break and come back again and again on such a machine. */
     @Test
-    void where_handshakes_take_seconds_each_connection_gets_more_time_than_the_one_before() {
+    void the_interval_between_reconnects_grows_while_no_leader_is_elected() {
         leadership.become(new LogStatus(Role.CANDIDATE, 2, false, null, null, 61, 61));
         silences.clear();
         Duration longest = Duration.ZERO;
@@ -234,7 +234,7 @@ class HangingConnectionsTest {
     }
 
     @Test
-    void a_member_that_leads_when_its_turn_comes_keeps_its_connections() {
+    void a_queued_reconnect_is_skipped_if_the_candidate_has_become_leader() {
         executor = queued::add;
         nowNanos += Duration.ofHours(2).toNanos();
         hanging.check();
@@ -257,7 +257,7 @@ class HangingConnectionsTest {
     }
 
     @Test
-    void a_follower_that_leads_when_its_turn_comes_keeps_its_connections() {
+    void a_queued_reconnect_is_skipped_if_the_follower_has_become_leader() {
         executor = queued::add;
         leadership.become(new LogStatus(Role.FOLLOWER, 2, false, "n3", "host-n3:7100", 61, 61));
         silences.clear();
@@ -270,7 +270,7 @@ class HangingConnectionsTest {
     }
 
     @Test
-    void a_follower_that_answers_when_its_turn_comes_keeps_its_connection() {
+    void a_queued_reconnect_is_skipped_if_the_follower_has_responded() {
         executor = queued::add;
         silences.put("n2", 9_000L);
         connected.put("n2", Duration.ofSeconds(1));
@@ -281,7 +281,7 @@ class HangingConnectionsTest {
     }
 
     @Test
-    void what_has_not_had_its_turn_is_not_queued_again() {
+    void a_reconnect_that_is_still_queued_is_not_queued_again() {
         executor = queued::add;
         silences.put("n2", 9_000L);
         connected.put("n2", Duration.ofSeconds(1));
@@ -296,7 +296,7 @@ class HangingConnectionsTest {
     }
 
     @Test
-    void a_leader_asks_by_itself_only_while_it_does_not_serve_yet() {
+    void a_leader_opens_monitoring_connections_only_while_it_is_not_ready() {
         hanging.check();
         assertThat(kept).isEmpty();
         leadership.become(new LogStatus(Role.LEADER, 3, false, "n1", "host-n1:7100", 61, 61));
@@ -316,7 +316,7 @@ class HangingConnectionsTest {
     }
 
     @Test
-    void time_without_a_leader_counts_from_when_there_was_one() {
+    void the_time_without_a_leader_is_measured_from_when_a_leader_was_last_seen() {
         nowNanos += Duration.ofHours(1).toNanos();
         hanging.check();
         leadership.become(new LogStatus(Role.CANDIDATE, 2, false, null, null, 61, 61));
@@ -352,7 +352,7 @@ class HangingConnectionsTest {
     }
 
     @Test
-    void a_disk_that_stalls_for_seconds_needs_no_other_connection() {
+    void a_follower_that_does_not_catch_up_is_reconnected_only_after_the_stall_timeout() {
         commits.put("n2", 60L);
         hanging.check();
         later(Duration.ofMillis(1));
@@ -366,7 +366,7 @@ class HangingConnectionsTest {
     }
 
     @Test
-    void time_without_a_leader_is_no_standing_still() {
+    void time_without_a_leader_does_not_count_toward_the_stall_timeout() {
         commits.put("n2", 60L);
         hanging.check();
         later(Duration.ofSeconds(1));
@@ -381,7 +381,7 @@ class HangingConnectionsTest {
     }
 
     @Test
-    void one_that_comes_nearer_is_left_alone() {
+    void a_follower_that_makes_progress_is_not_reconnected() {
         for (long at = 20; at < 60; at++) {
             commits.put("n2", at);
             connected.put("n2", HangingConnections.SILENCE);
@@ -392,7 +392,7 @@ class HangingConnectionsTest {
     }
 
     @Test
-    void one_that_has_everything_is_left_alone_however_long_nothing_is_written() {
+    void an_up_to_date_follower_is_not_reconnected_however_long_the_cluster_is_idle() {
         hanging.check();
         later(Duration.ofHours(1));
         connected.put("n2", Duration.ofSeconds(1));

@@ -22,7 +22,7 @@ class LaggingMembersTest {
             () -> nudges++);
 
     @Test
-    void a_member_that_stays_empty_makes_the_idle_leader_append_something() {
+    void a_member_that_stays_empty_makes_the_idle_leader_append_an_entry() {
         applied.put("n2", -1L);
         lagging.check();
         assertThat(nudges).isZero();
@@ -33,14 +33,14 @@ class LaggingMembersTest {
     }
 
     @Test
-    void members_that_have_everything_or_only_miss_the_last_commit_cost_no_entry() {
+    void members_that_are_up_to_date_or_lack_only_the_last_commit_trigger_no_append() {
         applied.put("n2", 60L);
         lookThreeTimes();
         assertThat(nudges).isZero();
     }
 
     @Test
-    void a_member_that_catches_up_by_itself_is_left_alone() {
+    void a_member_that_makes_progress_triggers_no_append() {
         for (long index = 0; index < 10; index++) {
             applied.put("n2", index);
             lagging.check();
@@ -49,7 +49,7 @@ class LaggingMembersTest {
     }
 
     @Test
-    void a_member_that_is_down_is_waited_for() {
+    void a_member_that_is_down_triggers_no_append() {
         applied.remove("n2");
         lookThreeTimes();
         assertThat(nudges).isZero();

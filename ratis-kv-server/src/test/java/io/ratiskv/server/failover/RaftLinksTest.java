@@ -66,7 +66,7 @@ class RaftLinksTest {
     }
 
     @Test
-    void raft_turns_to_tls_once_no_other_member_lacks_it_and_back_for_one_that_does() throws IOException {
+    void raft_switches_to_tls_once_all_members_support_it_and_back_for_a_member_that_does_not() throws IOException {
         RaftLinks links = links(true);
         secure.put("n2", false);
         secure.put("n3", true);
@@ -100,7 +100,7 @@ class RaftLinksTest {
     }
 
     @Test
-    void a_member_that_cannot_be_reached_does_not_hold_tls_up() throws IOException {
+    void an_unreachable_member_does_not_delay_the_switch_to_tls() throws IOException {
         RaftLinks links = links(true);
         secure.put("n2", true);
         check(links);
@@ -112,7 +112,7 @@ class RaftLinksTest {
 
     /** It has its majority with those who are left. */
     @Test
-    void a_leader_gives_no_connection_up_for_tls_while_another_member_restarts() throws IOException {
+    void a_leader_defers_reconnecting_with_tls_while_another_member_restarts() throws IOException {
         RaftLinks links = links(true);
         secure.put("n2", true);
         secure.put("n3", false);
@@ -140,7 +140,7 @@ class RaftLinksTest {
 
     /** The successor of a lost leader needs its connections immediately. */
     @Test
-    void no_connection_is_given_up_for_tls_while_leaders_change() throws IOException {
+    void reconnecting_with_tls_is_deferred_while_the_term_keeps_changing() throws IOException {
         RaftLinks links = links(true);
         secure.putAll(Map.of("n2", true, "n3", true));
         for (int term = 3; term < 20; term++) {
@@ -155,7 +155,7 @@ class RaftLinksTest {
     }
 
     @Test
-    void replaced_certificates_are_shown_to_one_member_after_the_other() throws IOException {
+    void a_certificate_reload_reconnects_the_members_one_at_a_time() throws IOException {
         RaftLinks links = links(false);
         secure.putAll(Map.of("n2", true, "n3", true));
         check(links);

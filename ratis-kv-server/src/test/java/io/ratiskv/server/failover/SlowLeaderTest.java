@@ -23,20 +23,20 @@ class SlowLeaderTest {
             () -> nowNanos);
 
     @Test
-    void a_leader_whose_disk_holds_the_others_up_hands_over_immediately() {
+    void a_leader_with_a_slow_disk_transfers_leadership_immediately() {
         leader.check();
         assertThat(handedOver).isOne();
     }
 
     @Test
-    void one_whose_disk_does_not_leads_on() {
+    void a_leader_whose_disk_is_not_slow_keeps_its_leadership() {
         holdsUp = false;
         leader.check();
         assertThat(handedOver).isZero();
     }
 
     @Test
-    void one_that_was_not_replaced_retries_after_a_pause() {
+    void a_failed_leadership_transfer_is_retried_after_a_pause() {
         taken = false;
         leader.check();
         nowNanos += SlowLeader.PAUSE.toNanos() - 1;

@@ -11,7 +11,7 @@ class FreePortsTest {
     private static final int MANY = 20_000;
 
     @Test
-    void a_member_of_one_jvm_takes_neither_a_port_nor_an_http_port_of_another() {
+    void the_ports_and_http_ports_of_different_jvms_do_not_overlap() {
         Set<Integer> first = many(1);
         Set<Integer> second = many(2);
 
@@ -21,12 +21,12 @@ class FreePortsTest {
     }
 
     @Test
-    void requesting_one_at_a_time_returns_each_once() {
+    void ports_requested_one_at_a_time_are_distinct() {
         assertThat(IntStream.range(0, 50).map(i -> FreePorts.free())).doesNotHaveDuplicates();
     }
 
     @Test
-    void all_are_below_what_a_cluster_by_hand_has_by_default() {
+    void all_http_ports_are_below_the_default_ports_of_a_manually_started_cluster() {
         assertThat(http(many(FreePorts.FORKS))).allMatch(port -> port < 7_101);
     }
 

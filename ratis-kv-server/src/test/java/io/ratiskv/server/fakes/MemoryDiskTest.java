@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 
 class MemoryDiskTest {
     @Test
-    void programs_may_be_run_from_it_or_it_is_not_used() {
+    void a_tmpfs_mounted_with_noexec_is_not_used() {
         assertThat(MemoryDisk.isMemoryToRunFrom(List.of("tmpfs /dev/shm tmpfs rw,relatime 0 0")))
                 .isTrue();
         assertThat(MemoryDisk.isMemoryToRunFrom(List.of("shm /dev/shm tmpfs rw,nosuid,nodev,noexec,size=65536k 0 0")))
@@ -15,7 +15,7 @@ class MemoryDiskTest {
     }
 
     @Test
-    void what_was_mounted_last_counts_and_must_be_memory() {
+    void the_last_mount_of_dev_shm_decides_and_must_be_a_tmpfs() {
         String memory = "tmpfs /dev/shm tmpfs rw 0 0";
         String disk = "/dev/vda /dev/shm ext4 rw 0 0";
         assertThat(MemoryDisk.isMemoryToRunFrom(List.of(disk, memory))).isTrue();
@@ -25,7 +25,7 @@ class MemoryDiskTest {
     }
 
     @Test
-    void memory_is_free_that_the_kernel_could_give() {
+    void free_bytes_come_from_mem_available_and_are_zero_without_it() {
         assertThat(MemoryDisk.freeBytes(List.of("MemTotal:  200 kB", "MemAvailable:    100 kB")))
                 .isEqualTo(102_400);
         assertThat(MemoryDisk.freeBytes(List.of("MemTotal:  200 kB"))).isZero();

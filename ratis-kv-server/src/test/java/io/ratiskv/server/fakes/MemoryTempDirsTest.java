@@ -15,7 +15,7 @@ class MemoryTempDirsTest {
     Path memory;
 
     @Test
-    void what_killed_tests_have_left_is_deleted_and_nothing_else() throws Exception {
+    void a_sweep_deletes_only_the_directories_of_dead_test_processes() throws Exception {
         Path left = Files.createDirectories(memory.resolve("ratiskv-test-" + NOBODY + "-1/store"));
         Files.writeString(left.resolve("file"), "x");
         Path living = Files.createDirectory(

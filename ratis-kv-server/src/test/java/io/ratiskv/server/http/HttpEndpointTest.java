@@ -61,7 +61,7 @@ class HttpEndpointTest {
     }
 
     @Test
-    void a_probe_says_each_thing_it_looked_at() throws Exception {
+    void a_probe_response_lists_the_result_of_each_check() throws Exception {
         health.started();
         health.setSource(source(
                 List.of(Check.of("applying", true, "entry 5 of 5")),
@@ -78,7 +78,7 @@ class HttpEndpointTest {
     }
 
     @Test
-    void json_has_the_same() throws Exception {
+    void a_probe_returns_its_checks_as_escaped_json_on_request() throws Exception {
         health.started();
         health.setSource(source(List.of(), List.of(Check.of("disk", false, "says \"full\"\n\\o/\u0001"))));
         HttpResponse<String> ready = get("/readyz?nocache=1&format=json");
@@ -100,14 +100,14 @@ class HttpEndpointTest {
     }
 
     @Test
-    void a_fault_that_only_a_restart_mends_ends_its_life() throws Exception {
+    void a_fatal_fault_fails_the_liveness_probe() throws Exception {
         health.fault("the log cannot be written");
         assertThat(get("/livez").statusCode()).isEqualTo(503);
         assertThat(get("/livez").body()).contains("[-] fault: the log cannot be written");
     }
 
     @Test
-    void metrics_come_as_prometheus_wants_them() throws Exception {
+    void metrics_are_served_with_the_prometheus_content_type() throws Exception {
         HttpResponse<String> page = get("/metrics");
         assertThat(page.statusCode()).isEqualTo(200);
         assertThat(page.headers().firstValue("Content-Type")).contains("text/plain; version=0.0.4; charset=utf-8");
@@ -133,7 +133,7 @@ class HttpEndpointTest {
     }
 
     @Test
-    void nothing_else_is_there() throws Exception {
+    void an_unknown_path_gets_404_and_a_post_gets_405() throws Exception {
         assertThat(get("/").statusCode()).isEqualTo(404);
         assertThat(get("/livez/more").statusCode()).isEqualTo(404);
         HttpRequest post = HttpRequest.newBuilder(uri("/livez"))
@@ -144,7 +144,7 @@ class HttpEndpointTest {
     }
 
     @Test
-    void a_failing_page_is_an_error_of_its_own_only() throws Exception {
+    void a_failing_metrics_page_gets_500_and_does_not_affect_probes() throws Exception {
         scrape = () -> {
             throw new IllegalStateException("no");
         };
@@ -153,7 +153,7 @@ class HttpEndpointTest {
     }
 
     @Test
-    void more_than_it_can_take_is_turned_away_and_then_it_serves_again() throws Exception {
+    void excess_requests_get_503_and_the_endpoint_recovers_afterwards() throws Exception {
         CountDownLatch goOn = hangingScrapes();
         List<CompletableFuture<Integer>> answers = new ArrayList<>();
         for (int i = 0; i < 40; i++) {
@@ -169,7 +169,7 @@ class HttpEndpointTest {
     }
 
     @Test
-    void scrapes_that_wait_for_the_disk_keep_no_probe_from_its_answer() throws Exception {
+    void blocked_scrapes_do_not_block_probes() throws Exception {
         CountDownLatch goOn = hangingScrapes();
         try (Callers scrapes = new Callers()) {
             for (int i = 0; i < 5; i++) {
@@ -193,7 +193,7 @@ class HttpEndpointTest {
     }
 
     @Test
-    void the_oldest_of_too_many_callers_goes_first() throws Exception {
+    void the_oldest_connection_is_closed_when_the_connection_limit_is_exceeded() throws Exception {
         try (Callers slow = new Callers()) {
             Socket oldest = slow.call("GET");
             for (int i = 0; i < HttpEndpoint.CONNECTIONS_MAX; i++) {
@@ -272,7 +272,7 @@ class HttpEndpointTest {
     }
 
     @Test
-    void a_port_that_is_taken_is_named() {
+    void a_port_in_use_fails_with_an_error_that_names_the_setting_and_the_port() {
         assertThatThrownBy(() -> open(endpoint.address().getPort(), true))
                 .isInstanceOf(BindException.class)
                 .hasMessageContaining("http.listen")
@@ -343,7 +343,7 @@ class HttpEndpointTest {
     }
 
     @Test
-    void what_everybody_could_see_is_hidden_and_shown_again() throws Exception {
+    void metrics_get_403_while_hidden_and_are_served_again_afterwards() throws Exception {
         assertThat(get("/metrics").statusCode()).isEqualTo(200);
         pages.hide(true);
         assertThat(get("/metrics").statusCode()).isEqualTo(403);

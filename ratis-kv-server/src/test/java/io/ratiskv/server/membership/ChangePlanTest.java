@@ -15,7 +15,7 @@ class ChangePlanTest {
     private final Configuration three = configuration("n1", "n2", "n3");
 
     @Test
-    void a_fourth_is_added_even_while_one_is_silent() {
+    void a_fourth_member_can_be_added_while_one_member_is_unresponsive() {
         ChangePlan plan = ChangePlan.adding(three, member("n4"));
 
         assertThat(plan.newcomers()).containsExactly(member("n4"));
@@ -23,7 +23,7 @@ class ChangePlanTest {
     }
 
     @Test
-    void a_name_or_an_address_that_is_taken_is_refused_by_name() {
+    void a_duplicate_name_a_duplicate_address_and_the_replacement_of_an_unknown_member_are_refused() {
         assertThatThrownBy(() -> ChangePlan.adding(three, member("n2"))).hasMessageContaining("'member replace'");
         GroupMember squatter = new GroupMember(new MemberId("n4", ""), "n4:1", "n2:2");
         assertThatThrownBy(() -> ChangePlan.adding(three, squatter)).hasMessageContaining("n2:2 belongs to member n2");
@@ -31,7 +31,7 @@ class ChangePlanTest {
     }
 
     @Test
-    void a_dead_member_is_removed_but_not_one_of_two_that_are_left() {
+    void an_unresponsive_member_can_be_removed_but_not_a_member_needed_for_the_quorum() {
         ChangePlan dead = ChangePlan.removing(three, member("n3"));
         assertThatCode(() -> dead.requireQuorum(Set.of("n1", "n2"))).doesNotThrowAnyException();
 
@@ -43,13 +43,13 @@ class ChangePlanTest {
     }
 
     @Test
-    void the_last_one_stays() {
+    void the_only_member_cannot_be_removed() {
         assertThatThrownBy(() -> ChangePlan.removing(configuration("n1"), member("n1")))
                 .hasMessageContaining("only member");
     }
 
     @Test
-    void a_second_is_added_to_one_but_half_of_two_is_not_replaced() {
+    void a_single_member_cluster_can_grow_but_a_member_of_a_two_member_cluster_cannot_be_replaced() {
         assertThatCode(() ->
                         ChangePlan.adding(configuration("n1"), member("n2")).requireQuorum(Set.of("n1")))
                 .doesNotThrowAnyException();
@@ -61,7 +61,7 @@ class ChangePlanTest {
     }
 
     @Test
-    void a_third_is_not_added_to_two_of_which_one_is_silent() {
+    void a_third_member_cannot_be_added_while_one_of_two_members_is_unresponsive() {
         ChangePlan plan = ChangePlan.adding(configuration("n1", "n2"), member("n3"));
         assertThatThrownBy(() -> plan.requireQuorum(Set.of("n1")))
                 .hasMessageContaining("now 2 of 2 members must answer")

@@ -27,7 +27,7 @@ class FormatCheckingGroupTest {
     private final FormatCheckingGroup keeper = new FormatCheckingGroup(new FakeGroup(), new FakeOthers(), formats);
 
     @Test
-    void while_a_member_of_an_older_build_is_filled_no_newer_format_comes_into_use() {
+    void no_newer_log_format_is_enabled_while_a_member_of_an_older_build_is_being_added() {
         CompletableFuture<Void> change = keeper.change(List.of(N1), List.of(N1, N2));
         allMembersRead(3);
         reads(2);
@@ -43,7 +43,7 @@ class FormatCheckingGroupTest {
     }
 
     @Test
-    void one_that_does_not_read_what_may_be_in_the_log_is_not_taken_in_and_the_format_is_free_again() {
+    void a_member_that_cannot_read_the_log_format_is_rejected_without_blocking_later_format_upgrades() {
         allMembersRead(3);
         CompletableFuture<Void> change = keeper.change(List.of(N1), List.of(N1, N2));
         reads(2);
@@ -57,7 +57,7 @@ class FormatCheckingGroupTest {
     }
 
     @Test
-    void a_newcomer_that_cannot_even_be_asked_ends_the_change_and_the_format_is_free_again() {
+    void a_failed_format_query_fails_the_change_without_blocking_later_format_upgrades() {
         FormatCheckingGroup failing = new FormatCheckingGroup(new FakeGroup(), new NoOthers(), formats);
 
         assertThat(failing.change(List.of(N1), List.of(N1, N2))).isCompletedExceptionally();

@@ -116,7 +116,7 @@ class FormationTest {
     }
 
     @Test
-    void all_form_the_same_group_and_one_that_is_wiped_then_forms_none() {
+    void all_members_form_the_same_group_and_a_member_wiped_afterwards_forms_no_new_group() {
         NAMES.forEach(name -> running.put(name, new Started(name)));
         for (int i = 0; i < 3; i++) {
             running.values().forEach(Started::round);
@@ -133,7 +133,7 @@ class FormationTest {
     }
 
     @Test
-    void a_slow_one_forms_the_group_that_the_others_have_formed_with_it() {
+    void a_slow_member_forms_the_same_group_that_the_others_have_already_formed() {
         NAMES.forEach(name -> running.put(name, new Started(name)));
         running.get("n3").round();
         for (int i = 0; i < 4; i++) {
@@ -147,7 +147,7 @@ class FormationTest {
     }
 
     @Test
-    void one_with_an_empty_disk_and_restored_ones_form_no_group() {
+    void restored_members_form_no_group_with_a_member_that_has_an_empty_disk() {
         running.put("n1", new Started("n1", "backup1"));
         running.put("n2", new Started("n2", "backup1"));
         running.put("n3", new Started("n3"));
@@ -179,7 +179,7 @@ class FormationTest {
     }
 
     @Test
-    void however_they_are_wiped_and_stopped_meanwhile_no_two_groups_are_formed() {
+    void random_wipes_and_stops_never_lead_to_two_groups() {
         for (int seed = 0; seed < 2_000; seed++) {
             running.clear();
             groups.clear();

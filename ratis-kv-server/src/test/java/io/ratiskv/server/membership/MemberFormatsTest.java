@@ -46,7 +46,7 @@ class MemberFormatsTest {
     }
 
     @Test
-    void one_older_member_or_one_that_is_silent_keeps_everybody_at_the_old_format() {
+    void an_older_or_unresponsive_member_keeps_the_cluster_at_the_old_format() {
         reads.put("n3", 2);
         formats.check();
         assertThat(gate.newest()).isEqualTo(2);
@@ -57,7 +57,7 @@ class MemberFormatsTest {
     }
 
     @Test
-    void a_silent_member_counts_by_what_it_has_said_before_if_that_still_holds() {
+    void an_unresponsive_member_counts_with_the_format_that_it_reported_earlier() {
         reads.remove("n3");
         said.put("n3", 3);
         formats.check();
@@ -65,7 +65,7 @@ class MemberFormatsTest {
     }
 
     @Test
-    void one_that_leaves_counts_until_it_has_left() {
+    void a_leaving_member_holds_back_the_new_format_until_it_has_left() {
         reads.put("n4", 2);
         leadership.become(new Voters("n1", peers("n1", "n2", "n3"), peers("n1", "n2", "n4")));
         formats.check();
@@ -77,7 +77,7 @@ class MemberFormatsTest {
     }
 
     @Test
-    void what_members_reported_before_another_one_was_taken_in_does_not_count_for_it() {
+    void format_reports_collected_across_a_membership_change_are_discarded() {
         meanwhile = () -> {
             gate.membersChange();
             gate.membersChanged();

@@ -37,7 +37,7 @@ class MembershipServiceTest {
             new MembershipService(group, new FakeOthers(), new Probe(), () -> formatInUse);
 
     @Test
-    void a_member_is_added_under_the_incarnation_of_its_process_and_asking_again_shows_when_it_is_done() {
+    void a_member_is_added_with_the_incarnation_of_its_process_and_a_repeated_request_reports_completion() {
         processes.put("n4:2", process("n4", "x", Phase.JOINING));
 
         assertThat(ask(add("n4")).getDone()).isFalse();
@@ -50,7 +50,7 @@ class MembershipServiceTest {
     }
 
     @Test
-    void what_is_so_already_is_done() {
+    void a_request_for_the_current_state_is_done_without_a_configuration_change() {
         assertThat(ask(add("n2")).getDone()).isTrue();
         assertThat(ask(remove("n9")).getDone()).isTrue();
         assertThat(ask(moveLeader("n1")).getDone()).isTrue();
@@ -87,7 +87,7 @@ class MembershipServiceTest {
     }
 
     @Test
-    void one_change_at_a_time() {
+    void a_second_change_is_refused_while_a_change_is_in_progress() {
         processes.put("n4:2", process("n4", "x", Phase.JOINING));
         ask(add("n4"));
 
@@ -116,7 +116,7 @@ class MembershipServiceTest {
     }
 
     @Test
-    void a_member_that_lost_its_disk_takes_its_place_again_but_not_beside_one_that_kept_it() {
+    void a_member_that_lost_its_disk_is_readmitted_only_if_its_old_incarnation_does_not_respond() {
         processes.put("n3:2", process("n3", "new", Phase.JOINING));
         refused(readmit("n3", "new"), "two processes have its name");
 
@@ -131,7 +131,7 @@ class MembershipServiceTest {
     }
 
     @Test
-    void a_leader_that_is_to_go_hands_over_first() {
+    void a_leader_that_is_to_be_removed_transfers_leadership_first() {
         silent.add("n2");
         refused(remove("n1"), "silent: n2");
 
@@ -142,7 +142,7 @@ class MembershipServiceTest {
     }
 
     @Test
-    void a_leader_that_is_to_go_and_whose_heir_does_not_take_over_tries_the_others_before_it_says_so() {
+    void a_leader_that_is_to_be_removed_tries_other_successors_before_it_reports_a_failed_transfer() {
         ask(remove("n1"));
         MemberId first = group.heir;
         group.giveUp("another one leads");
@@ -183,7 +183,7 @@ class MembershipServiceTest {
     }
 
     @Test
-    void what_was_changed_while_the_members_were_asked_is_not_undone() {
+    void a_change_keeps_a_member_that_was_added_while_the_members_were_being_queried() {
         processes.put("n4:2", process("n4", "x", Phase.JOINING));
         GroupMember n5 = new GroupMember(new MemberId("n5", ""), "n5:1", "n5:2");
         whileAsked = () -> {
@@ -196,7 +196,7 @@ class MembershipServiceTest {
     }
 
     @Test
-    void a_copy_that_overtakes_its_request_while_the_members_are_asked_is_no_other_change() {
+    void a_duplicate_request_that_arrives_while_members_are_queried_causes_no_second_change() {
         processes.put("n4:2", process("n4", "x", Phase.JOINING));
         whileAsked = () -> {
             whileAsked = () -> {};

@@ -26,14 +26,14 @@ class StaleDiskCheckTest {
     private final StaleDiskCheck check = new StaleDiskCheck(new FakeOthers(), SELF, Duration.ofMillis(10));
 
     @Test
-    void a_disk_with_all_that_the_others_know_of_is_the_members_own() {
+    void a_disk_with_every_entry_that_the_other_members_know_of_is_not_stale() {
         answers("n2", known("n1~a", 10));
         answers("n3", known("n1~a", 9));
         assertThat(check.contradiction(ENDPOINTS, 10)).isEmpty();
     }
 
     @Test
-    void a_disk_that_lacks_what_one_of_the_others_knows_of_is_older_and_that_member_is_named() {
+    void a_disk_that_lacks_an_entry_known_to_another_member_is_reported_with_that_members_name() {
         answers("n2", known("n1~a", 9));
         answers("n3", known("n1~a", 10));
         assertThat(check.contradiction(ENDPOINTS, 9))
@@ -41,7 +41,7 @@ class StaleDiskCheckTest {
     }
 
     @Test
-    void what_another_life_or_another_member_had_says_nothing() {
+    void log_positions_of_another_incarnation_or_another_member_are_ignored() {
         answers("n2", known("n1~b", 100), known("n2~a", 100));
         answers("n3", known("n1", 100));
         assertThat(check.contradiction(ENDPOINTS, 5)).isEmpty();

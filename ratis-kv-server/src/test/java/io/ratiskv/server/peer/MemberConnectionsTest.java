@@ -49,7 +49,7 @@ class MemberConnectionsTest {
     }
 
     @Test
-    void a_member_is_asked_for_its_term_and_a_leader_for_an_index() throws Exception {
+    void term_and_read_index_requests_return_the_values_of_the_member() throws Exception {
         try (TestMember member = member("n1", 0)) {
             member.term = OptionalLong.of(7);
 
@@ -81,7 +81,7 @@ class MemberConnectionsTest {
     }
 
     @Test
-    void one_connection_serves_all_questions() throws Exception {
+    void all_requests_to_a_member_share_one_connection() throws Exception {
         try (TestMember member = member("n1", 0)) {
             for (int i = 0; i < 100; i++) {
                 term(peer("n1", member));
@@ -108,7 +108,7 @@ class MemberConnectionsTest {
     }
 
     @Test
-    void a_member_that_answers_under_another_name_does_not_count() throws Exception {
+    void a_request_fails_if_the_member_responds_under_another_name() throws Exception {
         try (TestMember member = member("n3", 0)) {
             Peer wrong = new Peer("n1", "127.0.0.1:" + member.frontEnd.address().getPort());
 
@@ -117,7 +117,7 @@ class MemberConnectionsTest {
     }
 
     @Test
-    void a_member_of_another_cluster_does_not_count() throws Exception {
+    void a_request_fails_if_the_member_belongs_to_another_cluster() throws Exception {
         MemberConnections others = new MemberConnections(
                 loops,
                 "shop",
@@ -136,7 +136,7 @@ class MemberConnectionsTest {
     }
 
     @Test
-    void a_member_that_will_not_say_its_term_does_not_count() throws Exception {
+    void a_term_request_fails_if_the_member_has_no_term_to_report() throws Exception {
         try (TestMember member = member("n1", 0)) {
             member.term = OptionalLong.empty();
 
@@ -145,7 +145,7 @@ class MemberConnectionsTest {
     }
 
     @Test
-    void a_member_that_does_not_lead_gives_no_index() throws Exception {
+    void a_read_index_request_to_a_follower_fails() throws Exception {
         try (TestMember member = member("n1", 0)) {
             member.group.become(FakeLog.follower(3));
 
@@ -167,14 +167,14 @@ class MemberConnectionsTest {
     }
 
     @Test
-    void a_host_that_does_not_exist_is_named() {
+    void an_unresolvable_host_fails_the_request_with_an_error_that_names_the_host() {
         assertThatThrownBy(() -> term(new Peer("n9", "no-such-host.invalid:7100")))
                 .hasMessageContaining("no such host")
                 .hasMessageContaining("no-such-host.invalid");
     }
 
     @Test
-    void a_member_that_accepts_and_says_nothing_times_out_and_questions_stay_bounded() throws Exception {
+    void requests_to_an_unresponsive_member_time_out_and_their_number_is_bounded() throws Exception {
         MemberConnections hasty = connections(Duration.ofMillis(500));
         timer.scheduleAtFixedRate(hasty::tick, 10, 10, TimeUnit.MILLISECONDS);
         try (ServerSocket silent = new ServerSocket(0, 10, InetAddress.getLoopbackAddress())) {

@@ -52,7 +52,7 @@ class AbsentVoterIT {
     }
 
     @Test
-    void it_receives_only_the_log_even_from_another_leader_and_then_that_log_is_dropped() throws Exception {
+    void a_returning_voter_catches_up_from_the_log_of_a_new_leader_which_then_purges_it() throws Exception {
         group.stop(leader);
         group.start(absent);
 
@@ -63,7 +63,7 @@ class AbsentVoterIT {
     }
 
     @Test
-    void a_short_disk_releases_the_log_without_waiting_for_the_next_snapshot() throws Exception {
+    void low_disk_space_purges_the_retained_log_without_waiting_for_the_next_snapshot() throws Exception {
         group.member(leader).snapshots().diskIsShort(true);
 
         await().atMost(LocalGroup.TIMEOUT).until(() -> logStart(leader) > lastEntryOfAbsent + 1);

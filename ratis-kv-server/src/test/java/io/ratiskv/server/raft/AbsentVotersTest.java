@@ -41,13 +41,13 @@ class AbsentVotersTest {
     }
 
     @Test
-    void no_more_is_retained_than_a_start_can_read_quickly() {
+    void the_retained_log_is_limited_in_bytes_even_for_a_very_large_store() {
         AbsentVoters large = new AbsentVoters(1_000, from -> (1_201 - from) << 23);
         assertThat(large.droppable(WANTED, at(1L << 40, 700, 400))).isEqualTo(699);
     }
 
     @Test
-    void nothing_is_retained_while_the_disk_is_short() {
+    void nothing_is_retained_while_disk_space_is_low() {
         absent.diskIsShort(true);
         assertThat(absent.droppable(WANTED, at(LARGE_STORE, 700, 400))).isEqualTo(WANTED);
     }

@@ -32,7 +32,7 @@ class CatchingUpIT {
     private final Semaphore applicable = new Semaphore(0);
 
     @Test
-    void its_snapshots_replace_the_log_before_it_has_applied_all_of_it() throws Exception {
+    void a_snapshot_purges_the_log_while_committed_entries_are_still_being_applied() throws Exception {
         ExitUtils.disableSystemExit();
         GroupMember self = OneMember.at("n1", FreePorts.free());
         try (OneMember member =

@@ -25,7 +25,7 @@ class CommittedLogIT {
     Path directory;
 
     @Test
-    void the_log_is_kept_over_snapshots_and_a_restart_until_the_archive_has_it() throws Exception {
+    void the_log_is_retained_across_snapshots_and_a_restart_until_it_is_archived() throws Exception {
         try (LocalGroup group = new LocalGroup(directory, 1)) {
             group.start("n1").committedLog().unarchived().archived("archive", 0);
             writeAndPurge(group, 0);
@@ -42,7 +42,7 @@ class CommittedLogIT {
     }
 
     @Test
-    void beyond_its_bound_and_on_a_short_disk_the_kept_log_is_dropped_and_reported_as_gone() throws Exception {
+    void the_unarchived_log_is_dropped_when_it_exceeds_its_limit_or_disk_space_is_low() throws Exception {
         try (LocalGroup group = new LocalGroup(directory, 1)) {
             CommittedLog log = group.start("n1").committedLog();
             log.unarchived().limit(300_000);
@@ -62,7 +62,7 @@ class CommittedLogIT {
     }
 
     @Test
-    void an_entry_that_is_written_but_not_committed_is_not_handed_out() throws Exception {
+    void an_entry_that_is_written_but_not_committed_is_not_returned() throws Exception {
         try (LocalGroup group = new LocalGroup(directory, 2)) {
             group.start("n1");
             group.start("n2");

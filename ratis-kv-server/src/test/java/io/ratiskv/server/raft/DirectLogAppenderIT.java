@@ -41,7 +41,7 @@ class DirectLogAppenderIT {
     }
 
     @Test
-    void entries_up_to_the_largest_go_over_connections_of_our_own() throws Exception {
+    void entries_up_to_the_maximum_size_use_direct_connections_instead_of_grpc() throws Exception {
         startAll();
         received.awaitDirect(group, IDS.size() - 1);
         received.overGrpc.set(0);
@@ -54,7 +54,7 @@ class DirectLogAppenderIT {
     }
 
     @Test
-    void connections_that_are_lost_under_load_cost_neither_an_entry_nor_the_leader_nor_a_snapshot() throws Exception {
+    void reconnecting_under_load_causes_no_failed_write_no_election_and_no_snapshot_transfer() throws Exception {
         AtomicInteger snapshots = new AtomicInteger();
         IDS.forEach(id -> group.give(id, new RaftParts() {
             @Override
@@ -91,7 +91,7 @@ class DirectLogAppenderIT {
     }
 
     @Test
-    void the_leader_stays_while_the_disks_of_all_followers_stand_still() throws Exception {
+    void the_leader_keeps_its_leadership_while_the_disks_of_all_followers_hang() throws Exception {
         Map<String, HangingDisk> disks = new HashMap<>();
         for (String id : IDS) {
             disks.put(id, new HangingDisk());
@@ -125,7 +125,7 @@ class DirectLogAppenderIT {
     }
 
     @Test
-    void a_follower_that_lacks_entries_gets_them_from_where_it_says() throws Exception {
+    void the_leader_resends_entries_from_the_index_that_an_inconsistent_follower_reports() throws Exception {
         try (ForgetfulFollower n3 = new ForgetfulFollower(group.raftPort("n3"))) {
             group.start("n1");
             group.start("n2");
@@ -144,7 +144,7 @@ class DirectLogAppenderIT {
     }
 
     @Test
-    void a_leader_that_shall_not_use_them_sends_entries_over_grpc() throws Exception {
+    void a_leader_with_direct_connections_disabled_sends_entries_over_grpc() throws Exception {
         group.useGrpcAlone();
         startAll();
         await("no entry over connections of our own")
@@ -159,7 +159,7 @@ class DirectLogAppenderIT {
 
     @Test
     @Tag("soak")
-    void members_of_the_first_release_are_exchanged_one_by_one_and_come_back() throws Exception {
+    void a_rolling_upgrade_from_grpc_only_members_and_a_rolling_downgrade_keep_replicating() throws Exception {
         IDS.forEach(id -> group.give(id, GrpcAlone.parts()));
         startAll();
         group.put("before", 1);

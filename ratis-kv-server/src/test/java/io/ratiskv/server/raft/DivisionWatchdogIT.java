@@ -134,7 +134,7 @@ class DivisionWatchdogIT {
     }
 
     @Test
-    void a_follower_whose_election_timer_has_died_gets_another_and_its_leader_stays() throws Exception {
+    void a_dead_election_timer_of_a_follower_is_restarted_without_a_leader_change() throws Exception {
         RatisMember leader = leader();
         long term = leader.log().status().term();
         RatisMember follower =
@@ -150,7 +150,7 @@ class DivisionWatchdogIT {
     }
 
     @Test
-    void a_leader_that_can_commit_nothing_any_more_is_replaced() throws Exception {
+    void a_leader_whose_commit_thread_has_died_triggers_a_new_election() throws Exception {
         RatisMember leader = leader();
         long term = leader.log().status().term();
 
@@ -162,7 +162,7 @@ class DivisionWatchdogIT {
     }
 
     @Test
-    void a_member_that_cannot_write_its_log_any_more_ends_with_a_sentence() throws Exception {
+    void a_member_whose_log_worker_has_died_stops_with_an_explanatory_fault() throws Exception {
         assertThat(members.get(0).stopped()).isFalse();
         // An interrupt during a write is reported as a failure of the disk, so the log must be idle.
         long last = leader().division().getRaftLog().getNextIndex() - 1;

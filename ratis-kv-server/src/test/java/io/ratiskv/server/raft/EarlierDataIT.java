@@ -42,7 +42,7 @@ class EarlierDataIT {
     }
 
     @Test
-    void the_data_is_deleted_only_once_this_member_has_applied_that_entry() throws Exception {
+    void the_data_is_deleted_only_after_this_member_has_applied_its_last_entry() throws Exception {
         earlier.review();
         assertThat(data).exists();
 

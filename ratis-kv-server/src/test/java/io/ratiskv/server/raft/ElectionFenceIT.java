@@ -226,7 +226,7 @@ class ElectionFenceIT {
     }
 
     @Test
-    void a_member_does_not_stand_in_place_of_its_leader_while_it_appends_entries() throws Exception {
+    void a_member_starts_no_failover_election_while_it_appends_entries() throws Exception {
         HangingDisk disk = new HangingDisk();
         group.start(NO_ELECTIONS, disk);
         disk.hang();

@@ -20,7 +20,7 @@ class EmptyStateTest {
     Path directory;
 
     @Test
-    void puts_are_answered_one_by_one_and_leave_nothing_but_their_position() throws Exception {
+    void each_put_gets_a_response_and_advances_the_applied_index_but_stores_no_key() throws Exception {
         try (ReplicatedState state = ReplicatedState.open(directory, StateLimits.defaults())) {
             CommandBatch batch = CommandBatch.newBuilder()
                     .setFormat(LogFormat.VERSION)

@@ -46,7 +46,7 @@ class EntryDataTest {
     }
 
     @Test
-    void what_ends_too_early_is_reported() {
+    void truncated_entry_data_fails_to_decode() {
         byte[] bytes = BATCH.toByteArray();
 
         assertThatThrownBy(() -> EntryData.decode(ByteString.copyFrom(bytes, 0, bytes.length - 1)))

@@ -35,7 +35,7 @@ class FillUnderWritesIT {
     }
 
     @Test
-    void the_first_snapshot_that_is_sent_arrives_and_the_log_leads_on_from_it() throws Exception {
+    void a_follower_catches_up_from_the_first_snapshot_sent_although_newer_ones_are_taken() throws Exception {
         try (LocalGroup group = new LocalGroup(root, 3)) {
             group.start("n1");
             group.start("n2");

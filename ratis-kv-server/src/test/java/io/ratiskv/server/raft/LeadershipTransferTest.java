@@ -27,7 +27,7 @@ class LeadershipTransferTest {
     }
 
     @Test
-    void a_leader_that_gets_no_responses_loses_no_time() {
+    void a_leader_without_recent_responses_has_no_successor_to_try() {
         assertThat(LeadershipTransfer.successors(leading(Map.of("n1", 5_000L, "n2", 9_000L)), SILENCE_MILLIS))
                 .isEmpty();
     }

@@ -58,7 +58,7 @@ class LiveQueueReadsTest {
     }
 
     @Test
-    void only_the_last_copy_earns_credit_for_the_body() throws TextFormat.ParseException {
+    void only_settling_the_last_copy_of_a_message_frees_the_bytes_of_its_body() throws TextFormat.ParseException {
         LiveQueueFacts facts = new LiveQueueFacts(live);
         apply("lease_grant { id: 1 ttl_ms: 60000 }");
         apply("consumer { id: 1 queue: 'a' lease: 1 prefetch: 1 }");

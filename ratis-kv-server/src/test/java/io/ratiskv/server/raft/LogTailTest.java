@@ -12,25 +12,25 @@ class LogTailTest {
     private final LogTail tail = new LogTail(100, retention, new AbsentVoters(0, index -> 0));
 
     @Test
-    void a_fixed_number_of_entries_stays_behind_a_snapshot() {
+    void a_fixed_number_of_the_latest_entries_is_retained_after_a_snapshot() {
         assertThat(tail.replaced(1_000, 1_010)).isEqualTo(910);
         assertThat(tail.replaced(2_000, 2_500)).isEqualTo(2_000);
     }
 
     @Test
-    void while_space_is_short_everything_that_a_snapshot_holds_goes() {
+    void all_entries_in_a_snapshot_are_purged_while_disk_space_is_low() {
         tail.spaceIsShort(true);
         assertThat(tail.replaced(1_000, 1_010)).isEqualTo(1_000);
     }
 
     @Test
-    void what_ratis_has_yet_to_read_stays_whatever_a_snapshot_holds() {
+    void entries_that_ratis_has_not_read_yet_are_retained_even_if_a_snapshot_contains_them() {
         tail.spaceIsShort(true);
         assertThat(tail.replaced(1_000, 999)).isEqualTo(999);
     }
 
     @Test
-    void a_young_log_loses_nothing() {
+    void a_log_shorter_than_the_retained_tail_is_not_purged() {
         assertThat(tail.replaced(50, 50)).isNegative();
     }
 }

@@ -19,7 +19,7 @@ class MachineFaultTest {
     Path root;
 
     @Test
-    void what_the_machine_lacks_is_never_answered_with_the_advice_to_delete_data() {
+    void resource_and_permission_errors_are_machine_faults_without_advice_to_discard_data() {
         assertThat(advice(new NoClassDefFoundError("Could not initialize class org.rocksdb.Options")))
                 .contains("Do not delete the directory")
                 .doesNotContain("aside");
@@ -33,13 +33,13 @@ class MachineFaultTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"No space left on device", "/data/raft/log_0 (Permission denied)", "Read-only file system"})
-    void the_operating_system_is_taken_at_its_word(String message) {
+    void full_disk_permission_and_read_only_error_messages_are_recognized_as_machine_faults(String message) {
         assertThat(MachineFault.isCauseOf(new IllegalStateException(new IOException(message))))
                 .isTrue();
     }
 
     @Test
-    void damaged_or_missing_files_are_replaced_from_the_others() {
+    void damaged_or_missing_files_produce_the_advice_to_move_the_data_directory_aside() {
         assertThat(advice(new IOException("Log entry corrupted: checksum mismatch")))
                 .contains("move its data directory aside");
         assertThat(advice(new NoSuchFileException("log_0-17"))).contains("move its data directory aside");

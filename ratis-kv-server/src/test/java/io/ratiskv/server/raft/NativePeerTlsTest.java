@@ -98,7 +98,7 @@ class NativePeerTlsTest {
     }
 
     @Test
-    void every_kind_of_key_meets_every_other_and_two_common_ones_do_so_natively() throws IOException {
+    void all_key_types_interoperate_and_pairs_of_common_types_use_native_tls() throws IOException {
         List<TestCertificates> members = KINDS.stream()
                 .map(kind -> MEMBERS.localMember("n1", TestCertificates.keys(kind)))
                 .toList();
@@ -133,7 +133,7 @@ class NativePeerTlsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"secp256r1", "Ed25519"})
-    void what_a_member_sends_together_with_its_handshake_arrives_only_until_its_certificate_is_revoked(String kind)
+    void data_sent_with_the_handshake_is_not_delivered_once_the_certificate_is_revoked(String kind)
             throws IOException {
         LiveCertificates leader = files.client(MEMBERS.localMember("n2", TestCertificates.keys(kind)));
         talk(leader);

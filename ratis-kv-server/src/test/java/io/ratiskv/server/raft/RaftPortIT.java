@@ -69,7 +69,7 @@ class RaftPortIT {
     }
 
     @Test
-    void a_program_with_the_public_client_of_ratis_is_refused_and_the_cluster_continues_and_survives_a_restart()
+    void requests_of_the_public_ratis_client_are_refused_and_the_cluster_still_writes_and_restarts()
             throws Exception {
         RatisMember leader = leader();
         RaftPeerId id = leader.division().getId();

@@ -21,7 +21,7 @@ class RaftPortOpeningIT {
     Path root;
 
     @Test
-    void a_member_knows_its_state_before_others_can_reach_it() throws Exception {
+    void a_member_opens_its_state_before_it_binds_the_raft_port() throws Exception {
         ExitUtils.disableSystemExit();
         int port = FreePorts.free();
         AtomicInteger opened = new AtomicInteger();

@@ -146,7 +146,7 @@ class RaftTlsIT {
     }
 
     @Test
-    void a_leader_whose_authority_is_trusted_no_more_is_replaced() throws Exception {
+    void a_leader_whose_certificate_authority_is_no_longer_trusted_is_replaced() throws Exception {
         start(false);
         String old = group.leader();
         List<String> others = IDS.stream().filter(id -> !id.equals(old)).toList();
@@ -164,7 +164,7 @@ class RaftTlsIT {
     }
 
     @Test
-    void entries_go_over_connections_of_our_own_behind_tls() throws Exception {
+    void entries_use_direct_connections_with_tls() throws Exception {
         try (ReceivedEntries received = new ReceivedEntries()) {
             start(false);
             received.awaitDirect(group, IDS.size() - 1);
@@ -191,7 +191,7 @@ class RaftTlsIT {
     }
 
     @Test
-    void a_plain_connection_ends_once_the_cluster_requires_permissions_and_no_other_is_let_in() throws Exception {
+    void requiring_permissions_closes_plaintext_connections_and_rejects_new_ones() throws Exception {
         start(true);
         String id = group.leader();
         int port = group.raftPort(id);
@@ -260,7 +260,7 @@ class RaftTlsIT {
 
     @Test
     @Tag("soak")
-    void plain_connections_turn_to_tls_while_all_members_run() throws Exception {
+    void plaintext_connections_switch_to_tls_without_an_election() throws Exception {
         start(true);
         group.put("plain", 10);
         long term = term();

@@ -75,7 +75,7 @@ class RatisMemberIT {
     }
 
     @Test
-    void what_was_acknowledged_is_there_after_a_restart() throws Exception {
+    void acknowledged_writes_survive_a_restart() throws Exception {
         put("a", "1");
         put("a", "2");
         restart();
@@ -102,7 +102,7 @@ class RatisMemberIT {
     }
 
     @Test
-    void a_snapshot_lets_the_log_go_and_the_member_starts_without_it() throws Exception {
+    void a_snapshot_purges_the_log_and_the_member_restarts_without_the_purged_entries() throws Exception {
         for (int i = 0; i < 20; i++) {
             put("key" + i, "x".repeat(1_000_000));
         }
@@ -119,7 +119,7 @@ class RatisMemberIT {
     }
 
     @Test
-    void a_stop_takes_a_snapshot_of_what_the_next_start_would_have_to_read_again() throws Exception {
+    void a_member_takes_a_snapshot_when_it_stops_after_many_writes() throws Exception {
         putSomeOfWhatASnapshotIsDueFor();
         stop();
         DurableFiles.deleteTree(root.resolve("store"));
@@ -130,7 +130,7 @@ class RatisMemberIT {
     }
 
     @Test
-    void a_stop_keeps_the_log_for_members_that_lag() throws Exception {
+    void the_snapshot_at_shutdown_does_not_purge_the_log() throws Exception {
         putSomeOfWhatASnapshotIsDueFor();
         for (int i = 0; i < 9; i++) {
             put("more" + i, "x".repeat(1_000_000));
@@ -163,7 +163,7 @@ class RatisMemberIT {
     }
 
     @Test
-    void entries_that_the_live_store_holds_are_not_handed_over_again() throws Exception {
+    void entries_in_the_live_store_are_not_replayed_after_a_restart() throws Exception {
         put("a", "1");
         long held = member.state().get().applied().index();
         restart();
@@ -173,7 +173,7 @@ class RatisMemberIT {
     }
 
     @Test
-    void entries_that_are_not_handed_over_again_still_make_a_snapshot_due() throws Exception {
+    void entries_that_are_not_replayed_still_count_toward_the_next_snapshot() throws Exception {
         putSomeOfWhatASnapshotIsDueFor();
         for (int i = 0; i < 7; i++) {
             put("more" + i, "x".repeat(1_000_000));
@@ -197,7 +197,7 @@ class RatisMemberIT {
     }
 
     @Test
-    void a_snapshot_that_is_asked_for_while_an_entry_is_applied_is_taken_after_it() throws Exception {
+    void a_snapshot_requested_while_an_entry_is_applied_waits_for_that_entry() throws Exception {
         CountDownLatch applying = new CountDownLatch(1);
         CountDownLatch goOn = new CountDownLatch(1);
         member.state().get().listenWith((now, changes) -> {
@@ -282,7 +282,7 @@ class RatisMemberIT {
     }
 
     @Test
-    void a_flipped_bit_in_the_log_is_refused_in_words() throws Exception {
+    void a_flipped_bit_in_the_log_fails_the_start_with_recovery_advice() throws Exception {
         put("a", "1");
         put("b", "2");
         stop();
@@ -297,7 +297,7 @@ class RatisMemberIT {
     }
 
     @Test
-    void an_entry_of_an_unknown_format_ends_the_process_instead_of_guessing() throws Exception {
+    void an_entry_of_an_unknown_format_is_a_fatal_fault_that_names_the_format() throws Exception {
         stop();
         start(StateLimits.defaults().reading(new LogFormats(LogFormat.OLDEST, 99, command -> 99)));
         CommandBatch alien = batch("a", "1").toBuilder().setFormat(99).build();
@@ -322,7 +322,7 @@ class RatisMemberIT {
     }
 
     @Test
-    void what_was_not_proposed_here_never_reaches_the_log_and_costs_nothing() throws Exception {
+    void requests_not_proposed_by_this_member_never_reach_the_log_and_do_not_block_later_writes() throws Exception {
         put("a", "1");
         LogPosition end = member.leadership().lastEntry();
         // More than Ratis has pending at a time.
@@ -338,7 +338,7 @@ class RatisMemberIT {
     }
 
     @Test
-    void an_entry_too_large_for_the_log_is_not_appended_and_costs_nothing() throws Exception {
+    void an_oversized_entry_is_not_appended_and_does_not_block_later_writes() throws Exception {
         String huge = "x".repeat(5_000_000);
         for (int i = 0; i < 20; i++) {
             assertThatThrownBy(() -> put("a", huge))
@@ -350,7 +350,7 @@ class RatisMemberIT {
     }
 
     @Test
-    void a_taken_port_is_named() throws Exception {
+    void a_port_in_use_fails_the_start_with_an_error_that_names_the_address() throws Exception {
         stop();
         try (ServerSocket taken = new ServerSocket(0)) {
             assertThatThrownBy(() -> startNow(taken.getLocalPort(), StateLimits.defaults()))
@@ -360,7 +360,7 @@ class RatisMemberIT {
     }
 
     @Test
-    void a_group_that_dies_behind_a_running_server_is_noticed() throws Exception {
+    void a_division_that_closes_while_the_server_runs_is_reported_as_a_fault() throws Exception {
         member.division().close();
 
         await().atMost(TIMEOUT).until(() -> !faults.isEmpty());

@@ -24,7 +24,7 @@ class RatisSettingsTest {
     private static final double LONGEST = 1.5;
 
     @Test
-    void a_new_member_counts_only_when_it_lacks_next_to_nothing() {
+    void a_new_member_may_lag_by_at_most_100_entries_when_it_becomes_a_voter() {
         RaftProperties settings = RatisSettings.of(config(), Path.of("raft").toAbsolutePath());
 
         assertThat(RaftServerConfigKeys.stagingCatchupGap(settings))
@@ -33,7 +33,7 @@ class RatisSettingsTest {
     }
 
     @Test
-    void a_service_through_which_clients_of_ratis_write_keeps_a_member_from_starting() {
+    void enabling_the_ratis_data_stream_service_is_rejected_as_unsafe() {
         Path raft = Path.of("raft").toAbsolutePath();
         RaftProperties settings = RatisSettings.of(config(), raft);
         RaftConfigKeys.DataStream.setType(settings, SupportedDataStreamType.NETTY);
@@ -72,7 +72,7 @@ class RatisSettingsTest {
     }
 
     @Property(tries = 200)
-    void however_long_a_member_was_away_entries_and_not_only_heartbeats_are_sent_to_it(
+    void the_retry_pause_of_the_appender_stays_below_the_heartbeat_interval_after_any_number_of_errors(
             @ForAll @IntRange(min = 100, max = 60_000) int electionTimeoutMinMillis,
             @ForAll @IntRange(min = 1, max = 1_999_999_999) int errors) {
         String retries = RatisSettings.appenderRetries(Duration.ofMillis(electionTimeoutMinMillis));

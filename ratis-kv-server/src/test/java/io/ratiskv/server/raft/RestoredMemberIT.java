@@ -63,7 +63,7 @@ class RestoredMemberIT {
     }
 
     @Test
-    void the_group_starts_with_it_and_continues_from_there() throws Exception {
+    void a_restored_member_serves_the_backup_data_and_accepts_new_writes() throws Exception {
         assertThat(get("a")).isEqualTo("from the backup");
         write("b", "new");
         assertThat(member.state().get().revision()).isGreaterThan(2 + FORWARD);
@@ -71,7 +71,7 @@ class RestoredMemberIT {
     }
 
     @Test
-    void a_restart_and_a_lost_live_store_find_it_again() throws Exception {
+    void restored_data_survives_a_restart_and_the_loss_of_the_live_store() throws Exception {
         write("b", "in the log");
         stop();
         DurableFiles.deleteTree(root().resolve("store"));
@@ -87,7 +87,7 @@ class RestoredMemberIT {
     }
 
     @Test
-    void one_that_joins_a_group_does_not_bring_its_own_state() throws Exception {
+    void a_restored_member_that_joins_a_group_discards_its_restored_state() throws Exception {
         Path other = parent.resolve("other");
         new NewMemberDisk(other, "test", "n2").make(parent.resolve("state"), 0, 0, "origin", false);
         try (DataDirectory joining = DataDirectory.open(other, "test", "n2")) {
@@ -98,7 +98,7 @@ class RestoredMemberIT {
     }
 
     @Test
-    void one_that_died_before_raft_was_started_still_begins_with_it() throws Exception {
+    void a_restored_member_that_crashed_before_raft_started_still_starts_from_the_backup() throws Exception {
         stop();
         DurableFiles.deleteTree(root());
         new NewMemberDisk(root(), "test", "n1").make(parent.resolve("state"), 0, 0, "origin", false);
@@ -112,7 +112,7 @@ class RestoredMemberIT {
     }
 
     @Test
-    void a_restored_state_with_a_damaged_file_stops_the_start_with_a_word() throws Exception {
+    void a_damaged_restored_file_fails_every_start_with_the_advice_to_restore_again() throws Exception {
         stop();
         DurableFiles.deleteTree(root());
         new NewMemberDisk(root(), "test", "n1").make(parent.resolve("state"), 0, 0, "origin", false);

@@ -37,7 +37,7 @@ class SlowFollowerIT {
     }
 
     @Test
-    void is_sent_heartbeats_at_their_pace_while_entries_wait_for_its_disk() throws Exception {
+    void heartbeats_keep_their_normal_rate_while_entries_wait_for_the_disk_of_a_follower() throws Exception {
         AtomicInteger heartbeats = new AtomicInteger();
         CountDownLatch diskStandsStill = new CountDownLatch(1);
         try (LocalGroup group = new LocalGroup(root, 2)) {

@@ -122,7 +122,7 @@ class SnapshotGuardIT {
     }
 
     @Test
-    void a_configuration_from_after_the_snapshot_outlasts_the_entries_before_it() throws Exception {
+    void a_configuration_newer_than_the_snapshot_stays_in_force_when_earlier_entries_are_appended() throws Exception {
         send(group.snapshot(2, TermIndex.valueOf(2, 6), group.configuration(2, 9, "n1", "n2", "n4")));
 
         group.append(2, TermIndex.valueOf(2, 6), -1, entry(2, 7));

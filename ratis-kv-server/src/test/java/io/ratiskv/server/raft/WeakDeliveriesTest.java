@@ -66,7 +66,7 @@ class WeakDeliveriesTest {
     }
 
     @Test
-    void an_old_token_commits_without_settling() {
+    void the_unchecked_tokens_sabotage_accepts_a_token_that_was_already_settled() {
         apply(RaftParts.STANDARD, commit(send()));
         long token = held(CONSUMER).get(0).getToken();
         apply(RaftParts.STANDARD, commit(settle(token, SettleRequest.Kind.DONE)));
@@ -76,7 +76,7 @@ class WeakDeliveriesTest {
     }
 
     @Test
-    void a_dead_letter_is_two() {
+    void the_copied_letters_sabotage_duplicates_dead_letters() {
         assertThat(lettersOf(RaftParts.STANDARD)).isEqualTo(1);
         // The one before is copied, too.
         assertThat(lettersOf(WeakDeliveries.lettersCopied())).isEqualTo(4);
@@ -91,7 +91,7 @@ class WeakDeliveriesTest {
     }
 
     @Test
-    void messages_wait_for_the_end_of_a_step() {
+    void the_stepwise_delivery_sabotage_delays_some_messages() {
         RaftParts parts = WeakDeliveries.handedOutByTheStep();
         int late = 0;
         for (int i = 0; i < 50; i++) {

@@ -43,20 +43,20 @@ class WeakHoldsTest {
     }
 
     @Test
-    void leases_end_at_half_their_time() {
+    void the_early_expiry_sabotage_expires_a_lease_at_half_its_ttl() {
         assertThat(isThereAfter(RaftParts.STANDARD, 500)).isTrue();
         assertThat(isThereAfter(WeakHolds.leasesEndEarly(), 500)).isFalse();
     }
 
     @Test
-    void a_key_of_an_expired_lease_stays() {
+    void the_leftover_keys_sabotage_keeps_the_key_of_an_expired_lease() {
         assertThat(isThereAfter(RaftParts.STANDARD, 1_000)).isFalse();
         assertThat(isThereAfter(WeakHolds.leaseKeysLeft(), 1_000)).isTrue();
         assertThat(apply(RaftParts.STANDARD, 9_000, put(0)).hasError()).isFalse();
     }
 
     @Test
-    void tokens_are_gone_after_a_restart() {
+    void the_forgotten_fences_sabotage_accepts_a_stale_token_after_a_restart() {
         apply(RaftParts.STANDARD, 0, put(0));
         apply(RaftParts.STANDARD, 0, protect());
         apply(RaftParts.STANDARD, 0, fenced(2));
@@ -67,7 +67,7 @@ class WeakHoldsTest {
     }
 
     @Test
-    void writers_that_were_overtaken_and_such_without_a_fence_pass() {
+    void the_unchecked_fences_sabotage_accepts_writes_with_a_stale_token_or_no_token() {
         apply(RaftParts.STANDARD, 0, put(0));
         apply(RaftParts.STANDARD, 0, protect());
         apply(RaftParts.STANDARD, 0, fenced(2));

@@ -25,7 +25,7 @@ class AlarmClockTest {
     private final long begun = clock.getAsLong();
 
     @Test
-    void what_is_due_runs_at_its_moment_and_not_again() {
+    void an_alarm_fires_once_at_its_deadline() {
         runsFromNow();
         alarm.by(in(300));
         timer.pass(Duration.ofMinutes(1));
@@ -35,7 +35,7 @@ class AlarmClockTest {
     }
 
     @Test
-    void the_earliest_moment_counts_whatever_the_order_and_a_later_one_wakes_no_thread() {
+    void the_earliest_deadline_wins_in_any_order_and_later_deadlines_cause_no_wakeup() {
         runsFromNow();
         alarm.by(in(300));
         alarm.by(in(100));
@@ -47,7 +47,7 @@ class AlarmClockTest {
     }
 
     @Test
-    void what_is_due_in_a_crowd_is_dealt_with_together() {
+    void closely_spaced_deadlines_are_coalesced_into_few_ticks() {
         runsFromNow();
         timer.pass(millis(50));
         for (int i = 0; i < 100; i++) {
@@ -60,7 +60,7 @@ class AlarmClockTest {
     }
 
     @Test
-    void a_moment_that_has_passed_is_due_now() {
+    void a_deadline_in_the_past_fires_immediately() {
         runsFromNow();
         timer.pass(millis(50));
         alarm.by(in(-1_000));
@@ -93,7 +93,7 @@ class AlarmClockTest {
     }
 
     @Test
-    void a_tick_may_set_it_again() {
+    void a_tick_can_set_the_next_alarm() {
         alarm.runs("do it", () -> {
             ran.add(Duration.ofNanos(clock.getAsLong() - begun));
             alarm.by(clock.in(millis(50)));
@@ -104,7 +104,7 @@ class AlarmClockTest {
     }
 
     @Test
-    void it_does_not_disturb_a_caller_when_the_timer_is_gone() {
+    void setting_an_alarm_does_not_throw_after_the_scheduler_has_stopped() {
         AlarmClock stopped = new AlarmClock(
                 (delay, task) -> {
                     throw new RejectedExecutionException("stopped");
@@ -118,7 +118,7 @@ class AlarmClockTest {
 
     /** Threads start to wait while ticks run. Every waiter must be seen by a later tick. */
     @Test
-    void no_waiter_is_missed_whenever_it_starts_to_wait() throws InterruptedException {
+    void no_deadline_is_missed_when_threads_set_alarms_concurrently() throws InterruptedException {
         ScheduledExecutorService executor = Executors.newSingleThreadScheduledExecutor();
         ConcurrentLinkedQueue<Long> waiting = new ConcurrentLinkedQueue<>();
         AtomicInteger seen = new AtomicInteger();
@@ -153,7 +153,7 @@ class AlarmClockTest {
     }
 
     @Test
-    void what_ends_with_an_error_is_tried_again_soon() {
+    void a_tick_that_throws_an_error_is_retried_after_the_minimum_interval() {
         alarm.runs("do it", () -> {
             ran.add(Duration.ofNanos(clock.getAsLong() - begun));
             if (ran.size() == 1) {
@@ -166,7 +166,7 @@ class AlarmClockTest {
     }
 
     @Test
-    void a_timer_that_could_not_be_set_is_set_by_the_next_request_that_needs_it() {
+    void after_a_scheduling_failure_the_next_alarm_schedules_the_tick() {
         AtomicBoolean full = new AtomicBoolean(true);
         AlarmClock alarm = new AlarmClock(
                 (delay, task) -> {

@@ -21,7 +21,7 @@ class ClassArchiveTest {
     Path directory;
 
     @Test
-    void its_name_says_how_many_bytes_it_has() {
+    void the_archive_file_name_contains_its_size() {
         assertThat(archive("-XX:+RecordDynamicDumpInfo").make(IDLE, ClassArchiveTest::write))
                 .isEmpty();
         assertThat(directory.resolve("member-9-7.jsa")).hasContent("classes");
@@ -29,14 +29,14 @@ class ClassArchiveTest {
     }
 
     @Test
-    void none_is_made_by_a_member_that_was_started_with_one() {
+    void a_member_that_was_started_with_an_archive_creates_no_archive() {
         assertThat(archive("-XX:SharedArchiveFile=/cache/member-9-7.jsa").make(IDLE, ClassArchiveTest::write))
                 .isEmpty();
         assertThat(directory).isEmptyDirectory();
     }
 
     @Test
-    void the_newest_of_other_options_and_installations_stay() throws IOException {
+    void only_the_newest_archives_of_other_options_and_installations_are_kept() throws IOException {
         for (int i = 1; i <= 5; i++) {
             Path older = Files.writeString(directory.resolve("member-" + i + "-5.jsa"), "older");
             Files.setLastModifiedTime(older, FileTime.from(i, TimeUnit.SECONDS));
@@ -49,13 +49,13 @@ class ClassArchiveTest {
     }
 
     @Test
-    void a_full_disk_and_a_busy_machine_are_left_alone() {
+    void no_archive_is_created_on_a_nearly_full_disk_or_a_busy_machine() {
         assertNotMade(new Machine(100_000_000, 0.1), ClassArchiveTest::write, "the disk is nearly full");
         assertNotMade(new Machine(Long.MAX_VALUE, 10), ClassArchiveTest::write, "the machine is busy");
     }
 
     @Test
-    void a_launcher_that_waits_for_it_gets_one_on_a_busy_machine() {
+    void the_ignore_load_option_creates_an_archive_on_a_busy_machine() {
         List<String> options = List.of("-XX:+RecordDynamicDumpInfo", "-Dratiskv.class-archive.ignore-load=true");
         ClassArchive archive = new ClassArchive(directory.resolve("member-9"), options);
 
@@ -65,7 +65,7 @@ class ClassArchiveTest {
     }
 
     @Test
-    void the_reason_why_there_is_none_is_reported() {
+    void a_failed_dump_is_reported_with_its_reason() {
         assertNotMade(
                 IDLE,
                 ignored -> {

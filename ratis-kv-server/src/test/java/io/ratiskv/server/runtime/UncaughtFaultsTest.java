@@ -11,7 +11,7 @@ class UncaughtFaultsTest {
     private final UncaughtFaults uncaught = new UncaughtFaults((sentence, cause) -> halted.add(sentence));
 
     @Test
-    void without_memory_for_objects_or_threads_the_process_ends() {
+    void running_out_of_heap_or_native_threads_halts_the_process() {
         end(new OutOfMemoryError("Java heap space"));
         end(new OutOfMemoryError(
                 "unable to create native thread: possibly out of memory or process/resource limits reached"));
@@ -19,7 +19,7 @@ class UncaughtFaultsTest {
     }
 
     @Test
-    void whatever_else_ends_a_thread_ends_no_more_than_it() {
+    void other_uncaught_errors_including_exhausted_direct_memory_do_not_halt_the_process() {
         end(new StackOverflowError());
         end(new IllegalStateException("on purpose"));
         // As Java words it, and as Netty does.

@@ -44,7 +44,7 @@ class LeaseSimulationTest {
     }
 
     @Test
-    void a_clock_that_counts_jumps_is_found_out() {
+    void the_simulation_detects_early_expiry_when_the_log_clock_counts_jumps() {
         assertThat(LongStream.rangeClosed(1, 3).mapToObj(seed -> complaint(seed, Duration.ofDays(1))))
                 .as("complaints of 3 seeds")
                 .anyMatch(c -> c.contains("too early"));

@@ -18,7 +18,7 @@ class SimulationTest {
     private static final int RUNS = Integer.getInteger("simulation.runs", 25);
 
     @Test
-    void every_write_is_answered_once_happens_once_and_no_read_goes_back() {
+    void every_write_is_answered_once_and_applied_once_and_no_read_is_stale() {
         int leaderChanges = 0;
         int repeated = 0;
         for (long seed : seeds(RUNS).toArray()) {
@@ -34,7 +34,7 @@ class SimulationTest {
     }
 
     @Test
-    void the_real_state_keeps_the_same_promises(@TempDir Path directory) {
+    void the_real_store_satisfies_the_same_invariants_as_the_model(@TempDir Path directory) {
         // A store on disk costs more than a model: fewer runs.
         for (long seed : seeds(Math.max(2, RUNS / 12)).toArray()) {
             Path stores = directory.resolve(Long.toString(seed));
@@ -45,7 +45,7 @@ class SimulationTest {
     }
 
     @Test
-    void the_same_seed_runs_the_same_way() {
+    void the_same_seed_produces_the_same_result() {
         String first = promised(42, run(42, i -> new ModelReplica(true), true)).toString();
 
         assertThat(promised(42, run(42, i -> new ModelReplica(true), true)).toString())
@@ -53,14 +53,14 @@ class SimulationTest {
     }
 
     @Test
-    void a_leader_that_believes_in_itself_is_found_out() {
+    void the_simulation_detects_stale_reads_from_a_leader_that_does_not_confirm_its_leadership() {
         assertThat(LongStream.rangeClosed(1, 25).mapToObj(seed -> complaint(seed, true, false)))
                 .as("complaints of 25 seeds")
                 .anyMatch(c -> c.contains("had been shown"));
     }
 
     @Test
-    void answers_that_are_not_kept_are_found_out() {
+    void the_simulation_detects_a_replica_that_does_not_retain_responses_for_retries() {
         assertThat(LongStream.rangeClosed(1, 25).mapToObj(seed -> complaint(seed, false, true)))
                 .as("complaints of 25 seeds")
                 .anyMatch(c -> c.contains("was answered"))

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 
 class SabotagesTest {
     @Test
-    void a_name_that_breaks_nothing_is_refused_with_those_that_do() {
+    void an_unknown_sabotage_name_is_refused_with_the_valid_names() {
         assertThatThrownBy(() -> Sabotages.named("no-such"))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("ratis-read")
@@ -16,7 +16,7 @@ class SabotagesTest {
     }
 
     @Test
-    void every_member_has_weak_parts_of_its_own() {
+    void each_lookup_of_a_sabotage_creates_new_parts() {
         ServerParts first = Sabotages.named("later-answer");
         assertThat(first).isNotSameAs(ServerParts.STANDARD);
         assertThat(Sabotages.named("later-answer").raft()).isNotSameAs(first.raft());

@@ -16,7 +16,7 @@ class HandshakeFailureTest {
     }
 
     @Test
-    void the_log_gets_what_is_wrong_with_a_certificate_and_not_the_librarys_code_for_it() {
+    void the_logged_text_is_the_certificate_problem_and_not_the_error_code_of_the_library() {
         Throwable refused = new SSLHandshakeException("CERTIFICATE_VERIFY_FAILED")
                 .initCause(new CertificateExpiredException("expired on Monday"));
 

@@ -43,7 +43,7 @@ class MemberTlsTest {
     }
 
     @Test
-    void connections_end_with_their_certificates() {
+    void a_connection_is_closed_when_its_certificate_expires() {
         admit("ann", USERS.user("ann"));
         admit("ben", USERS.issue(TestCertificates.ecKeys(), "CN=ben", false, Duration.ofSeconds(5)));
         tls.reload();
@@ -57,7 +57,7 @@ class MemberTlsTest {
     }
 
     @Test
-    void only_those_of_an_authority_that_is_trusted_no_more_are_closed() throws IOException {
+    void only_connections_of_a_certificate_authority_that_is_no_longer_trusted_are_closed() throws IOException {
         assertThat(admit("ann", USERS.user("ann"))).isEqualTo(Authority.USERS);
         assertThat(admit("gone", USERS.user("gone"))).isEqualTo(Authority.USERS);
         assertThat(admit("n2", MEMBERS.localMember("n2"))).isEqualTo(Authority.MEMBERS);
@@ -137,7 +137,7 @@ class MemberTlsTest {
     }
 
     @Test
-    void it_is_known_how_long_each_certificate_is_valid() {
+    void the_remaining_validity_is_reported_for_each_certificate_file() {
         assertThat(tls.remainingSeconds(CertificateFile.CERTIFICATE)).isBetween(29 * 86_400.0, 30 * 86_400.0);
         assertThat(tls.remainingSeconds(CertificateFile.USERS_CA)).isGreaterThan(300 * 86_400.0);
         assertThat(tls.remainingSeconds(CertificateFile.KEY)).isNaN();

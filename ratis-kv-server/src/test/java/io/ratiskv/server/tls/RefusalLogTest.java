@@ -15,7 +15,7 @@ class RefusalLogTest {
     private final RefusalLog log = new RefusalLog(() -> nowNanos);
 
     @Test
-    void however_many_are_refused_each_reason_has_one_line_in_ten_seconds() {
+    void refusals_are_logged_at_most_once_per_reason_and_interval_with_a_count_of_suppressed_lines() {
         for (int i = 0; i < 1_000; i++) {
             log.refused("tls", "10.0.0." + i % 10 + ":4711", "it does not use TLS");
         }

@@ -91,7 +91,7 @@ class AccessGateTest {
 
     /** Else the cluster would not be new any more, and would stay without users. */
     @Test
-    void members_write_no_earlier_than_the_first_user_is_made() throws IOException {
+    void writes_from_members_are_refused_as_unavailable_until_the_first_user_exists() throws IOException {
         member.access.beginning = true;
         try (RawClient other = connected(CertificateDirectory.MEMBERS.localMember("n2"))) {
             Error error = other.ask(RawClient.put(2, "a", 1)).getError();
@@ -103,7 +103,7 @@ class AccessGateTest {
 
     /** Else older builds could not read the log any more. */
     @Test
-    void before_access_is_used_a_forbidden_change_of_it_does_not_enter_the_log() throws IOException {
+    void a_forbidden_access_change_does_not_enter_the_log_before_access_control_is_in_use() throws IOException {
         try (RawClient ann = user("ann")) {
             Error error = ann.ask(access(AccessRequest.newBuilder().setRemoveUser("bob")))
                     .getError();
@@ -159,7 +159,7 @@ class AccessGateTest {
 
     /** Members make salts of it that do not say who exists. */
     @Test
-    void the_first_change_of_access_brings_a_secret_for_all_members() throws IOException {
+    void the_first_access_change_carries_a_login_secret() throws IOException {
         member.access.permissions = SomePermissions.after("begin: true");
         try (RawClient admin = user("admin")) {
             admin.ask(access(AccessRequest.newBuilder().setRemoveUser("bob")));
@@ -199,7 +199,7 @@ class AccessGateTest {
 
     /** A near cache opens one watch and asks for nothing else. */
     @Test
-    void a_watch_that_was_opened_long_ago_would_be_denied_too() throws IOException {
+    void an_open_watch_is_listed_as_a_would_be_denial_after_the_counters_are_reset() throws IOException {
         try (RawClient ann = user("ann");
                 RawClient admin = user("admin")) {
             ann.ask(Request.newBuilder()
@@ -215,7 +215,7 @@ class AccessGateTest {
 
     /** The first attempt may have been applied although its response was lost. */
     @Test
-    void whether_permissions_were_required_before_is_found_out_before_it_is_refused() throws IOException {
+    void a_premature_request_to_require_permissions_enters_the_log_as_a_denial_with_its_write_id() throws IOException {
         permitted();
         try (RawClient ann = user("ann");
                 RawClient admin = user("admin")) {
@@ -231,7 +231,7 @@ class AccessGateTest {
 
     /** Its client asks for nothing else, and would be cut off by surprise. */
     @Test
-    void permissions_are_not_required_while_a_watch_is_open_that_they_would_end() throws IOException {
+    void requiring_permissions_is_refused_while_an_open_watch_would_be_denied() throws IOException {
         try (RawClient ann = user("ann");
                 RawClient admin = user("admin")) {
             ann.ask(Request.newBuilder()

@@ -86,7 +86,7 @@ class AccessServerIT {
     }
 
     @Test
-    void a_user_may_do_what_its_roles_say_at_every_member_until_they_say_something_else() throws Exception {
+    void every_member_enforces_role_grants_role_removal_and_the_disabling_of_a_user() throws Exception {
         List<RawClient> admin = connected("admin");
         int leader = leader(admin);
         await("the first user")

@@ -77,7 +77,7 @@ class AccessTableTest {
     }
 
     @Test
-    void every_kind_of_request_is_allowed_to_whom_the_table_says() throws IOException {
+    void every_request_type_is_authorized_as_the_access_table_specifies() throws IOException {
         List<String> expected = Files.readAllLines(TABLE).stream()
                 .filter(line -> !line.isBlank() && !line.startsWith("#"))
                 .toList();

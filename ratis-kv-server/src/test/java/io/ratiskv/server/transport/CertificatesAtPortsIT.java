@@ -74,7 +74,7 @@ class CertificatesAtPortsIT {
     }
 
     @Test
-    void a_certificate_opens_the_ports_that_it_is_for_and_none_once_it_is_revoked() throws Exception {
+    void a_certificate_is_accepted_only_on_the_ports_for_its_role_and_on_none_after_revocation() throws Exception {
         TestCertificates admin = USERS.user("admin");
         TestCertificates member = MEMBERS.localMember("n2");
         Map<String, TestCertificates> all = new LinkedHashMap<>();

@@ -35,7 +35,7 @@ class ConnectionMemoryTest extends FrontEndStories {
     private static final int PAGE_BYTES = 500_000;
 
     @Test
-    void answers_on_their_way_to_many_slow_readers_take_no_more_buffers_than_there_are_and_arrive_whole()
+    void responses_to_many_slow_readers_stay_within_the_buffer_budget_and_arrive_intact()
             throws Exception {
         ConnectionMemory memory = new ConnectionMemory(
                 new ByteBudget(1 << 20), new ResponseBudget(Long.MAX_VALUE), new ByteBudget(BUFFER_BYTES));
@@ -82,7 +82,7 @@ class ConnectionMemoryTest extends FrontEndStories {
     }
 
     @Test
-    void a_hundred_clients_that_read_steadily_get_all_of_answers_that_are_larger_than_the_memory() throws Exception {
+    void a_hundred_reading_clients_receive_all_responses_although_these_exceed_the_memory_budget() throws Exception {
         replace(holding(6 << 20, LIMITS.reply().stallMax()));
         member.state.become(1, PAGES, PAGE_BYTES);
         ExecutorService threads = Executors.newCachedThreadPool();
@@ -123,7 +123,7 @@ class ConnectionMemoryTest extends FrontEndStories {
     }
 
     @Test
-    void when_answers_fill_the_memory_clients_that_take_nothing_are_closed_and_others_are_served() throws IOException {
+    void when_responses_fill_the_memory_stalled_clients_are_closed_and_other_clients_are_served() throws IOException {
         replace(holding(6 << 20, Duration.ofMillis(400)));
         member.state.become(1, 1_000, PAGE_BYTES);
         RawClient reading = new RawClient(member.frontEnd.address(), SOCKET_BYTES).greeted();
@@ -156,7 +156,7 @@ class ConnectionMemoryTest extends FrontEndStories {
     }
 
     @Test
-    void linux_takes_little_ahead_of_a_reader_so_that_slow_ones_are_seen_to_take_something() throws IOException {
+    void on_linux_the_kernel_buffers_only_a_bounded_amount_for_a_stalled_reader() throws IOException {
         assumeTrue(Epoll.isAvailable());
         member.state.become(1, 1_000, 100_000);
         try (RawClient client = new RawClient(member.frontEnd.address(), SOCKET_BYTES).greeted()) {

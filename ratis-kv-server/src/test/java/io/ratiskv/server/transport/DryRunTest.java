@@ -27,7 +27,7 @@ class DryRunTest {
 
     /** Else those who have been given a role, or are gone, would keep permissions from being required. */
     @Test
-    void what_was_not_seen_for_ten_minutes_is_forgotten() {
+    void a_would_be_denial_expires_after_ten_minutes_without_a_request() {
         reads("ann", 0);
         reads("bob", 0);
         reads("bob", 6 * MINUTE);

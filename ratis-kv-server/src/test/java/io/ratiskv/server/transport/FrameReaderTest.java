@@ -21,7 +21,7 @@ class FrameReaderTest {
     private final FrameReader reader = new FrameReader(FRAME_MAX, budget, new Notes(seen));
 
     @Property(tries = 300)
-    void frames_come_out_whole_however_the_bytes_arrive(
+    void frames_are_reassembled_from_arbitrarily_split_input(
             @ForAll List<@IntRange(min = 1, max = 1_500) Integer> sizes, @ForAll long seed) {
         List<String> out = new ArrayList<>();
         List<String> expected = new ArrayList<>();
@@ -41,7 +41,7 @@ class FrameReaderTest {
     }
 
     @Test
-    void an_oversized_request_is_named_as_soon_as_its_id_is_known() {
+    void an_oversized_request_is_reported_as_soon_as_its_id_is_read() {
         byte[] body = Request.newBuilder()
                 .setRequestId(0x1234_5678_9abcL)
                 .setDeadlineMs(5)
@@ -64,7 +64,7 @@ class FrameReaderTest {
     }
 
     @Test
-    void lengths_that_no_build_sends_are_garbage_and_end_it() {
+    void an_impossible_frame_length_is_reported_as_garbage_and_later_input_is_ignored() {
         reader.read(
                 Unpooled.buffer().writeBytes("GET / HTTP/1.1\r\n".getBytes(java.nio.charset.StandardCharsets.UTF_8)));
         reader.read(Unpooled.buffer().writeInt(1).writeByte(7));
@@ -95,7 +95,7 @@ class FrameReaderTest {
     }
 
     @Test
-    void a_frame_that_never_ends_gives_its_budget_back_with_the_connection() {
+    void an_incomplete_frame_releases_its_budget_when_the_connection_closes() {
         ByteBudget small = new ByteBudget(100_000);
         FrameReader first = new FrameReader(1 << 20, small, new Notes(seen));
         first.read(Unpooled.buffer().writeInt(80_000).writeByte(1));

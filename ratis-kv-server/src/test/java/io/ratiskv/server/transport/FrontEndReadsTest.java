@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 /** Reads and questions, and readers that are slow. */
 class FrontEndReadsTest extends FrontEndStories {
     @Test
-    void leases_and_protected_ranges_can_be_asked_for() throws IOException {
+    void lease_and_protected_range_queries_are_answered_and_invalid_arguments_are_rejected() throws IOException {
         try (RawClient client = member.client()) {
             assertThat(client.ask(request(2)
                                     .setLeaseTimeToLive(
@@ -108,7 +108,7 @@ class FrontEndReadsTest extends FrontEndStories {
     }
 
     @Test
-    void reads_resolves_and_questions_about_the_member_are_answered() throws IOException {
+    void range_resolve_status_hash_term_and_read_index_requests_are_answered() throws IOException {
         try (RawClient client = member.client()) {
             assertThat(client.ask(range(2)).getRange().getKvsCount()).isEqualTo(1);
             assertThat(client.ask(request(3)
@@ -137,7 +137,7 @@ class FrontEndReadsTest extends FrontEndStories {
     }
 
     @Test
-    void a_member_that_cannot_prove_that_it_is_up_to_date_answers_only_those_for_whom_that_is_enough()
+    void a_member_without_a_leader_answers_a_plain_status_request_but_refuses_a_fresh_one()
             throws IOException {
         try (RawClient client = member.client()) {
             assertThat(client.ask(request(2)
@@ -157,7 +157,7 @@ class FrontEndReadsTest extends FrontEndStories {
     }
 
     @Test
-    void a_member_whose_division_does_not_run_keeps_its_term_to_itself() throws IOException {
+    void a_term_request_is_refused_as_unavailable_while_the_division_is_not_running() throws IOException {
         member.term = OptionalLong.empty();
         try (RawClient client = member.client()) {
             client.send(request(2).setTerm(TermRequest.getDefaultInstance()));
@@ -202,7 +202,7 @@ class FrontEndReadsTest extends FrontEndStories {
     }
 
     @Test
-    void a_reader_that_does_not_take_its_pages_holds_the_rest_back() throws IOException {
+    void a_range_read_pauses_while_the_client_does_not_consume_its_pages() throws IOException {
         member.state.become(1, 1_000, 500_000);
         try (RawClient client = new RawClient(member.frontEnd.address(), 32 * 1024).greeted()) {
             client.send(range(2).setDeadlineMs(60_000));
@@ -228,7 +228,7 @@ class FrontEndReadsTest extends FrontEndStories {
     }
 
     @Test
-    void a_client_that_asks_and_never_reads_is_not_read_from_either() throws IOException {
+    void pipelined_reads_pause_while_the_client_does_not_consume_responses() throws IOException {
         member.state.become(1, 1, 900_000);
         try (RawClient client = new RawClient(member.frontEnd.address(), 32 * 1024).greeted()) {
             for (int i = 0; i < 1_000; i++) {

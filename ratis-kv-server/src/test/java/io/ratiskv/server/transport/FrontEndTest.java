@@ -75,7 +75,7 @@ class FrontEndTest extends FrontEndStories {
     }
 
     @Test
-    void without_quorum_a_write_is_unknown_at_its_deadline_and_not_before() throws IOException {
+    void without_quorum_a_write_fails_with_outcome_unknown_at_its_deadline_and_not_before() throws IOException {
         try (RawClient client = member.client()) {
             long start = System.nanoTime();
             client.send(RawClient.put(2, "a", 1).setDeadlineMs(300));
@@ -88,7 +88,7 @@ class FrontEndTest extends FrontEndStories {
     }
 
     @Test
-    void a_full_disk_refuses_writes_with_a_time_to_come_back() throws IOException {
+    void a_full_disk_refuses_writes_with_a_retry_delay() throws IOException {
         member.gate = Optional.of(
                 Refusal.of(ErrorCode.OUT_OF_SPACE, "the disk is full").retryAfter(Duration.ofSeconds(1)));
         try (RawClient client = member.client()) {
@@ -166,7 +166,7 @@ class FrontEndTest extends FrontEndStories {
     }
 
     @Test
-    void a_client_that_sends_the_next_request_as_soon_as_it_has_an_answer_is_within_the_bound() throws IOException {
+    void sequential_requests_never_exceed_a_limit_of_one_open_request() throws IOException {
         replace(limits(1, 10_000, Duration.ofSeconds(30)));
         member.log.commitAtOnce();
         try (RawClient client = member.client()) {
@@ -221,7 +221,7 @@ class FrontEndTest extends FrontEndStories {
     }
 
     @Test
-    void a_flood_of_writes_is_refused_with_a_time_to_come_back_and_memory_stays_bounded() throws IOException {
+    void a_flood_of_writes_is_refused_with_a_retry_delay_and_memory_stays_bounded() throws IOException {
         BatchLimits d = TestMember.quietly();
         member.close();
         member = new TestMember(
@@ -251,7 +251,7 @@ class FrontEndTest extends FrontEndStories {
     }
 
     @Test
-    void a_connection_that_does_not_introduce_itself_is_closed() throws IOException {
+    void a_connection_that_sends_no_hello_is_closed() throws IOException {
         replace(limits(1_024, 10_000, Duration.ofMillis(200)));
         try (RawClient client = new RawClient(member.frontEnd.address())) {
             assertThat(client.isClosedByServer()).isTrue();
@@ -273,7 +273,7 @@ class FrontEndTest extends FrontEndStories {
     }
 
     @Test
-    void closing_answers_what_was_accepted_and_refuses_the_rest() throws Exception {
+    void closing_completes_accepted_requests_and_refuses_new_requests() throws Exception {
         try (RawClient client = member.client()) {
             client.send(RawClient.put(2, "a", 1));
             awaitProposals(1);
@@ -289,7 +289,7 @@ class FrontEndTest extends FrontEndStories {
     }
 
     @Test
-    void a_port_that_is_taken_is_named() throws IOException {
+    void a_port_in_use_fails_the_start_with_an_error_that_names_the_port() throws IOException {
         InetSocketAddress taken = member.frontEnd.address();
 
         assertThatThrownBy(() ->

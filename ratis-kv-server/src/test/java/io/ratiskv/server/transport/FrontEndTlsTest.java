@@ -133,7 +133,7 @@ class FrontEndTlsTest {
     }
 
     @Test
-    void refused_handshakes_are_counted_by_few_reasons() throws IOException {
+    void refused_handshakes_are_classified_as_certificate_alert_protocol_or_unfinished() throws IOException {
         BlockingQueue<HandshakeFailure> refused = new LinkedBlockingQueue<>();
         tls.whenRefused(refused::add);
         TestCertificates unauthenticated = TestCertificates.authority("users").user("ann");
@@ -162,7 +162,7 @@ class FrontEndTlsTest {
     }
 
     @Test
-    void in_a_crowd_no_handshake_is_begun_with_a_caller_that_has_left() throws IOException {
+    void under_connection_pressure_no_handshake_starts_with_a_client_that_has_disconnected() throws IOException {
         assumeTrue(Epoll.isAvailable(), "only Linux tells");
         InetSocketAddress port = frontEnd.address();
         List<Socket> crowd = new ArrayList<>();
@@ -222,7 +222,7 @@ class FrontEndTlsTest {
     }
 
     @Test
-    void both_kinds_are_served_while_a_cluster_is_given_certificates() throws IOException {
+    void plaintext_and_tls_clients_are_both_served_during_the_migration_to_tls() throws IOException {
         frontEnd.close();
         channels.close();
         open(true);
@@ -234,7 +234,7 @@ class FrontEndTlsTest {
     }
 
     @Test
-    void a_connection_ends_when_its_authority_is_trusted_no_more() throws IOException {
+    void a_connection_is_closed_when_its_certificate_authority_is_no_longer_trusted() throws IOException {
         try (RawClient ann = new RawClient(frontEnd.address(), files.client(CertificateDirectory.USERS.user("ann")))) {
             ann.greeted();
             try (RawClient member =
@@ -335,7 +335,7 @@ class FrontEndTlsTest {
     }
 
     @Test
-    void members_know_each_other() throws Exception {
+    void a_member_connection_is_served_with_a_member_certificate_and_refused_without_tls() throws Exception {
         try (ChannelTls n2 = new ChannelTls(files.open("n2", false))) {
             assertThat(ask(frontEnd, n2)).isEqualTo(IdentifyResponse.getDefaultInstance());
         }
@@ -343,7 +343,7 @@ class FrontEndTlsTest {
     }
 
     @Test
-    void a_member_without_tls_is_only_asked_while_a_cluster_is_given_certificates() throws Exception {
+    void a_member_falls_back_to_plaintext_for_a_peer_only_during_the_migration_to_tls() throws Exception {
         FrontEnd plain = frontEnd(null);
         try (ChannelTls n2 = new ChannelTls(files.open("n2", true));
                 ChannelTls strict = new ChannelTls(files.open("n3", false))) {

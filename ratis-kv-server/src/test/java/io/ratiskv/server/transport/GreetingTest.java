@@ -46,7 +46,7 @@ class GreetingTest extends FrontEndStories {
     }
 
     @Test
-    void a_client_that_supports_only_earlier_versions_reads_that_it_is_the_one_to_upgrade() throws IOException {
+    void a_client_that_supports_only_earlier_versions_is_told_to_upgrade() throws IOException {
         try (RawClient client = new RawClient(member.frontEnd.address())) {
             client.send(Request.newBuilder()
                     .setRequestId(1)
@@ -57,7 +57,7 @@ class GreetingTest extends FrontEndStories {
     }
 
     @Test
-    void a_client_that_supports_later_versions_too_gets_ours() throws IOException {
+    void a_client_that_also_supports_later_versions_gets_the_version_of_the_server() throws IOException {
         try (RawClient client = new RawClient(member.frontEnd.address())) {
             Response response = client.ask(Request.newBuilder()
                     .setRequestId(1)
@@ -68,7 +68,7 @@ class GreetingTest extends FrontEndStories {
     }
 
     @Test
-    void a_client_of_another_cluster_gets_both_names() throws IOException {
+    void a_client_of_another_cluster_is_refused_with_both_cluster_names() throws IOException {
         try (RawClient client = new RawClient(member.frontEnd.address())) {
             client.send(Request.newBuilder()
                     .setRequestId(1)
@@ -93,7 +93,7 @@ class GreetingTest extends FrontEndStories {
     }
 
     @Test
-    void bytes_of_another_protocol_are_refused_with_a_hint_and_the_end() throws IOException {
+    void bytes_of_another_protocol_are_refused_with_a_hint_and_the_connection_is_closed() throws IOException {
         try (RawClient client = new RawClient(member.frontEnd.address())) {
             client.raw("GET / HTTP/1.1\r\nHost: localhost\r\n\r\n".getBytes(StandardCharsets.UTF_8));
             Error error = client.refused();
@@ -105,7 +105,7 @@ class GreetingTest extends FrontEndStories {
     }
 
     @Test
-    void a_frame_that_is_no_request_ends_its_connection_and_no_other() throws IOException {
+    void a_malformed_frame_closes_only_its_own_connection() throws IOException {
         member.log.commitAtOnce();
         try (RawClient bad = member.client();
                 RawClient good = member.client()) {
@@ -129,7 +129,7 @@ class GreetingTest extends FrontEndStories {
     }
 
     @Test
-    void an_oversized_request_is_refused_by_name_and_the_connection_continues() throws IOException {
+    void an_oversized_request_is_refused_with_the_limit_and_the_connection_stays_usable() throws IOException {
         member.log.commitAtOnce();
         try (RawClient client = member.client()) {
             client.send(RawClient.put(7, "a", 2 << 20));
@@ -147,7 +147,7 @@ class GreetingTest extends FrontEndStories {
     }
 
     @Test
-    void a_frame_longer_than_any_build_takes_is_malformed() throws IOException {
+    void a_frame_above_the_protocol_maximum_is_malformed_and_closes_the_connection() throws IOException {
         try (RawClient client = member.client()) {
             client.bytes(Protocol.FRAME_BYTES_MAX + 1, new byte[20]);
 

@@ -78,7 +78,7 @@ class LeaseServerIT {
     }
 
     @Test
-    void an_idle_leader_ends_a_lease_and_a_follower_knows_before_how_long_it_is_valid_at_least() throws Exception {
+    void an_idle_leader_expires_a_lease_no_earlier_than_the_remaining_ttl_that_a_follower_reported() throws Exception {
         await().atMost(Duration.ofSeconds(30)).until(() -> leader() >= 0);
         RawClient leader = clients.get(leader());
         RawClient follower = clients.get((leader() + 1) % MEMBERS);

@@ -113,7 +113,7 @@ class LoginServerIT {
     }
 
     @Test
-    void a_password_makes_a_connection_its_users_and_each_step_is_in_the_audit_log() throws Exception {
+    void a_password_login_authenticates_the_connection_and_each_step_is_in_the_audit_log() throws Exception {
         try (RawClient ann = unauthenticated()) {
             assertThat(login(ann, "ann", PASSWORD).hasLogin()).isTrue();
             assertThat(ann.ask(RawClient.put(4, "a", 100_000)).hasPut()).isTrue();
@@ -141,7 +141,7 @@ class LoginServerIT {
     }
 
     @Test
-    void a_member_may_speak_for_a_user_and_then_do_no_more_than_they_may() throws Exception {
+    void only_a_member_may_log_in_on_behalf_of_a_user_and_gets_only_the_permissions_of_that_user() throws Exception {
         Request.Builder forAnn = Request.newBuilder()
                 .setRequestId(1)
                 .setLogin(LoginRequest.newBuilder().setOnBehalfOf("ann").setClientAddress("192.0.2.1"));

@@ -121,7 +121,7 @@ class MemberHostsIT {
     }
 
     @Test
-    void a_member_is_added_and_leads_one_that_was_down_meanwhile_but_another_host_is_refused() throws Exception {
+    void an_added_member_can_lead_a_member_that_missed_the_change_but_a_foreign_host_is_refused() throws Exception {
         ExitUtils.disableSystemExit();
         for (int i = 0; i <= ADDED; i++) {
             start(i);

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 class NetLoopsTest {
     @Test
-    void a_loop_that_ends_by_itself_is_reported_and_those_that_are_closed_are_not() throws Exception {
+    void an_event_loop_that_terminates_unexpectedly_is_reported_but_a_normal_close_is_not() throws Exception {
         CountDownLatch ended = new CountDownLatch(1);
         AtomicInteger times = new AtomicInteger();
         try (NetLoops loops = new NetLoops(2)) {
@@ -25,7 +25,7 @@ class NetLoopsTest {
     }
 
     @Test
-    void the_calling_loop_is_found_and_for_other_threads_the_one_that_is_called() throws Exception {
+    void calling_returns_the_current_event_loop_or_the_given_loop_on_other_threads() throws Exception {
         try (NetLoops loops = new NetLoops(2)) {
             EventLoop one = loops.group().next();
             EventLoop other = loops.group().next();

@@ -11,7 +11,7 @@ class PendingReplyTest {
     private static final String TRACE = "00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01";
 
     @Test
-    void a_trace_parent_is_taken_as_w3c_writes_it_and_nothing_else_gets_into_a_log() {
+    void a_valid_w3c_traceparent_is_accepted_and_malformed_values_are_dropped() {
         assertThat(traceOf(TRACE)).isEqualTo(TRACE);
         assertThat(traceOf("")).isEmpty();
         assertThat(traceOf(TRACE + "\nERROR all is lost")).isEmpty();

@@ -105,7 +105,7 @@ class QueueServerIT {
     }
 
     @Test
-    void a_change_of_leaders_hands_nothing_out_twice_and_loses_nothing() throws Exception {
+    void a_leader_change_neither_duplicates_nor_loses_messages() throws Exception {
         int first = leader();
         openConsumer();
         commit(sends());

@@ -16,7 +16,7 @@ class ReplyWriterTest {
     private static final int CHUNK_BYTES = 64 * 1024;
 
     @Test
-    void answers_that_fill_a_chunk_are_sent_while_the_loop_that_gives_them_has_more_to_do() throws Exception {
+    void responses_that_fill_a_chunk_are_flushed_while_the_producing_event_loop_is_still_busy() throws Exception {
         try (NetLoops loops = new NetLoops(2);
                 ServerSocket listening = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             Channel channel = new Bootstrap()

@@ -36,7 +36,7 @@ class UnknownFieldsTest extends FrontEndStories {
     }
 
     @Test
-    void so_is_one_deep_inside_a_transaction() throws IOException {
+    void an_unknown_field_nested_in_a_transaction_is_refused() throws IOException {
         try (RawClient client = member.client()) {
             client.send(request(7)
                     .setTxn(TxnRequest.newBuilder()
@@ -47,7 +47,7 @@ class UnknownFieldsTest extends FrontEndStories {
     }
 
     @Test
-    void what_stands_around_a_write_or_in_a_read_and_is_not_known_is_ignored() throws IOException {
+    void unknown_fields_in_the_request_envelope_or_in_a_read_are_ignored() throws IOException {
         member.log.commitAtOnce();
         try (RawClient client = member.client()) {
             client.send(request(7).setPut(PUT).setUnknownFields(FROM_THE_FUTURE));

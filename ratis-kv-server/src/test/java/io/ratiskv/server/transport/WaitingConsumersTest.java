@@ -12,7 +12,7 @@ class WaitingConsumersTest extends FrontEndStories {
     private static final int DEADLINE_MS = 10_000;
 
     @Test
-    void a_member_that_stops_sends_waiting_consumers_away() throws Exception {
+    void a_stopping_member_fails_waiting_consumers_with_a_shutting_down_error() throws Exception {
         try (RawClient client = member.client()) {
             client.send(request(2)
                     .setDeadlineMs(DEADLINE_MS)

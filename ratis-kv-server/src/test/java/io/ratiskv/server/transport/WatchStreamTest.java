@@ -90,7 +90,7 @@ class WatchStreamTest {
     }
 
     @Test
-    void what_is_wrong_with_a_watch_is_named() throws IOException {
+    void an_invalid_watch_request_is_refused_with_the_offending_field_or_revision() throws IOException {
         try (RawClient client = member.client()) {
             assertThat(refused(client, WatchRequest.newBuilder()).getField()).isEqualTo("watch.key");
             assertThat(refused(client, key("b").setRangeEnd(ByteString.copyFromUtf8("a")))
@@ -111,7 +111,7 @@ class WatchStreamTest {
     }
 
     @Test
-    void one_connection_may_have_so_many_watches_and_they_are_no_open_requests() throws IOException {
+    void watches_per_connection_have_their_own_limit_and_do_not_count_as_open_requests() throws IOException {
         member.close();
         member = member(limits(4, Duration.ofSeconds(30), Duration.ofHours(1)));
         try (RawClient client = member.client()) {
@@ -141,7 +141,7 @@ class WatchStreamTest {
     }
 
     @Test
-    void a_member_that_stops_ends_its_watches_with_a_word() throws IOException {
+    void a_stopping_member_ends_its_watches_with_a_shutting_down_error() throws IOException {
         try (RawClient client = member.client()) {
             client.ask(watch(7, "a"));
             member.frontEnd.close(TestMember.soon());
@@ -177,7 +177,7 @@ class WatchStreamTest {
     }
 
     @Test
-    void a_client_that_reads_nothing_is_sent_its_window_and_no_more() throws IOException {
+    void a_watch_whose_client_reads_nothing_blocks_at_its_window_while_other_watches_continue() throws IOException {
         try (RawClient stuck = new RawClient(member.frontEnd.address(), 4_096).greeted();
                 RawClient healthy = member.client()) {
             stuck.ask(watch(7, "a"));

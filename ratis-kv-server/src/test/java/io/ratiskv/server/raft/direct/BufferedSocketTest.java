@@ -37,7 +37,7 @@ class BufferedSocketTest {
     }
 
     @Test
-    void the_records_of_a_message_leave_together_once_the_last_is_written() throws IOException {
+    void the_tls_records_of_a_message_are_sent_together_after_the_last_is_written() throws IOException {
         List<Integer> arrivedAfterEachRecord = new ArrayList<>();
         Socket recordPerByte = new Socket() {
             @Override

@@ -82,7 +82,7 @@ class DirectPortTest {
     }
 
     @Test
-    void entries_are_taken_in_their_order_and_answered() throws IOException {
+    void entries_are_appended_and_acknowledged_in_order() throws IOException {
         try (FollowerConnection connection = dial()) {
             connection.write(entry(1));
             connection.write(entry(2));
@@ -93,7 +93,7 @@ class DirectPortTest {
     }
 
     @Test
-    void heartbeats_are_answered_while_ratis_keeps_the_thread_for_entries_waiting() throws IOException {
+    void heartbeats_are_answered_while_the_thread_for_entries_is_blocked() throws IOException {
         try (FollowerConnection entries = dial();
                 FollowerConnection heartbeats = dial(grpc.getPort(), Purpose.HEARTBEATS)) {
             entries.write(entry(SLOW));
@@ -120,7 +120,7 @@ class DirectPortTest {
     }
 
     @Test
-    void a_connection_outlives_the_time_that_grpc_gives_a_handshake() throws Exception {
+    void a_connection_outlives_the_grpc_handshake_timeout() throws Exception {
         restartWithLittleTimeForHandshakes();
         try (FollowerConnection connection = dial()) {
             connection.write(entry(1));
@@ -173,7 +173,7 @@ class DirectPortTest {
     }
 
     @Test
-    void a_greeting_that_does_not_end_costs_the_connection() throws IOException {
+    void a_connection_with_an_incomplete_greeting_is_closed_after_the_handshake_timeout() throws IOException {
         restartWithLittleTimeForHandshakes();
         try (Socket slow = new Socket(InetAddress.getLoopbackAddress(), grpc.getPort())) {
             slow.setSoTimeout(TIMEOUT_MILLIS);
@@ -194,7 +194,7 @@ class DirectPortTest {
     }
 
     @Test
-    void entries_that_cannot_be_appended_end_the_connection_so_that_the_leader_sends_them_again() throws IOException {
+    void a_failed_append_closes_the_connection() throws IOException {
         try (FollowerConnection connection = dial()) {
             connection.write(entry(REFUSED));
             assertHasEnded(connection);
@@ -216,7 +216,7 @@ class DirectPortTest {
      * Ratis waits for gRPC's end without a limit. Which of the two comes first is left to chance, so this is repeated.
      */
     @RepeatedTest(value = 50, failureThreshold = 1)
-    void a_member_stops_although_leaders_greet_it_at_that_moment() throws Exception {
+    void the_port_shuts_down_while_greetings_of_leaders_arrive() throws Exception {
         List<Socket> leaders = new ArrayList<>();
         try {
             while (leaders.size() < 8) {
@@ -236,7 +236,7 @@ class DirectPortTest {
     }
 
     @Test
-    void the_threads_of_the_port_end_with_it() throws Exception {
+    void shutting_down_the_port_ends_its_connections_and_threads() throws Exception {
         try (FollowerConnection connection = dial()) {
             connection.write(entry(1));
             connection.read();

@@ -69,12 +69,12 @@ class FollowerConnectionTest {
 
     @Test
     @Timeout(10)
-    void a_read_gives_up_when_no_answer_comes_in_time() {
+    void a_read_times_out_when_no_response_arrives() {
         assertThatThrownBy(connection::read).isInstanceOf(SocketTimeoutException.class);
     }
 
     @Test
-    void a_write_that_waits_ends_when_another_thread_closes_the_connection() throws Exception {
+    void a_blocked_write_ends_when_another_thread_closes_the_connection() throws Exception {
         AtomicLong written = new AtomicLong();
         CompletableFuture<Void> writes = CompletableFuture.runAsync(() -> {
             try {
@@ -99,7 +99,7 @@ class FollowerConnectionTest {
     }
 
     @Test
-    void so_much_is_written_without_waiting_for_a_follower_that_reads_nothing() {
+    void writes_up_to_the_inline_limit_do_not_block_on_a_follower_that_reads_nothing() {
         CompletableFuture<Void> writes = CompletableFuture.runAsync(() -> {
             try {
                 for (int bytes = 0; bytes < Dialer.INLINE_BYTES_MAX; bytes += 8 * 1024) {

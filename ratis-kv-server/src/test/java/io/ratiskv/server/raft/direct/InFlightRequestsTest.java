@@ -13,7 +13,7 @@ class InFlightRequestsTest {
     private final List<Long> answered = new ArrayList<>();
 
     @Test
-    void one_request_goes_before_the_follower_has_taken_any_and_then_eight() {
+    void one_request_may_be_in_flight_before_the_first_acknowledgement_and_eight_after_it() {
         add(1, 10, 1);
         assertThat(unanswered.hasRoom()).isFalse();
 
@@ -27,7 +27,7 @@ class InFlightRequestsTest {
     }
 
     @Test
-    void no_more_goes_while_eight_mebibytes_wait_for_answers() {
+    void no_request_is_sent_while_eight_mebibytes_are_in_flight() {
         add(1, 10, 1);
         unanswered.taken(10);
         add(2, 11, 4 * MEBIBYTE);
@@ -40,7 +40,7 @@ class InFlightRequestsTest {
     }
 
     @Test
-    void an_answer_settles_every_request_up_to_the_entry_that_it_names() {
+    void an_acknowledgement_completes_every_request_up_to_its_entry_index() {
         add(1, 10, 1);
         add(2, 11, 1);
         add(3, 12, 1);
@@ -53,7 +53,7 @@ class InFlightRequestsTest {
     }
 
     @Test
-    void after_a_setback_all_are_sent_again_from_the_oldest_one_alone_first() {
+    void a_reset_drops_all_in_flight_requests_and_returns_the_oldest_index_to_resend() {
         add(1, 10, 1);
         unanswered.taken(10);
         add(2, 11, 1);
@@ -68,7 +68,7 @@ class InFlightRequestsTest {
     }
 
     @Test
-    void an_answer_that_does_not_come_for_half_a_minute_is_lost() {
+    void a_request_is_overdue_once_it_has_been_in_flight_longer_than_the_maximum_age() {
         assertThat(unanswered.isOverdue(InFlightRequests.AGE_MAX.toNanos() + 1)).isFalse();
         add(1, 10, 1);
         assertThat(unanswered.isOverdue(InFlightRequests.AGE_MAX.toNanos())).isFalse();

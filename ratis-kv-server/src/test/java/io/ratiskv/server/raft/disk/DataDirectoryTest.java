@@ -19,7 +19,7 @@ class DataDirectoryTest {
     Path root;
 
     @Test
-    void an_empty_directory_becomes_the_members_and_stays_it() throws IOException {
+    void only_the_first_opening_of_an_empty_directory_is_a_first_boot() throws IOException {
         try (DataDirectory first = DataDirectory.open(root, "shop", "n1")) {
             assertThat(first.firstBoot()).isTrue();
         }
@@ -69,7 +69,7 @@ class DataDirectoryTest {
     }
 
     @Test
-    void a_life_lasts_as_long_as_its_disk() throws IOException {
+    void the_member_id_is_stable_for_one_directory_and_differs_for_a_new_directory() throws IOException {
         MemberId first = idOn(root.resolve("a"));
 
         assertThat(idOn(root.resolve("a"))).isEqualTo(first);
@@ -125,7 +125,7 @@ class DataDirectoryTest {
     }
 
     @Test
-    void one_that_died_before_raft_wrote_anything_is_the_same_and_knows_its_group() throws IOException {
+    void a_member_that_crashed_before_raft_wrote_anything_keeps_its_id_and_its_group() throws IOException {
         MemberAddresses other = new MemberAddresses("n2~x", "h:1", "[::1]:2");
         MemberId first;
         try (DataDirectory began = DataDirectory.open(root.resolve("deep/down"), "shop", "n1")) {
@@ -140,7 +140,7 @@ class DataDirectoryTest {
     }
 
     @Test
-    void a_member_that_was_removed_is_another_life_that_forms_no_cluster() throws IOException {
+    void a_removed_member_reopens_as_a_new_incarnation_marked_as_removed_and_without_raft_data() throws IOException {
         MemberId first;
         try (DataDirectory began = DataDirectory.open(root, "shop", "n1")) {
             first = began.memberId();
@@ -168,7 +168,7 @@ class DataDirectoryTest {
     }
 
     @Test
-    void a_disk_from_before_there_were_incarnations_keeps_its_member() throws IOException {
+    void a_directory_from_a_release_without_incarnations_keeps_its_member_id() throws IOException {
         Files.writeString(root.resolve("member.properties"), "format=1\ncluster.id=shop\nmember.id=n1\n");
         Files.createDirectories(root.resolve("raft/group"));
 
@@ -176,7 +176,7 @@ class DataDirectoryTest {
     }
 
     @Test
-    void a_directory_that_a_secured_member_makes_is_its_own_alone_and_others_stay_as_they_are() throws IOException {
+    void a_new_secured_directory_is_owner_only_and_an_existing_directory_keeps_its_permissions() throws IOException {
         Path made = root.resolve("deep/down");
         DataDirectory.keepFromOthers(made);
         assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(made)))

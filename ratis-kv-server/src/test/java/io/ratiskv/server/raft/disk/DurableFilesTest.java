@@ -13,7 +13,7 @@ class DurableFilesTest {
     private Path directory;
 
     @Test
-    void an_interrupted_thread_syncs_all_the_same_and_stays_interrupted() throws Exception {
+    void an_interrupted_thread_can_sync_and_keeps_its_interrupt_flag() throws Exception {
         Path file = Files.writeString(directory.resolve("file"), "x");
         Thread.currentThread().interrupt();
         assertThatCode(() -> {

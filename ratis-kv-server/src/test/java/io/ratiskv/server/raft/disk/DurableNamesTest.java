@@ -19,7 +19,7 @@ class DurableNamesTest {
     private int syncs;
 
     @Test
-    void a_directory_is_synced_after_every_change_and_then_left_alone() throws IOException {
+    void a_directory_is_synced_after_every_change_and_not_again_while_unchanged() throws IOException {
         DurableNames names = new DurableNames(directory, ignored -> syncs++, System::nanoTime);
         for (int i = 0; i < 3; i++) {
             Files.createFile(directory.resolve("file" + i));
@@ -39,7 +39,7 @@ class DurableNamesTest {
     }
 
     @Test
-    void where_times_are_whole_seconds_a_change_of_the_same_second_is_synced_too() throws IOException {
+    void a_change_within_the_same_second_is_synced_when_timestamps_have_second_resolution() throws IOException {
         AtomicLong nanos = new AtomicLong();
         DurableNames names = new DurableNames(directory, ignored -> syncs++, nanos::get);
         changeAtSecond(7);

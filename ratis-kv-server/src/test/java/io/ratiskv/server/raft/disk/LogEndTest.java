@@ -34,7 +34,7 @@ class LogEndTest {
     }
 
     @Test
-    void a_torn_record_was_never_promised() throws IOException {
+    void a_torn_last_record_does_not_count_toward_the_log_end() throws IOException {
         Path open = segment("log_inprogress_100", 3);
         byte[] bytes = Files.readAllBytes(open);
         int end = 8 + 3 * LogTailRepairTest.recordOf("entry").length;
@@ -45,14 +45,14 @@ class LogEndTest {
     }
 
     @Test
-    void an_open_segment_without_records_follows_a_closed_one() throws IOException {
+    void the_log_ends_with_the_closed_segment_if_the_open_segment_is_empty() throws IOException {
         segment("log_0-99", 100);
         segment("log_inprogress_100", 0);
         assertThat(LogEnd.ofSegments(current)).isEqualTo(99);
     }
 
     @Test
-    void a_log_that_a_snapshot_emptied_ends_where_that_does() throws IOException {
+    void a_log_emptied_by_a_snapshot_ends_at_the_snapshot_index() throws IOException {
         Files.createDirectories(raft.resolve("group/sm/snapshot.3_250"));
         assertThat(LogEnd.ofSnapshots(raft.resolve("group"))).isEqualTo(250);
     }
@@ -64,7 +64,7 @@ class LogEndTest {
     }
 
     @Test
-    void nothing_ends_before_the_first_entry() throws IOException {
+    void an_empty_or_missing_directory_has_no_log_end() throws IOException {
         assertThat(LogEnd.ofSegments(current)).isEqualTo(LogEnd.NOTHING);
         assertThat(LogEnd.ofSegments(raft.resolve("nowhere"))).isEqualTo(LogEnd.NOTHING);
     }

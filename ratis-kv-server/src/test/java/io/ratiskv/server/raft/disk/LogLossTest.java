@@ -66,7 +66,7 @@ class LogLossTest {
     }
 
     @Test
-    void a_damaged_commit_mark_states_nothing() throws IOException {
+    void a_damaged_commit_mark_is_ignored() throws IOException {
         CommitMark.write(group, LAST);
         byte[] bytes = Files.readAllBytes(group.resolve("committed"));
         bytes[14] ^= 1;

@@ -13,7 +13,7 @@ class LogSizeTest {
     Path current;
 
     @Test
-    void segments_count_from_the_one_that_holds_the_entry() throws IOException {
+    void the_size_includes_all_segments_from_the_one_that_contains_the_index() throws IOException {
         Files.write(current.resolve("log_0-99"), new byte[1]);
         Files.write(current.resolve("log_100-199"), new byte[10]);
         Files.write(current.resolve("log_inprogress_200"), new byte[100]);
@@ -27,7 +27,7 @@ class LogSizeTest {
     }
 
     @Test
-    void a_log_that_is_not_there_takes_nothing() {
+    void a_missing_log_has_size_zero() {
         assertThat(new LogSize(current.resolve("none")).from(0)).isZero();
     }
 }

@@ -31,13 +31,13 @@ class LogStartTest {
     }
 
     @Test
-    void the_lowest_segment_is_the_beginning_and_other_files_are_none() throws IOException {
+    void the_log_starts_at_the_lowest_segment_and_other_files_are_ignored() throws IOException {
         segments("log_inprogress_1305", "log_936-1304", "log_60-935", "raft-meta", "log_7-9.tmp");
         assertThat(LogStart.first(current)).hasValue(60);
     }
 
     @Test
-    void a_log_that_leads_on_from_the_snapshot_is_good() throws IOException {
+    void a_log_that_continues_from_the_snapshot_is_accepted() throws IOException {
         segments("log_60-935", "log_inprogress_936");
         assertThatCode(() -> LogStart.check(current, 60)).doesNotThrowAnyException();
         assertThatCode(() -> LogStart.check(current, 756)).doesNotThrowAnyException();
@@ -52,13 +52,13 @@ class LogStartTest {
     }
 
     @Test
-    void a_member_without_a_log_is_a_new_one() {
+    void an_empty_or_missing_log_is_accepted_without_a_snapshot() {
         assertThatCode(() -> LogStart.check(current, 0)).doesNotThrowAnyException();
         assertThatCode(() -> LogStart.check(current.resolve("not-there"), 0)).doesNotThrowAnyException();
     }
 
     @Test
-    void what_is_left_of_segments_that_a_snapshot_replaced_is_deleted() throws IOException {
+    void leftover_segments_before_a_gap_that_the_snapshot_covers_are_deleted() throws IOException {
         segments("log_0-9", "log_20-29", "log_30-39");
         LogStart.finishChanges(current, 25);
         assertThat(current).isDirectoryNotContaining("glob:**log_0-9").isDirectoryContaining("glob:**log_20-29");
@@ -72,7 +72,7 @@ class LogStartTest {
     }
 
     @Test
-    void a_log_that_ends_with_the_snapshot_stays_and_so_does_one_with_a_gap_that_no_snapshot_fills()
+    void a_log_is_kept_if_it_ends_at_the_snapshot_or_has_a_gap_that_no_snapshot_covers()
             throws IOException {
         segments("log_0-9", "log_20-29");
         LogStart.finishChanges(current, 5);
@@ -84,7 +84,7 @@ class LogStartTest {
     }
 
     @Test
-    void ratis_reads_a_closed_segment_up_to_the_entry_in_its_name_whatever_a_power_cut_brought_back_behind_it()
+    void ratis_ignores_records_of_a_closed_segment_beyond_the_end_index_in_its_name()
             throws IOException {
         ByteArrayOutputStream records = new ByteArrayOutputStream();
         records.writeBytes("RaftLog1".getBytes(StandardCharsets.US_ASCII));
@@ -136,7 +136,7 @@ class LogStartTest {
     }
 
     @Test
-    void a_segment_that_was_followed_by_another_is_closed() throws IOException {
+    void an_open_segment_that_has_a_successor_is_renamed_to_a_closed_segment() throws IOException {
         ByteArrayOutputStream records = new ByteArrayOutputStream();
         records.writeBytes("RaftLog1".getBytes(StandardCharsets.US_ASCII));
         records.writeBytes(LogTailRepairTest.recordOf("one"));

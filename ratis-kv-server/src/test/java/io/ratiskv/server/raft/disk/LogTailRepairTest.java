@@ -32,7 +32,7 @@ class LogTailRepairTest {
     }
 
     @Test
-    void a_whole_log_is_left_alone() throws IOException {
+    void an_intact_log_is_not_changed() throws IOException {
         write(preallocated());
 
         assertThat(LogTailRepair.repair(raft)).isZero();
@@ -40,7 +40,7 @@ class LogTailRepairTest {
     }
 
     @Test
-    void a_record_cut_off_into_zeros_is_removed_at_every_place_it_can_be_cut() throws IOException {
+    void a_torn_record_followed_by_zeros_is_removed_wherever_it_was_cut() throws IOException {
         byte[] third = recordOf("the record that the power cut met");
         for (int kept = 1; kept < third.length; kept++) {
             byte[] bytes = preallocated();
@@ -65,7 +65,7 @@ class LogTailRepairTest {
     }
 
     @Test
-    void a_flipped_bit_anywhere_is_left_for_the_operator() throws IOException {
+    void a_log_with_a_flipped_bit_in_any_record_is_not_changed() throws IOException {
         for (int i = 8 * 8; i < log.size() * 8; i++) {
             byte[] bytes = preallocated();
             bytes[i / 8] ^= (byte) (1 << i % 8);

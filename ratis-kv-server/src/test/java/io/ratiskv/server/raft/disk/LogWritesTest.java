@@ -39,7 +39,7 @@ class LogWritesTest {
     }
 
     @Test
-    void a_term_is_pending_until_it_is_on_disk_whatever_is_written_beside_it() {
+    void a_term_write_counts_as_unfinished_until_it_is_on_disk_regardless_of_log_writes() {
         term = 4;
         assertThat(writes.unfinished()).isZero();
         now = now.plusSeconds(4);

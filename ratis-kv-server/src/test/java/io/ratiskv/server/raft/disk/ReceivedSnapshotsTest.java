@@ -15,7 +15,7 @@ class ReceivedSnapshotsTest {
     Path group;
 
     @Test
-    void one_that_was_received_whole_is_taken_over() throws IOException {
+    void a_completely_received_snapshot_is_moved_into_place() throws IOException {
         snapshot("sm", 100);
         snapshot("tmp/snapshot-id", 200);
         recover();
@@ -25,7 +25,7 @@ class ReceivedSnapshotsTest {
     }
 
     @Test
-    void without_a_whole_one_the_replaced_one_comes_back_and_the_interrupted_transfer_stays() throws IOException {
+    void an_incomplete_transfer_is_kept_and_the_replaced_snapshot_is_restored() throws IOException {
         snapshot("sm.tmp20261221", 100);
         Files.delete(snapshot("tmp/snapshot-id", 200).resolve(SnapshotManifests.FILE_NAME));
         recover();
@@ -35,7 +35,7 @@ class ReceivedSnapshotsTest {
     }
 
     @Test
-    void what_is_older_than_the_newest_is_only_a_leftover() throws IOException {
+    void temporary_snapshots_older_than_the_newest_snapshot_are_deleted() throws IOException {
         snapshot("sm.tmp20261221", 100);
         snapshot("tmp/snapshot-id", 150);
         snapshot("sm", 200);
@@ -45,7 +45,7 @@ class ReceivedSnapshotsTest {
     }
 
     @Test
-    void the_log_ends_with_it_also_before_raft_is_started_and_looking_changes_nothing() throws IOException {
+    void the_log_end_includes_a_received_snapshot_before_raft_starts_without_moving_it() throws IOException {
         try (DataDirectory directory = DataDirectory.open(group.resolve("member"), "shop", "n1")) {
             Path received = snapshot("member/raft/group/tmp/snapshot-id", 200);
             assertThat(directory.logEnd()).isEqualTo(200);

@@ -25,7 +25,7 @@ class SnapshotArchiveTest {
     }
 
     @Test
-    void a_snapshot_that_was_taken_counts_unless_a_newer_one_is_there() throws IOException {
+    void a_new_snapshot_becomes_the_latest_unless_one_with_a_higher_index_exists() throws IOException {
         assertThat(archive.getLatestSnapshot()).isNull();
         take(3, 100, "state at 100");
         assertThat(archive.latest().position().getIndex()).isEqualTo(100);

@@ -28,7 +28,7 @@ class StandbySnapshotTest {
     }
 
     @Test
-    void aTableThatIsTheSameFileKeepsItsChecksum() throws IOException {
+    void a_table_that_is_the_same_file_keeps_its_checksum_without_being_read() throws IOException {
         TestTables.write(table, "fir5t");
 
         StandbySnapshot.replace(checkpoint(), snapshot, "shop", 1, 20);
@@ -37,7 +37,7 @@ class StandbySnapshotTest {
     }
 
     @Test
-    void anotherFileOfTheSameNameAndSizeIsRead() throws Exception {
+    void a_different_file_with_the_same_name_and_size_gets_a_new_checksum() throws Exception {
         Files.delete(table);
         TestTables.write(table, "other");
 
@@ -47,7 +47,7 @@ class StandbySnapshotTest {
     }
 
     @Test
-    void aSnapshotWithADamagedManifestIsReplaced() throws Exception {
+    void a_snapshot_with_a_damaged_manifest_is_replaced() throws Exception {
         Files.writeString(snapshot.resolve(SnapshotManifests.FILE_NAME), "damaged");
 
         StandbySnapshot.replace(checkpoint(), snapshot, "shop", 1, 20);
@@ -56,7 +56,7 @@ class StandbySnapshotTest {
     }
 
     @Test
-    void aNewMemberTakesOverTheChecksumsOfSharedTables() throws IOException {
+    void a_new_member_reuses_the_checksums_of_shared_tables() throws IOException {
         TestTables.write(table, "fir5t");
 
         new NewMemberDisk(root, "new", "n1", "standby").make(checkpoint(), 0, 0, "origin", true, snapshot);
@@ -66,7 +66,7 @@ class StandbySnapshotTest {
     }
 
     @Test
-    void aNewMemberIsNotMadeFromACopyOfADamagedTable() throws IOException {
+    void a_new_member_is_not_created_from_a_copy_of_a_damaged_table() throws IOException {
         TestTables.write(table, "fir5t");
         NewMemberDisk disk = new NewMemberDisk(root, "new", "n1", "standby");
 
@@ -76,7 +76,7 @@ class StandbySnapshotTest {
     }
 
     @Test
-    void onlyTheToleratedEntryIsNoObstacle() throws IOException {
+    void a_directory_counts_as_empty_only_if_its_entry_is_explicitly_tolerated() throws IOException {
         assertThat(new NewMemberDisk(root, "new", "n1", "standby").obstacle("")).isEqualTo(NewMemberDisk.Obstacle.NONE);
         assertThat(new NewMemberDisk(root, "new", "n1").obstacle("")).isEqualTo(NewMemberDisk.Obstacle.NOT_EMPTY);
     }

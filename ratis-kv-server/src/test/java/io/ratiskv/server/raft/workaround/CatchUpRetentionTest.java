@@ -54,7 +54,7 @@ class CatchUpRetentionTest {
     }
 
     @Test
-    void while_a_snapshot_is_sent_it_stays_and_the_log_from_its_last_entry_on() throws IOException {
+    void a_snapshot_in_transfer_and_the_log_from_its_last_entry_are_retained() throws IOException {
         assertThat(toN3.begin().position().getIndex()).isEqualTo(100);
 
         assertThat(snapshotDrops()).isEqualTo(99);
@@ -63,7 +63,7 @@ class CatchUpRetentionTest {
     }
 
     @Test
-    void then_the_log_stays_from_what_the_follower_lacks_until_it_has_caught_up() throws IOException {
+    void after_a_transfer_the_log_that_the_follower_lacks_is_retained_until_it_has_caught_up() throws IOException {
         toN3.begin();
         toN3.sent();
         n3.lacksFrom = 151;
@@ -76,7 +76,7 @@ class CatchUpRetentionTest {
     }
 
     @Test
-    void all_that_are_filled_at_the_same_time_are_sent_the_same_snapshot() throws IOException {
+    void concurrent_transfers_send_the_same_snapshot() throws IOException {
         toN3.begin();
         snapshotDrops();
         assertThat(toN4.begin().position().getIndex()).isEqualTo(100);
@@ -98,7 +98,7 @@ class CatchUpRetentionTest {
     }
 
     @Test
-    void nothing_is_kept_for_one_that_does_not_come_back() throws IOException {
+    void nothing_is_retained_for_a_follower_that_stays_unresponsive_too_long() throws IOException {
         toN3.begin();
         n3.silence = CatchUpRetention.SILENCE_MAX.plusMillis(1);
 
@@ -111,7 +111,7 @@ class CatchUpRetentionTest {
     }
 
     @Test
-    void so_many_bytes_of_the_log_are_kept_and_no_more() throws IOException {
+    void retention_ends_when_the_retained_log_exceeds_its_byte_limit() throws IOException {
         toN3.begin();
         while (applied < 900) {
             assertThat(snapshotDrops()).isEqualTo(99);
@@ -120,7 +120,7 @@ class CatchUpRetentionTest {
     }
 
     @Test
-    void nothing_is_kept_while_the_disk_runs_short() throws IOException {
+    void nothing_is_retained_while_disk_space_is_low() throws IOException {
         toN3.begin();
         retention.diskIsShort(true);
         assertThat(snapshotDrops()).isEqualTo(200);

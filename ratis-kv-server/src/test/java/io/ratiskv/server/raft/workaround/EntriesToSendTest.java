@@ -41,14 +41,14 @@ class EntriesToSendTest {
     }
 
     @Test
-    void reading_ends_when_its_time_is_over() throws RaftLogIOException {
+    void reading_entries_stops_at_the_deadline() throws RaftLogIOException {
         AtomicInteger asked = new AtomicInteger();
 
         assertThat(indexes(toSend.from(1, () -> asked.incrementAndGet() <= 2))).containsExactly(1L, 2L);
     }
 
     @Test
-    void a_purge_while_entries_are_read_ends_the_request_without_a_gap_and_leaves_nothing_for_the_next()
+    void a_concurrent_purge_ends_the_request_without_a_gap_and_does_not_affect_the_next_request()
             throws RaftLogIOException {
         AtomicInteger reads = new AtomicInteger();
         onRead = () -> start = reads.incrementAndGet() < 3 ? 1 : 4;

@@ -11,7 +11,7 @@ class LeaderDiskTest {
     private long entry = 1_000;
 
     @Test
-    void a_disk_that_lacks_what_all_others_had_a_while_ago_holds_them_up() {
+    void a_disk_that_lags_behind_all_followers_for_enough_checks_is_reported_as_slow() {
         looks(LeaderDisk.LATE_MAX, 10, 0, 0);
         assertThat(disk.holdsUp())
                 .as("one look too few: the first proves nothing")
@@ -22,7 +22,7 @@ class LeaderDiskTest {
     }
 
     @Test
-    void with_one_entry_at_a_time_it_is_enough_to_be_two_checks_behind_with_each() {
+    void a_disk_that_lags_two_checks_on_each_sequential_entry_is_reported_as_slow() {
         int late = 0;
         while (!disk.holdsUp() && late <= LeaderDisk.LATE_MAX) {
             entry++;
@@ -34,7 +34,7 @@ class LeaderDiskTest {
     }
 
     @Test
-    void with_one_entry_at_a_time_a_disk_that_keeps_up_at_every_other_check_delays_no_writes() {
+    void a_disk_that_catches_up_at_every_second_check_is_not_reported_as_slow() {
         for (int i = 0; i < 10 * LeaderDisk.LATE_MAX; i++) {
             entry++;
             looksAt(entry - 1, entry, entry);
@@ -44,7 +44,7 @@ class LeaderDiskTest {
     }
 
     @Test
-    void what_was_seen_before_another_led_is_forgotten() {
+    void a_reset_discards_the_lag_observed_before_it() {
         looks(LeaderDisk.LATE_MAX, 10, 0, 0);
         disk.forget();
         looks(LeaderDisk.LATE_MAX, 10, 0, 0);
@@ -52,19 +52,19 @@ class LeaderDiskTest {
     }
 
     @Test
-    void one_that_is_as_slow_as_another_delays_no_writes() {
+    void a_disk_as_slow_as_that_of_a_follower_is_not_reported_as_slow() {
         looks(10 * LeaderDisk.LATE_MAX, 10, 10, 0);
         assertThat(disk.holdsUp()).isFalse();
     }
 
     @Test
-    void one_that_is_a_look_behind_is_in_time() {
+    void a_disk_that_lags_by_one_check_is_not_reported_as_slow() {
         looks(10 * LeaderDisk.LATE_MAX, 1, 0, 0);
         assertThat(disk.holdsUp()).isFalse();
     }
 
     @Test
-    void stalls_with_twice_as_much_time_between_them_as_they_last_mean_nothing() {
+    void short_stalls_separated_by_periods_without_lag_are_not_reported_as_slow() {
         for (int stall = 0; stall < 20; stall++) {
             looks(LeaderDisk.LATE_MAX / 4, 10, 0, 0);
             looks(LeaderDisk.LATE_MAX / 4, 0, 0, 0);
@@ -73,7 +73,7 @@ class LeaderDiskTest {
     }
 
     @Test
-    void of_five_members_two_others_that_are_faster_are_no_majority() {
+    void in_a_group_of_five_the_disk_is_slow_only_if_three_followers_are_faster() {
         looks(2 * LeaderDisk.LATE_MAX, 10, 0, 0, 10, 10);
         assertThat(disk.holdsUp()).isFalse();
         looks(2 * LeaderDisk.LATE_MAX, 10, 0, 0, 0, 10);
@@ -81,7 +81,7 @@ class LeaderDiskTest {
     }
 
     @Test
-    void without_enough_other_members_there_is_no_replacement_leader() {
+    void a_disk_is_not_reported_as_slow_in_a_group_of_one_or_two_members() {
         looks(2 * LeaderDisk.LATE_MAX, 10);
         looks(2 * LeaderDisk.LATE_MAX, 10, 0);
         assertThat(disk.holdsUp()).isFalse();

@@ -14,7 +14,7 @@ class LostReplyDetectorTest {
     private final LostReplyDetector unanswered = new LostReplyDetector(() -> nanos);
 
     @Test
-    void entries_that_were_sent_and_not_answered_are_sent_again_after_a_while_and_again() {
+    void unacknowledged_entries_are_resent_after_every_response_timeout() {
         assertThat(asked(STANDING, 1)).isFalse();
         assertThat(asked(STANDING, 1)).isFalse();
         assertThat(asked(STANDING, 1)).isTrue();
@@ -24,26 +24,26 @@ class LostReplyDetectorTest {
     }
 
     @Test
-    void one_that_comes_nearer_is_left_alone() {
+    void nothing_is_resent_to_a_follower_that_makes_progress() {
         for (int i = 0; i < 4; i++) {
             assertThat(asked(new Progress(135 + i, 140, 135, 140, 135), 2)).isFalse();
         }
     }
 
     @Test
-    void one_that_is_still_to_be_sent_something_is_left_alone() {
+    void nothing_is_resent_to_a_follower_that_still_has_unsent_entries() {
         assertThat(standsFor(new Progress(135, 138, 135, 140, 135))).isFalse();
         assertThat(standsFor(new Progress(-1, 0, -1, 0, -1))).isFalse();
     }
 
     @Test
-    void one_without_waiters_is_left_alone() {
+    void nothing_is_resent_when_leader_and_follower_have_committed_every_entry() {
         assertThat(standsFor(new Progress(135, 140, 139, 140, 139))).isFalse();
         assertThat(standsFor(new Progress(139, 140, 135, 140, 139))).isFalse();
     }
 
     @Test
-    void one_that_is_behind_what_the_others_have_committed_is_sent_the_last_entry() {
+    void a_stalled_follower_behind_the_commit_index_of_the_leader_triggers_a_resend() {
         assertThat(standsFor(new Progress(135, 140, 135, 140, 139))).isTrue();
         assertThat(standsFor(new Progress(-1, 140, 135, 140, 139))).isTrue();
     }

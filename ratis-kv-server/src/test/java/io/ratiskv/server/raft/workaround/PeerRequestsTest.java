@@ -102,7 +102,7 @@ class PeerRequestsTest {
     }
 
     @Test
-    void heartbeats_are_answered_meanwhile() throws Exception {
+    void heartbeats_are_answered_during_a_slow_append() throws Exception {
         CompletableFuture<Void> append = slowAppend();
         assertThat(guarded.appendEntriesAsync(AppendEntriesRequestProto.getDefaultInstance()))
                 .isCompleted();
@@ -111,7 +111,7 @@ class PeerRequestsTest {
     }
 
     @Test
-    void an_entry_that_comes_again_is_not_acknowledged_before_its_first_copy_is_on_disk() {
+    void a_resent_entry_is_not_acknowledged_before_its_first_copy_is_on_disk() {
         CompletableFuture<AppendEntriesReplyProto> first = append(9);
         foundInLog = true;
         CompletableFuture<AppendEntriesReplyProto> again = append(9);
@@ -122,7 +122,7 @@ class PeerRequestsTest {
     }
 
     @Test
-    void an_entry_that_ratis_takes_for_written_too_early_is_acknowledged_once_it_is() {
+    void an_entry_that_ratis_reports_as_written_too_early_is_acknowledged_only_after_the_sync() {
         written.complete(null);
         syncedEnd = 8;
         CompletableFuture<AppendEntriesReplyProto> reply = append(9);
@@ -133,13 +133,13 @@ class PeerRequestsTest {
     }
 
     @Test
-    void an_entry_that_was_cut_off_again_is_never_acknowledged() {
+    void an_entry_that_was_truncated_from_the_log_is_not_acknowledged() {
         written.complete(null);
         assertThat(append(10)).isCompletedExceptionally();
     }
 
     @Test
-    void a_snapshot_learns_when_the_entries_before_it_are_written() throws Exception {
+    void a_snapshot_installation_is_notified_when_earlier_appends_are_written() throws Exception {
         append(5);
         lastPiece();
         assertThat(appendsBeforeSnapshot).isNotDone();
@@ -198,7 +198,7 @@ class PeerRequestsTest {
     }
 
     @Test
-    void a_vote_makes_the_candidates_term_durable_not_one_in_which_this_member_stands_by_now() {
+    void a_vote_persists_the_term_of_the_candidate_and_not_a_later_term_of_this_member() {
         replyTerm = TERM + 1;
         vote();
         assertThat(done).containsExactly("voted", "term 4 and names synced");

@@ -24,7 +24,7 @@ class RequesteeGuardTest {
     }
 
     @Test
-    void a_vote_asked_of_this_life_is_handed_on() {
+    void a_vote_request_for_this_incarnation_is_passed_to_raft() {
         guarded.onMessage(voteOf("n3~new"));
         guarded.onHalfClose();
 
@@ -33,7 +33,7 @@ class RequesteeGuardTest {
     }
 
     @Test
-    void a_vote_asked_of_an_earlier_life_is_refused_and_never_reaches_raft() {
+    void a_vote_request_for_an_earlier_incarnation_is_refused_and_never_reaches_raft() {
         guarded.onMessage(voteOf("n3~old"));
         guarded.onMessage(voteOf("n3~new"));
         guarded.onHalfClose();

@@ -8,7 +8,7 @@ class SnapshotInstallTest {
     private final SnapshotInstall install = new SnapshotInstall();
 
     @Test
-    void entries_that_the_member_had_when_the_snapshot_came_are_in_it_and_later_ones_may_not_be() {
+    void a_snapshot_in_progress_covers_entries_only_up_to_the_index_at_which_it_began() {
         install.begins(130);
         assertThat(install.holds(129)).isTrue();
         assertThat(install.holds(130)).isTrue();

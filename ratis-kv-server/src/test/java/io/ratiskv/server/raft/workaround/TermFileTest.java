@@ -17,7 +17,7 @@ class TermFileTest {
     private final FakeFile file = new FakeFile();
 
     @Test
-    void a_term_that_ratis_could_not_write_is_written_once_the_disk_takes_it() throws IOException {
+    void a_term_whose_write_failed_is_written_by_a_retry_once_the_disk_recovers() throws IOException {
         file.broken = true;
         assertThatThrownBy(() -> TermFile.write(4, file, RaftPeerRole.FOLLOWER)).isInstanceOf(IOException.class);
         file.broken = false;
@@ -26,14 +26,14 @@ class TermFileTest {
     }
 
     @Test
-    void a_vote_of_the_same_term_and_a_later_term_stay() throws IOException {
+    void writing_the_same_or_an_earlier_term_leaves_the_stored_term_and_vote_unchanged() throws IOException {
         TermFile.write(3, file, RaftPeerRole.FOLLOWER);
         TermFile.write(2, file, RaftPeerRole.FOLLOWER);
         assertThat(file.content).isEqualTo(BEFORE);
     }
 
     @Test
-    void a_candidate_writes_no_earlier_term_over_that_of_its_election() {
+    void a_term_write_is_refused_while_the_member_is_a_candidate() {
         assertThatThrownBy(() -> TermFile.write(4, file, RaftPeerRole.CANDIDATE))
                 .isInstanceOf(IOException.class);
         assertThat(file.content).isEqualTo(BEFORE);

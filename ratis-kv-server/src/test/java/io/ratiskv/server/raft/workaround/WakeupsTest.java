@@ -11,7 +11,7 @@ class WakeupsTest {
     private final Wakeups wakeups = new Wakeups("test");
 
     @Test
-    void a_signal_that_came_before_the_wait_ends_it() throws InterruptedException {
+    void a_signal_sent_before_the_wait_makes_the_wait_return_immediately() throws InterruptedException {
         wakeups.signal();
         assertThat(wakeups.await(1, TimeUnit.HOURS)).isTrue();
         wakeups.signal();
@@ -19,7 +19,7 @@ class WakeupsTest {
     }
 
     @Test
-    void many_signals_are_one_round() throws InterruptedException {
+    void several_signals_cause_a_single_wakeup() throws InterruptedException {
         for (int i = 0; i < 10; i++) {
             wakeups.signal();
         }

@@ -18,7 +18,7 @@ class ConnectionSlotsTest {
     private final ConnectionSlots slots = new ConnectionSlots(40, Duration.ZERO);
 
     @Test
-    void one_user_gets_nine_tenths_however_it_logs_in_and_others_get_the_rest() {
+    void one_user_gets_at_most_nine_tenths_of_the_slots_across_login_methods() {
         assertThat(granted(ANN, 50)).isEqualTo(36);
         assertThat(granted(Caller.password("ann"), 1)).isZero();
         assertThat(granted(BOB, 50)).isEqualTo(4);

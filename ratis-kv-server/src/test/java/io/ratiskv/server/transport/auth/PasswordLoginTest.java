@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 
 final class PasswordLoginTest {
     @Test
-    void wrong_passwords_are_answered_later_and_later_but_not_longer_than_a_client_waits() {
+    void failed_logins_back_off_up_to_a_maximum_per_address_and_user_and_reset_on_success() {
         LoginBackoff refusals = new LoginBackoff();
         assertThat(refusals.refused("10.0.0.7", "ann")).isEqualTo(Duration.ofMillis(50));
         assertThat(refusals.refused("10.0.0.7", "ann")).isEqualTo(Duration.ofMillis(100));
@@ -56,14 +56,14 @@ final class PasswordLoginTest {
     }
 
     @Test
-    void a_member_that_does_not_know_the_newest_password_does_not_call_it_wrong() throws ScramException {
+    void a_member_with_an_outdated_password_responds_unavailable_instead_of_unauthenticated() throws ScramException {
         assertThat(login("new", "old", "new").code()).isEqualTo(ErrorCode.UNAVAILABLE);
         assertThat(login("wrong", "old", "old").code()).isEqualTo(ErrorCode.UNAUTHENTICATED);
         assertThat(login("old", "old", "old")).isNull();
     }
 
     @Test
-    void a_password_that_is_changed_during_a_login_opens_nothing_any_more() throws ScramException {
+    void a_login_fails_if_the_password_is_changed_while_it_is_in_progress() throws ScramException {
         Map<String, PasswordVerifier> users = new HashMap<>(Map.of("ann", verifier("old")));
         Session session = new Session();
         Attempt attempt = new Attempt(users, session, () -> {});

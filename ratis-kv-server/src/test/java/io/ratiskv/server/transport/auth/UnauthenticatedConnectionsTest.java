@@ -75,7 +75,7 @@ class UnauthenticatedConnectionsTest {
     }
 
     @Test
-    void one_address_gets_few_of_many_free_places() {
+    void unauthenticated_connections_are_limited_per_address_even_if_slots_are_free() {
         UnauthenticatedConnections connections = new UnauthenticatedConnections(10_000, clock);
 
         assertThat(Stream.generate(() -> new Client("10.0.0.7")).limit(500).filter(connections::enter))

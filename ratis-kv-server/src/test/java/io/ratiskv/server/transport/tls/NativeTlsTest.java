@@ -86,7 +86,7 @@ class NativeTlsTest {
     }
 
     @Test
-    void every_kind_of_key_meets_every_other_and_two_common_ones_do_so_natively() throws IOException {
+    void all_key_types_interoperate_and_pairs_of_common_types_use_native_tls() throws IOException {
         List<TestCertificates> users = KINDS.stream()
                 .map(kind -> USERS.issue(TestCertificates.keys(kind), "CN=" + kind, false, Duration.ofDays(1)))
                 .toList();
@@ -127,7 +127,7 @@ class NativeTlsTest {
     }
 
     @Test
-    void a_program_that_offers_nothing_gets_javas_tls() throws IOException {
+    void a_client_with_default_ssl_parameters_is_served_by_the_jdk_tls_implementation() throws IOException {
         SSLContext ordinary = USERS.user("ann").ordinaryContext(MEMBERS);
 
         assertThat(connect(ordinary, ordinary.getDefaultSSLParameters()))
@@ -147,7 +147,7 @@ class NativeTlsTest {
 
     /** A resumed session would show the certificate of the first connection. */
     @Test
-    void no_session_is_resumed_for_a_program_that_would() throws IOException {
+    void a_reconnecting_client_does_not_resume_its_session_and_sees_the_new_certificate() throws IOException {
         SSLContext ordinary = USERS.user("ann").ordinaryContext(MEMBERS);
         assertThat(connect(ordinary, offering()).natively()).isTrue();
         TestCertificates next = MEMBERS.localMember("n1").writeOwn(root.resolve("n1"));
@@ -167,7 +167,7 @@ class NativeTlsTest {
     }
 
     @Test
-    void an_older_tls_is_refused() {
+    void tls_1_2_is_refused() {
         SSLParameters old = offering();
         old.setProtocols(new String[] {"TLSv1.2"});
 
