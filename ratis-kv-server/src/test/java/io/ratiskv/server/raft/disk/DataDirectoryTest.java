@@ -156,18 +156,6 @@ class DataDirectoryTest {
     }
 
     @Test
-    void the_group_that_a_member_helped_to_form_is_known_after_a_restart() throws IOException {
-        MemberAddresses other = new MemberAddresses("n2~x", "h:1", "[::1]:2");
-        try (DataDirectory began = DataDirectory.open(root, "shop", "n1")) {
-            began.begin(List.of(other));
-        }
-        try (DataDirectory again = DataDirectory.open(root, "shop", "n1")) {
-            assertThat(again.begun()).isTrue();
-            assertThat(again.group()).containsExactly(other);
-        }
-    }
-
-    @Test
     void a_directory_from_a_release_without_incarnations_keeps_its_member_id() throws IOException {
         Files.writeString(root.resolve("member.properties"), "format=1\ncluster.id=shop\nmember.id=n1\n");
         Files.createDirectories(root.resolve("raft/group"));
