@@ -46,7 +46,7 @@ class ArchiveCostsIT {
     private static final int LARGE_VALUE_BYTES = 64 << 10;
 
     @Test
-    void the_log_its_replay_the_throughput_and_the_lag_are_measured() throws IOException {
+    void measures_log_size_replay_time_throughput_and_archiver_lag() throws IOException {
         try (LocalCluster cluster =
                         LocalCluster.start(ClusterSpec.named("archive-costs").productionJvm("512m"));
                 KvClient client = open(cluster)) {

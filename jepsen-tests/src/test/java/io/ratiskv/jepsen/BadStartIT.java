@@ -41,7 +41,7 @@ class BadStartIT {
     }
 
     @Test
-    void the_directory_of_another_member_is_refused_by_name() {
+    void startup_fails_on_the_data_directory_of_another_member_and_names_the_member_and_the_directory() {
         Member member = stopped();
         String own = member.dataDirectory().toString();
         Member other =
@@ -56,7 +56,7 @@ class BadStartIT {
     }
 
     @Test
-    void the_directory_of_another_cluster_is_refused_by_name() {
+    void startup_fails_on_the_data_directory_of_another_cluster_and_names_both_cluster_ids() {
         Member member = stopped();
         member.set("cluster.id", "elsewhere");
         assertRefused(member, BAD_DATA_DIRECTORY, "elsewhere", cluster.clusterId());
@@ -64,7 +64,7 @@ class BadStartIT {
     }
 
     @Test
-    void a_directory_in_use_is_refused_by_name() {
+    void startup_fails_on_a_data_directory_in_use_and_names_the_directory() {
         Member running = cluster.awaitLeader(TIMEOUT);
         try (Member twin = running.twin(Ports.free(1).get(0))) {
             assertRefused(twin, BAD_DATA_DIRECTORY, running.dataDirectory().toString());
@@ -73,7 +73,7 @@ class BadStartIT {
     }
 
     @Test
-    void a_client_port_that_is_taken_is_refused_by_number() throws IOException {
+    void startup_fails_on_a_client_port_in_use_and_names_the_port() throws IOException {
         Member member = stopped();
         try (ServerSocket taken = new ServerSocket(member.clientPort(), 1, InetAddress.getLoopbackAddress())) {
             assertRefused(member, NO_PORT, Integer.toString(taken.getLocalPort()));
@@ -81,7 +81,7 @@ class BadStartIT {
     }
 
     @Test
-    void a_raft_port_that_is_taken_is_refused_by_number() throws IOException {
+    void startup_fails_on_a_raft_port_in_use_and_names_the_port() throws IOException {
         Member member = stopped();
         try (ServerSocket taken = new ServerSocket(member.raftPort(), 1, InetAddress.getLoopbackAddress())) {
             assertRefused(member, NO_PORT, Integer.toString(taken.getLocalPort()));
@@ -89,7 +89,7 @@ class BadStartIT {
     }
 
     @Test
-    void an_unknown_setting_is_refused_by_name() {
+    void startup_fails_on_an_unknown_setting_and_names_the_setting() {
         Member member = stopped();
         ServerCommand command = member.command();
         member.set("raft.elektion", "1s");
@@ -98,7 +98,7 @@ class BadStartIT {
     }
 
     @Test
-    void a_library_that_cannot_be_loaded_is_not_taken_for_damaged_data() throws IOException {
+    void a_native_library_that_fails_to_load_is_not_reported_as_damaged_data() throws IOException {
         Member member = stopped();
         ServerCommand command = member.command();
         List<String> flags = new ArrayList<>(command.jvmFlags());
@@ -116,7 +116,7 @@ class BadStartIT {
     // RollingRestartIT does so with each member, and no request may fail.
     @Tag("soak")
     @Test
-    void a_leader_that_is_asked_to_stop_leaves_no_outcome_unknown() {
+    void a_graceful_shutdown_of_the_leader_causes_no_failed_write_and_no_unknown_outcome() {
         cluster.members().stream().filter(m -> !m.process().isAlive()).forEach(BadStartIT::restarted);
         try (Scenario scenario = new Scenario()) {
             List<KvClient> clients = scenario.clients(cluster, 2);

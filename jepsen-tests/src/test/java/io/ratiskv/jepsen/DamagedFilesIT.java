@@ -77,13 +77,13 @@ class DamagedFilesIT {
 
     @Test
     @Tag("soak")
-    void zeros_after_a_partial_last_record_of_the_log_heal() {
+    void a_member_recovers_from_a_zeroed_tail_of_the_last_log_record() {
         heals(member -> FileDamage.zeroTail(openSegment(member), 10));
     }
 
     @Test
     @Tag("soak")
-    void a_last_record_that_was_cut_off_heals() {
+    void a_member_recovers_from_a_truncated_last_log_record() {
         heals(member -> FileDamage.truncateTail(openSegment(member), 10));
     }
 
@@ -120,14 +120,14 @@ class DamagedFilesIT {
 
     @Test
     @Tag("soak")
-    void a_live_store_that_is_gone_is_filled_again() {
+    void a_member_recovers_from_a_deleted_store_directory() {
         heals(member -> io.ratiskv.jepsen.cluster.Directories.delete(
                 member.dataDirectory().resolve("store")));
     }
 
     @Test
     @Tag("soak")
-    void a_half_written_snapshot_does_not_count() {
+    void a_member_recovers_from_a_half_written_snapshot() {
         heals(DamagedFilesIT::halfWriteSnapshot);
     }
 

@@ -44,7 +44,7 @@ class EveryPowerCutIT {
     private final Path directory = ClusterSpec.runs().resolve("every-power-cut");
 
     @Test
-    void whenever_the_power_goes_a_member_finds_again_what_it_has_promised() throws Exception {
+    void a_member_recovers_its_durable_state_after_a_power_cut_before_any_sync() throws Exception {
         RequiredTools.require(NativeCode.unavailable());
         ServerProcess.endLeftOver(directory);
         Directories.delete(directory);

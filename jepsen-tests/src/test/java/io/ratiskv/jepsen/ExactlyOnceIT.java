@@ -62,7 +62,7 @@ class ExactlyOnceIT {
     }
 
     @Test
-    void second_copies_that_come_late_or_on_the_same_connection_count_once() {
+    void delayed_duplicate_requests_and_duplicates_on_the_same_connection_are_applied_once() {
         try (LocalCluster cluster = LocalCluster.start(
                         Scenario.spec("duplicates").members(1).proxied(SEED));
                 Scenario scenario = new Scenario()) {
@@ -79,7 +79,7 @@ class ExactlyOnceIT {
 
     @Test
     @Tag("soak")
-    void connections_cut_in_the_middle_of_batches_lose_and_double_nothing() {
+    void connections_cut_in_the_middle_of_batches_lose_and_duplicate_no_increment() {
         try (LocalCluster cluster = LocalCluster.start(Scenario.spec("cuts").proxied(SEED));
                 Scenario scenario = new Scenario()) {
             List<KvClient> clients = scenario.clients(cluster, 4);
@@ -105,7 +105,7 @@ class ExactlyOnceIT {
     // The kill matrix has the same sabotage.
     @Tag("soak")
     @Test
-    void without_the_session_table_retries_count_twice_and_that_is_seen() {
+    void the_workloads_detect_duplicate_writes_when_the_session_table_is_disabled() {
         RequiredTools.require(
                 ServerCommand.exists(ServerCommand.SABOTAGED_MAIN),
                 "no server that can be sabotaged on the class path");

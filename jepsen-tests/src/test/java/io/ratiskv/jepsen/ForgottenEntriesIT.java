@@ -86,7 +86,7 @@ class ForgottenEntriesIT {
 
     @Test
     @Tag("soak")
-    void the_only_witness_returns_from_a_crash_is_sent_a_snapshot_and_stops_with_its_data() throws IOException {
+    void the_only_member_with_a_lost_committed_entry_rejects_a_snapshot_exits_and_keeps_its_log() throws IOException {
         try (LocalCluster cluster =
                         LocalCluster.start(Scenario.spec("only-witness").setting("raft.log-preserved-entries", "0"));
                 Scenario scenario = new Scenario()) {

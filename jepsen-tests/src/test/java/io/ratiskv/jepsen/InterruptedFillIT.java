@@ -109,7 +109,7 @@ class InterruptedFillIT {
     }
 
     @Test
-    void a_follower_that_is_killed_at_each_step_is_sent_little_twice_and_uses_no_damaged_table() throws IOException {
+    void a_snapshot_transfer_resumes_after_kills_at_each_step_with_little_resent_and_no_damaged_table() throws IOException {
         startWithoutFollower("killed-fill");
         filled.start();
         awaitStep("a third of the tables", () -> link.bytes() > STORE_BYTES / 3);
@@ -140,7 +140,7 @@ class InterruptedFillIT {
     }
 
     @Test
-    void a_new_leader_completes_the_fill_although_its_tables_have_the_names_of_kept_ones() throws IOException {
+    void a_new_leader_completes_a_snapshot_transfer_although_its_table_names_match_those_already_received() throws IOException {
         startWithoutFollower("fill-new-leader");
         Member first = cluster.awaitLeader(TIMEOUT);
         Member second = others().stream()

@@ -48,7 +48,7 @@ class LaggingMemberIT {
 
     @Test
     @Tag("soak")
-    void a_member_that_was_away_for_long_while_others_wrote_comes_back_empty_and_becomes_whole() {
+    void a_wiped_member_catches_up_after_a_long_absence_under_write_load() {
         try (LocalCluster cluster = LocalCluster.start(Scenario.spec("wiped-long-away"));
                 Scenario scenario = new Scenario()) {
             List<KvClient> clients = scenario.clients(cluster, 2);
@@ -68,7 +68,7 @@ class LaggingMemberIT {
 
     @Test
     @Tag("soak")
-    void a_member_whose_log_the_others_no_longer_have_gets_a_snapshot_idle_and_under_load() throws IOException {
+    void a_member_behind_the_purged_log_receives_a_snapshot_both_when_idle_and_under_load() throws IOException {
         try (LocalCluster cluster = LocalCluster.start(shortLog("snapshot-install"));
                 Scenario scenario = new Scenario()) {
             List<KvClient> clients = scenario.clients(cluster, 2);

@@ -17,7 +17,7 @@ class LeaderDeathIT {
     private static final Duration SILENCE_MIN = ELECTION_TIMEOUT_MIN.dividedBy(2);
 
     @Test
-    void a_killed_leader_is_followed_without_waiting_for_the_election_timeout() {
+    void a_killed_leader_is_replaced_without_waiting_for_the_election_timeout() {
         try (LocalCluster cluster = LocalCluster.start(Scenario.spec("leader-death")
                         .setting("raft.election-timeout-min", ELECTION_TIMEOUT_MIN.toSeconds() + "s")
                         .setting("raft.election-timeout-max", ELECTION_TIMEOUT_MIN.toSeconds() * 2 + "s")

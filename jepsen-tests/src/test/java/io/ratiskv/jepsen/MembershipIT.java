@@ -68,7 +68,7 @@ class MembershipIT {
 
     @Test
     @Tag("soak")
-    void one_that_lost_its_disk_does_not_help_to_forget_what_it_had_acknowledged() {
+    void a_wiped_member_does_not_help_elect_a_leader_that_lacks_an_acknowledged_write() {
         try (LocalCluster cluster = cluster("wiped-voter", 3);
                 Scenario scenario = new Scenario()) {
             KvClient client = scenario.client(cluster);
@@ -125,7 +125,7 @@ class MembershipIT {
 
     @Test
     @Tag("soak")
-    void a_member_moves_to_another_place_and_one_that_was_removed_comes_back_when_it_is_added() {
+    void a_member_can_be_replaced_at_another_address_and_a_removed_member_can_be_added_again() {
         try (LocalCluster cluster = cluster("replaced", 4);
                 Scenario scenario = new Scenario()) {
             KvClient client = scenario.client(cluster);
@@ -164,7 +164,7 @@ class MembershipIT {
     // As ChangePlanTest and MembershipServiceTest of the server do, without processes.
     @Test
     @Tag("soak")
-    void what_would_not_be_safe_is_refused_with_what_to_do_instead() {
+    void unsafe_or_invalid_membership_changes_are_rejected_with_their_reason() {
         try (LocalCluster cluster = cluster("refused-changes", 3);
                 Scenario scenario = new Scenario()) {
             KvClient client = scenario.client(cluster);

@@ -43,7 +43,7 @@ class NemesesIT {
 
     @Test
     @Tag("soak")
-    void every_kind_that_this_machine_offers_is_there_and_ends() {
+    void every_available_fault_kind_takes_effect_and_is_healed() {
         tryEach(spec("nemeses-all"), "all");
     }
 
@@ -55,7 +55,7 @@ class NemesesIT {
 
     @Test
     @Tag("soak")
-    void two_minutes_of_any_faults_lose_nothing() {
+    void two_minutes_of_mixed_faults_lose_no_acknowledged_write() {
         try (LocalCluster cluster = LocalCluster.start(spec("nemeses-mixed"));
                 Scenario scenario = new Scenario()) {
             Nemeses nemeses = Nemeses.of(cluster);

@@ -38,7 +38,7 @@ class PausedLeaderIT {
 
     @Test
     @Tag("smoke")
-    void a_leader_that_was_paused_never_answers_with_an_old_value() throws IOException {
+    void a_resumed_leader_never_serves_a_stale_read() throws IOException {
         try (LocalCluster cluster = LocalCluster.start(spec("paused-leader"));
                 Scenario scenario = new Scenario()) {
             KvClient client = scenario.client(cluster);
@@ -55,7 +55,7 @@ class PausedLeaderIT {
     // The kill matrix has the same sabotage.
     @Tag("soak")
     @Test
-    void with_the_read_of_ratis_in_its_place_old_values_are_seen() throws IOException {
+    void stale_reads_are_detected_when_the_read_barrier_is_replaced_by_the_read_of_ratis() throws IOException {
         RequiredTools.require(
                 ServerCommand.exists(ServerCommand.SABOTAGED_MAIN),
                 "no server that can be sabotaged on the class path");

@@ -38,7 +38,7 @@ class PowerCutAfterFillingIT {
     }
 
     @Test
-    void whatever_filled_a_member_it_has_what_it_acknowledged_after_a_power_cut() throws IOException {
+    void a_member_keeps_acknowledged_entries_in_a_power_cut_after_any_kind_of_catch_up() throws IOException {
         RequiredTools.require(NativeCode.unavailable());
         long start = System.nanoTime();
         try (LocalCluster cluster = LocalCluster.start(Scenario.spec("power-cut-after-filling")

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 /** Acknowledged writes survive a power cut, regardless of earlier crashes. */
 class PowerCutIT {
     @Test
-    void entries_that_a_crash_left_unsynced_are_durable_once_the_next_life_counts_them() {
+    void unsynced_entries_that_are_visible_after_a_restart_survive_a_later_power_cut() {
         RequiredTools.require(NativeCode.unavailable());
         try (LocalCluster cluster = LocalCluster.start(
                         Scenario.spec("power-cut-after-crash").members(1).diskFaults());

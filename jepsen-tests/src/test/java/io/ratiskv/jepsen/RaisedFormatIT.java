@@ -30,7 +30,7 @@ class RaisedFormatIT {
     // Over a minute. Run it when a format changes: no other test goes back to an earlier build.
     @Test
     @Tag("soak")
-    void an_upgraded_cluster_keeps_its_way_back_until_the_operator_says_that_it_stays() throws IOException {
+    void an_upgraded_cluster_can_roll_back_until_the_operator_raises_the_log_format_and_keeps_its_history() throws IOException {
         try (LocalCluster cluster = LocalCluster.prepare(Scenario.spec("raised-format")
                         .setting("raft.log-segment-bytes", "8MiB")
                         .setting("raft.log-preserved-entries", "0"));
@@ -77,7 +77,7 @@ class RaisedFormatIT {
     // ReplicatedStateTest and FormatGateTest of the server find the same without processes.
     @Test
     @Tag("soak")
-    void a_cluster_that_begins_with_this_version_uses_its_format_by_itself() {
+    void a_new_cluster_uses_the_latest_log_format_automatically() {
         try (LocalCluster cluster =
                         LocalCluster.start(Scenario.spec("began-with-format").members(1));
                 Scenario scenario = new Scenario()) {

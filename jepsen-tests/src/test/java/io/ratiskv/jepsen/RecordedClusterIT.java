@@ -71,7 +71,7 @@ class RecordedClusterIT {
 
     @ParameterizedTest
     @MethodSource("releases")
-    void members_start_on_the_disks_of_a_release_and_answer_what_it_answered(Path release)
+    void members_start_on_the_disks_of_an_earlier_release_and_return_its_recorded_responses(Path release)
             throws IOException, InterruptedException {
         Path data = fresh("compat-data");
         RecordedDisks.unpack(release, data);

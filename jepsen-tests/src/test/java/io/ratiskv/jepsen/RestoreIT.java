@@ -52,7 +52,7 @@ class RestoreIT {
     Path directory;
 
     @Test
-    void what_was_acknowledged_before_a_save_began_is_in_it_and_the_rest_is_a_prefix() {
+    void a_backup_contains_all_writes_acknowledged_before_it_began_and_a_prefix_of_later_writes() {
         try (LocalCluster old = LocalCluster.start(Scenario.spec("restore-prefix"));
                 Scenario scenario = new Scenario()) {
             List<KvClient> clients = scenario.clients(old, 2);
@@ -87,7 +87,7 @@ class RestoreIT {
 
     @Test
     @Tag("soak")
-    void one_becomes_three_of_another_name_whose_revisions_go_forward_and_the_old_client_is_refused() throws Exception {
+    void a_restore_to_three_members_with_a_new_cluster_id_advances_the_revision_and_rejects_old_clients() throws Exception {
         try (LocalCluster old =
                         LocalCluster.start(Scenario.spec("restore-single").members(1));
                 Scenario scenario = new Scenario()) {
@@ -125,7 +125,7 @@ class RestoreIT {
     }
 
     @Test
-    void under_the_same_name_old_watches_are_compacted_caches_are_emptied_and_a_lost_answer_is_unknown()
+    void a_restore_with_the_same_cluster_id_resets_watches_and_caches_and_leaves_an_in_flight_write_unknown()
             throws Exception {
         try (LocalCluster old = LocalCluster.start(Scenario.spec("restore-same").proxied(1));
                 KvClient client = Clients.builder(old.endpoints(), "old")

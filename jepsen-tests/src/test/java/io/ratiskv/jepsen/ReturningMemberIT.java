@@ -41,7 +41,7 @@ class ReturningMemberIT {
 
     @Test
     @Tag("smoke")
-    void a_leader_that_lost_its_disk_is_taken_in_again_by_itself_as_another_incarnation() {
+    void a_wiped_leader_rejoins_automatically_with_a_new_incarnation() {
         client.put("kept", "yes");
         Member leader = cluster.awaitLeader(TIMEOUT);
         Map<String, String> before = MembershipIT.incarnations(leader);

@@ -55,7 +55,7 @@ class RevocationRaceIT {
     private volatile boolean mayRead = true;
 
     @Test
-    void nothing_is_done_or_seen_after_a_revocation_that_was_acknowledged() throws Exception {
+    void no_write_read_or_watch_event_is_permitted_after_an_acknowledged_role_revocation() throws Exception {
         ExecutorService threads = Executors.newCachedThreadPool();
         Queue<Forbidden> forbidden = new ConcurrentLinkedQueue<>();
         try (LocalCluster cluster =

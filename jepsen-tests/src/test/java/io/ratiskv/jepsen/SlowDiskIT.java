@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 
 class SlowDiskIT {
     @Test
-    void a_leader_whose_disk_the_others_wait_for_becomes_a_follower() {
+    void a_leader_with_a_slow_disk_is_replaced_without_losing_writes() {
         RequiredTools.require(NativeCode.unavailable());
         try (LocalCluster cluster =
                         LocalCluster.start(Scenario.spec("slow-disk").diskFaults());

@@ -55,7 +55,7 @@ class SpaceIT {
     @ParameterizedTest
     @ValueSource(ints = {1, 3})
     @Tag("soak")
-    void a_quota_that_is_reached_is_left_by_client_deletes_alone_and_nothing_is_lost(int members) {
+    void client_deletes_alone_recover_from_an_exceeded_storage_quota_without_data_loss(int members) {
         ClusterSpec spec = spec("space-quota").members(members).setting("storage.quota-bytes", "40MiB");
         fillAndRecover(spec);
     }
@@ -170,7 +170,7 @@ class SpaceIT {
 
     @Test
     @Tag("soak")
-    void the_log_stays_bounded_while_a_member_is_down_and_that_one_is_filled_from_a_snapshot() {
+    void the_log_stays_bounded_while_a_member_is_down_and_the_member_catches_up_from_a_snapshot() {
         ClusterSpec spec = spec("space-log")
                 .setting("snapshot.every-log-bytes", "8MiB")
                 .setting("compaction.retain-revisions", "100");

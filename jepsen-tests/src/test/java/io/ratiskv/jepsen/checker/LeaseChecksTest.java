@@ -20,7 +20,7 @@ class LeaseChecksTest {
     private int event;
 
     @Test
-    void a_lease_that_ends_a_little_late_with_all_its_keys_is_right() {
+    void a_lease_that_expires_slightly_late_with_all_its_keys_is_valid() {
         grant(0, 7, 1_000);
         put(10, "a", 7, 2);
         put(20, "b", 7, 3);
@@ -34,7 +34,7 @@ class LeaseChecksTest {
     }
 
     @Test
-    void early_a_key_gone_before_the_last_keep_alive_allows() {
+    void a_key_deleted_before_the_renewed_ttl_elapses_is_reported_as_early() {
         grant(0, 7, 1_000);
         put(10, "a", 7, 2);
         keepAlive(500, 7, 1_000);
@@ -47,7 +47,7 @@ class LeaseChecksTest {
     }
 
     @Test
-    void a_lease_ends_earlier_by_a_clock_that_runs_faster() {
+    void an_early_expiry_is_valid_within_the_allowed_clock_rate() {
         grant(0, 7, 1_000);
         put(10, "a", 7, 2);
         gone(800, "a", 3);
@@ -57,7 +57,7 @@ class LeaseChecksTest {
 
     /** The store counts in whole ones. */
     @Test
-    void the_last_millisecond_is_not_promised_and_the_one_before_is() {
+    void an_expiry_one_millisecond_early_is_valid_and_two_milliseconds_early_is_a_violation() {
         grant(0, 7, 1_000);
         put(10, "a", 7, 2);
         gone(999, "a", 3);
@@ -69,7 +69,7 @@ class LeaseChecksTest {
     }
 
     @Test
-    void early_a_keep_alive_that_finds_no_lease_before_its_time() {
+    void a_keep_alive_that_finds_no_lease_before_the_ttl_elapses_is_reported_as_early() {
         grant(0, 7, 1_000);
         put(10, "a", 7, 2);
         keepAlive(900, 7, 0);
@@ -78,7 +78,7 @@ class LeaseChecksTest {
     }
 
     @Test
-    void early_a_key_gone_before_the_time_that_was_answered_to_remain() {
+    void a_key_deleted_before_the_reported_remaining_ttl_elapses_is_reported_as_early() {
         grant(0, 7, 1_000);
         put(10, "a", 7, 2);
         call(500, "ttl", new LeaseRequest.TimeToLive(7), new LeaseResponse.Remaining(900));
@@ -87,7 +87,7 @@ class LeaseChecksTest {
     }
 
     @Test
-    void a_revoked_lease_and_a_key_deleted_by_hand_may_go_immediately() {
+    void an_explicitly_deleted_key_and_the_keys_of_a_revoked_lease_may_disappear_immediately() {
         grant(0, 7, 1_000);
         put(10, "a", 7, 2);
         put(11, "b", 7, 3);
@@ -99,7 +99,7 @@ class LeaseChecksTest {
     }
 
     @Test
-    void a_renewal_that_ended_unknown_prolongs_nothing_but_may_have() {
+    void a_renewal_with_an_unknown_outcome_makes_an_expiry_neither_early_nor_late() {
         grant(0, 7, 1_000);
         put(10, "a", 7, 2);
         calls.add(new Call<>(
@@ -119,7 +119,7 @@ class LeaseChecksTest {
     }
 
     @Test
-    void stays_a_key_that_outlives_its_lease() {
+    void a_key_that_outlives_its_lease_is_a_violation() {
         grant(0, 7, 1_000);
         put(10, "a", 7, 2);
         put(11, "b", 7, 3);
@@ -132,7 +132,7 @@ class LeaseChecksTest {
     }
 
     @Test
-    void a_lease_outlives_a_time_without_a_leader() {
+    void a_lease_may_outlive_its_ttl_while_there_is_no_leader() {
         grant(0, 7, 1_000);
         put(10, "a", 7, 2);
         put(11, "b", 7, 3);
@@ -143,7 +143,7 @@ class LeaseChecksTest {
     }
 
     @Test
-    void in_parts_keys_of_one_lease_gone_at_two_revisions() {
+    void keys_of_one_lease_deleted_at_different_revisions_are_a_violation() {
         grant(0, 7, 1_000);
         put(10, "a", 7, 2);
         put(11, "b", 7, 3);
@@ -153,7 +153,7 @@ class LeaseChecksTest {
     }
 
     @Test
-    void went_a_key_that_was_detached() {
+    void a_detached_key_deleted_with_its_former_lease_is_a_violation() {
         grant(0, 7, 1_000);
         put(10, "a", 7, 2);
         put(11, "b", 7, 3);
@@ -165,7 +165,7 @@ class LeaseChecksTest {
     }
 
     @Test
-    void attached_a_key_put_with_a_lease_that_is_no_more() {
+    void a_key_attached_to_an_expired_lease_is_a_violation() {
         grant(0, 7, 1_000);
         put(10, "a", 7, 2);
         gone(1_010, "a", 3);

@@ -29,7 +29,7 @@ class LinearizabilityTest {
     private final CallRecorder<RegisterRequest, RegisterResponse> recorder = new CallRecorder<>();
 
     @Property(tries = 1_500, edgeCases = EdgeCasesMode.NONE)
-    void registers_are_checked_as_by_trying_every_order(
+    void register_verdicts_match_a_brute_force_search(
             @ForAll long seed,
             @ForAll @IntRange(min = 1, max = 9) int calls,
             @ForAll @IntRange(min = 1, max = 4) int clients,
@@ -45,7 +45,7 @@ class LinearizabilityTest {
     }
 
     @Property(tries = 500, edgeCases = EdgeCasesMode.NONE)
-    void counters_are_checked_as_by_trying_every_order(
+    void counter_verdicts_match_a_brute_force_search(
             @ForAll long seed,
             @ForAll @IntRange(min = 1, max = 8) int calls,
             @ForAll @IntRange(min = 1, max = 4) int clients,
@@ -78,7 +78,7 @@ class LinearizabilityTest {
     }
 
     @Property(tries = 300, edgeCases = EdgeCasesMode.NONE)
-    void what_is_shown_of_a_violation_is_a_violation_itself(
+    void the_counterexample_of_a_violation_is_small_and_is_itself_not_linearizable(
             @ForAll long seed, @ForAll @IntRange(min = 10, max = 60) int calls) {
         List<Call<RegisterRequest, RegisterResponse>> history = new ModelHistories<>(
                         seed, RegisterModel.plain(), registers(), 0.1, 0.1)
@@ -96,7 +96,7 @@ class LinearizabilityTest {
     }
 
     @Property(tries = 200, edgeCases = EdgeCasesMode.NONE)
-    void plain_and_versioned_and_zones_agree_on_histories_of_the_store(
+    void the_plain_versioned_and_zone_checkers_agree_on_generated_histories(
             @ForAll long seed,
             @ForAll @IntRange(min = 1, max = 60) int calls,
             @ForAll @DoubleRange(max = 0.2) double stale,
@@ -139,7 +139,7 @@ class LinearizabilityTest {
     }
 
     @Test
-    void an_old_value_after_a_newer_one_is_reported_with_the_few_calls_that_matter() {
+    void a_stale_read_is_reported_with_a_small_counterexample() {
         for (int i = 0; i < 300; i++) {
             write(0, "v" + i);
             read(1, "v" + i);
@@ -154,7 +154,7 @@ class LinearizabilityTest {
     }
 
     @Test
-    void without_time_or_memory_it_does_not_know() {
+    void the_verdict_is_unknown_when_the_time_or_memory_limit_is_exceeded() {
         for (int i = 0; i < 300; i++) {
             write(0, "v" + i);
         }
@@ -172,7 +172,7 @@ class LinearizabilityTest {
     }
 
     @Test
-    void hundreds_of_unobserved_unknown_writes_cost_nothing() {
+    void a_thousand_unobserved_writes_with_unknown_outcomes_are_checked_within_the_limits() {
         for (int i = 0; i < 1_000; i++) {
             recorder.begin(recorder.newProcess(), "write", new RegisterRequest.Write("k", "lost" + i))
                     .unknown("timeout");
@@ -183,7 +183,7 @@ class LinearizabilityTest {
     }
 
     @Test
-    void unknown_increments_may_have_happened_or_not() {
+    void increments_with_unknown_outcomes_count_at_most_once_each() {
         CallRecorder<CounterRequest, Long> counter = new CallRecorder<>();
         for (int i = 0; i < 60; i++) {
             counter.begin(100 + i, "add", new CounterRequest.Add("c", 1)).unknown("timeout");
@@ -200,7 +200,7 @@ class LinearizabilityTest {
     }
 
     @Test
-    void a_write_that_claimed_to_have_failed_and_was_seen_is_reported_with_its_reader() {
+    void a_read_of_a_write_reported_as_failed_is_a_violation_that_shows_both_calls() {
         recorder.begin(0, "write", new RegisterRequest.Write("k", "a")).failed("not leader");
         read(1, "a");
         Violation violation = check(RegisterModel.plain()).violations().get(0);
@@ -209,7 +209,7 @@ class LinearizabilityTest {
     }
 
     @Test
-    void a_compare_and_set_over_a_newer_write_is_refused() {
+    void a_successful_compare_and_set_over_a_newer_write_is_a_violation() {
         HistoryRecorder store = new HistoryRecorder();
         store.write(0, "k", "a").written(2);
         store.write(0, "k", "b").written(3);
@@ -220,7 +220,7 @@ class LinearizabilityTest {
     }
 
     @Test
-    void revisions_that_do_not_rise_are_refused_by_the_versioned_model_only() {
+    void decreasing_revisions_violate_only_the_versioned_model() {
         HistoryRecorder store = new HistoryRecorder();
         store.write(0, "k", "a").written(5);
         store.write(0, "k", "b").written(4);

@@ -13,7 +13,7 @@ class LockChecksTest {
     private final CallRecorder<LockRequest, LockResponse> recorder = new CallRecorder<>();
 
     @Test
-    void holders_one_after_the_other_and_a_late_writer_that_is_refused_are_right() {
+    void successive_holders_and_a_fenced_late_write_are_valid() {
         acquire(1, 4);
         write(1, 4, "4a", 10);
         acquire(2, 5);
@@ -26,7 +26,7 @@ class LockChecksTest {
     }
 
     @Test
-    void overlap_an_effect_of_an_older_fence_after_one_of_a_newer() {
+    void a_write_with_an_older_fence_after_a_write_with_a_newer_fence_is_reported_as_an_overlap() {
         acquire(1, 4);
         write(1, 4, "4a", 10);
         acquire(2, 5);
@@ -37,7 +37,7 @@ class LockChecksTest {
     }
 
     @Test
-    void overlap_an_effect_that_only_a_watch_has_seen() {
+    void an_overlap_is_reported_even_if_only_a_watch_observed_the_write() {
         acquire(1, 4);
         acquire(2, 5);
         recorder.begin(1, "write", new LockRequest.Write("l", 4, "4a")).unknown("timeout");
@@ -48,7 +48,7 @@ class LockChecksTest {
     }
 
     @Test
-    void lost_an_effect_that_its_holder_was_answered_and_that_the_last_read_does_not_find() {
+    void an_acknowledged_write_missing_from_a_later_read_is_reported_as_lost() {
         acquire(1, 4);
         write(1, 4, "4a", 10);
         write(1, 4, "4b", 12);
@@ -60,7 +60,7 @@ class LockChecksTest {
     }
 
     @Test
-    void refused_an_effect_of_a_write_that_was_refused() {
+    void an_observed_effect_of_a_fenced_write_is_a_violation() {
         acquire(1, 4);
         recorder.begin(1, "write", new LockRequest.Write("l", 4, "4a")).failed("FenceException");
         observed(4, "4a", 9);
@@ -68,7 +68,7 @@ class LockChecksTest {
     }
 
     @Test
-    void falls_a_fence_below_an_earlier_one_and_twice_one_that_was_given_out_before() {
+    void a_decreasing_or_reused_fencing_token_is_a_violation() {
         acquire(1, 5);
         release(1, 5, true);
         acquire(2, 4);
@@ -79,7 +79,7 @@ class LockChecksTest {
     }
 
     @Test
-    void together_a_lock_given_out_while_its_holder_was_sure_of_it() {
+    void a_lock_granted_while_another_holder_is_certain_to_hold_it_is_a_violation() {
         acquire(1, 4);
         acquire(2, 5);
         release(1, 4, true);
@@ -88,7 +88,7 @@ class LockChecksTest {
     }
 
     @Test
-    void a_holder_that_was_not_sure_may_be_overtaken() {
+    void a_lock_may_be_granted_while_the_previous_holder_is_uncertain_that_it_holds_it() {
         acquire(1, 4);
         acquire(2, 5);
         release(1, 4, false);

@@ -9,7 +9,7 @@ class OneClusterTest {
     private final OneCluster seen = new OneCluster();
 
     @Test
-    void one_leader_in_each_term_and_one_state_at_each_index_is_one_cluster() {
+    void one_leader_per_term_and_one_state_per_index_are_valid() {
         seen.led("n1", 1);
         seen.led("n2", 2);
         seen.led("n1", 3);
@@ -30,7 +30,7 @@ class OneClusterTest {
     }
 
     @Test
-    void two_leaders_of_one_term_are_two_clusters_and_are_reported_once() {
+    void two_leaders_in_one_term_are_reported_as_one_violation() {
         seen.led("n1", 4);
         seen.led("n2", 4);
         seen.led("n2", 4);
@@ -40,7 +40,7 @@ class OneClusterTest {
     }
 
     @Test
-    void two_states_at_one_index_are_two_logs() {
+    void different_states_at_one_index_are_a_violation() {
         seen.applied("n1", 10, 77);
         seen.applied("n3", 10, 78);
         assertThat(seen.verdict().violations())

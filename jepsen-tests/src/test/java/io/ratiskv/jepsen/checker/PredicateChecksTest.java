@@ -55,7 +55,7 @@ class PredicateChecksTest {
     }
 
     @Test
-    void a_session_that_goes_back_is_reported_with_both_answers() {
+    void a_session_whose_revision_decreases_is_reported_with_both_responses() {
         read(7, "k", 0, null, 5, 5);
         read(8, "k", 0, null, 3, 3);
         assertThat(MonotonicSession.check(revisions.calls())).isEmpty();
@@ -66,7 +66,7 @@ class PredicateChecksTest {
     }
 
     @Test
-    void a_session_finds_its_own_write() {
+    void a_session_that_misses_its_own_write_is_a_violation() {
         write(7, "k", 9);
         read(7, "k", 0, null, 8, 0);
         assertThat(MonotonicSession.check(revisions.calls()))
@@ -74,7 +74,7 @@ class PredicateChecksTest {
     }
 
     @Test
-    void an_answer_below_the_minimum_revision_is_refused() {
+    void a_response_below_the_requested_minimum_revision_is_a_violation() {
         read(7, "k", 6, null, 5, 0);
         assertThat(MonotonicSession.verdict(revisions.calls()).violations())
                 .singleElement()
@@ -82,7 +82,7 @@ class PredicateChecksTest {
     }
 
     @Test
-    void an_old_value_under_a_new_revision_is_seen() {
+    void an_old_value_returned_at_a_newer_revision_is_a_violation() {
         write(7, "k", 4);
         read(8, "k", 0, null, 5, 2);
         assertThat(MonotonicSession.check(revisions.calls()))
@@ -90,7 +90,7 @@ class PredicateChecksTest {
     }
 
     @Test
-    void a_bounded_read_sees_what_was_answered_longer_ago_than_its_bound() {
+    void a_bounded_read_that_misses_a_write_older_than_its_bound_is_a_violation() {
         write(7, "k", 4);
         read(8, "k", 0, Duration.ofHours(1), 3, 0);
         assertThat(BoundedStaleness.check(revisions.calls(), Duration.ZERO)).isEmpty();
@@ -101,7 +101,7 @@ class PredicateChecksTest {
     }
 
     @Test
-    void a_read_that_was_answered_counts_like_a_write() {
+    void a_bounded_read_older_than_an_earlier_completed_read_is_a_violation() {
         read(7, "k", 0, Duration.ZERO, 9, 0);
         read(8, "k", 0, Duration.ZERO, 8, 0);
         assertThat(BoundedStaleness.verdict(revisions.calls(), Duration.ZERO).result())
@@ -109,7 +109,7 @@ class PredicateChecksTest {
     }
 
     @Test
-    void two_claims_of_the_last_place_are_a_phantom() {
+    void two_successful_claims_of_the_last_slot_are_reported_as_a_phantom() {
         claim("a", List.of(), true);
         claim("b", List.of("a"), true);
         claim("c", List.of("a"), true);
@@ -119,7 +119,7 @@ class PredicateChecksTest {
     }
 
     @Test
-    void a_range_that_fills_up_as_it_should_is_good_and_one_that_does_not_is_not_known() {
+    void a_range_filled_to_its_limit_is_valid_and_a_range_below_its_limit_gives_an_unknown_verdict() {
         claim("a", List.of(), true);
         assertThat(PhantomCheck.verdict(places.calls(), 2).result()).isEqualTo(Result.UNKNOWN);
         claim("b", List.of("a"), true);

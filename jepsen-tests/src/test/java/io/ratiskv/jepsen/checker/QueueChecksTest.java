@@ -28,7 +28,7 @@ class QueueChecksTest {
 
     /** Everything that may happen: a retry, a death, a duplicate, unknown ends, messages that lead to others. */
     @Test
-    void a_history_with_everything_that_may_happen_is_right() {
+    void a_history_with_retries_dead_letters_duplicates_and_unknown_outcomes_is_valid() {
         story.send(message("1").group("a").messageId("x"), message("2").group("a"));
         story.refused("DuplicateMessageException: known", message("3").messageId("x"));
         story.receive("1", 1, 1, 0).settle(1, Kind.RETRY);
@@ -43,45 +43,45 @@ class QueueChecksTest {
     }
 
     @Test
-    void kept_a_message_that_never_came_although_its_commit_was_acknowledged() {
+    void an_acknowledged_message_that_is_never_delivered_is_a_violation() {
         story.send(message("1"));
         assertOnly(KEPT, "message 1 was never delivered", story.end());
     }
 
     @Test
-    void kept_a_message_that_went_away_undone() {
+    void a_released_message_that_disappears_is_a_violation() {
         story.send(message("1")).receive("1", 1, 1, 0).settle(1, Kind.RELEASE);
         assertOnly(KEPT, "message 1 disappeared", story.end());
     }
 
     @Test
-    void once_a_second_effect() {
+    void a_message_that_takes_effect_twice_is_a_violation() {
         story.send(message("1")).receive("1", 1, 1, 0).done("1", 1).put("effect/1", 1);
         assertOnly(ONCE, "key effect/1 was put 2 times", story.end());
     }
 
     @Test
-    void once_a_message_that_comes_again_after_it_was_done() {
+    void a_redelivery_of_a_completed_message_is_a_violation() {
         story.send(message("1")).receive("1", 1, 1, 0).done("1", 1).receive("1", 1, 2, 1);
         assertOnly(ONCE, "message 1 was redelivered", story.end());
     }
 
     @Test
-    void once_an_old_delivery_that_settles() {
+    void a_settlement_by_a_superseded_delivery_is_a_violation() {
         story.send(message("1")).receive("1", 1, 1, 0).after(1).receive("1", 1, 2, 1);
         story.settle(1, Kind.EXTEND).done("1", 2);
         assertOnly(ONCE, "message 1 was settled by an old delivery", story.end());
     }
 
     @Test
-    void once_two_commits_with_one_message_id() {
+    void two_commits_with_the_same_message_id_are_a_violation() {
         story.send(message("1").messageId("x")).receive("1", 1, 1, 0).done("1", 1);
         story.send(message("2").messageId("x")).receive("2", 2, 2, 0).done("2", 2);
         assertOnly(ONCE, "a message was sent 2 times with the id", story.end());
     }
 
     @Test
-    void together_a_message_without_its_data_and_data_without_their_message() {
+    void a_message_without_its_data_and_data_without_its_message_violate_atomicity() {
         story.sendUnknown(false, message("1")).receive("1", 1, 1, 0).done("1", 1);
         story.sendUnknown(true, message("2"));
         assertThat(reasons(TOGETHER, story.end()))
@@ -90,54 +90,54 @@ class QueueChecksTest {
     }
 
     @Test
-    void together_data_that_is_not_there_yet_when_the_message_comes() {
+    void a_message_delivered_before_its_data_is_visible_violates_atomicity() {
         story.send(message("1")).receive("q", new QueueResponse.Received("1", 1, 1, 0, Data.MISSING));
         assertOnly(TOGETHER, "message 1 was delivered", story.done("1", 1).end());
     }
 
     @Test
-    void together_an_acknowledged_commit_that_left_nothing() {
+    void an_acknowledged_commit_without_its_effect_violates_atomicity() {
         story.send(message("1")).receive("1", 1, 1, 0).done("1", 1).lose("effect/1");
         assertOnly(TOGETHER, "a commit was acknowledged", story.end());
     }
 
     @Test
-    void in_order_effects_of_a_group_against_their_ids() {
+    void messages_of_a_group_that_take_effect_out_of_order_are_a_violation() {
         story.send(message("1").group("a"), message("2").group("a"));
         story.receive("2", 2, 1, 0).done("2", 1).receive("1", 1, 2, 0).done("1", 2);
         assertOnly(IN_ORDER, "in group q a message 2 took effect before 1", story.end());
     }
 
     @Test
-    void two_messages_of_an_ordered_group_are_in_flight_simultaneously() {
+    void two_messages_of_one_group_in_flight_simultaneously_are_a_violation() {
         story.send(message("1").group("a"), message("2").group("a"));
         story.receive("1", 1, 1, 0).receive("2", 2, 2, 0).done("1", 1).done("2", 2);
         assertOnly(IN_ORDER, "of group q a messages 1 and 2 were in flight at the same time", story.end());
     }
 
     @Test
-    void timely_a_delay_that_is_cut_short_by_more_than_a_millisecond() {
+    void a_delivery_more_than_a_millisecond_before_its_delay_elapses_is_a_violation() {
         story.send(message("1").delay(500)).after(499).receive("1", 1, 1, 0).done("1", 1);
         story.send(message("2").delay(500)).after(497).receive("2", 2, 2, 0).done("2", 2);
         assertOnly(TIMELY, "message 2 came 2 ms before its delay", story.end());
     }
 
     @Test
-    void timely_a_retry_that_comes_too_early() {
+    void a_retry_before_its_backoff_elapses_is_a_violation() {
         story.send(message("1")).receive("1", 1, 1, 0).settle(1, Kind.RETRY);
         story.after(900).receive("1", 1, 2, 1).done("1", 2);
         assertOnly(TIMELY, "message 1 came 99 ms before its backoff", story.end());
     }
 
     @Test
-    void a_delay_by_a_clock_at_double_speed_takes_half_the_time() {
+    void a_delivery_after_half_its_delay_is_valid_only_if_the_clock_may_run_at_double_speed() {
         story.send(message("1").delay(500)).after(250).receive("1", 1, 1, 0).done("1", 1);
         assertThat(QueueChecks.verdicts(story.end(), 2)).noneMatch(verdict -> verdict.result() == Result.INVALID);
         assertOnly(TIMELY, "message 1 came 249 ms before its delay", story.end());
     }
 
     @Test
-    void timely_a_message_taken_from_a_consumer_that_is_alive() {
+    void an_early_redelivery_of_a_message_held_by_a_live_consumer_is_a_violation() {
         story.send(message("1")).receive("1", 1, 1, 0).after(300).receive("1", 1, 2, 0);
         story.done("1", 2).after(1).leasesAlive(true);
         assertThat(QueueChecks.verdicts(story.end(), 1.5)).noneMatch(verdict -> verdict.result() == Result.INVALID);
@@ -146,7 +146,7 @@ class QueueChecksTest {
 
     /** A lagging member reports a delivery long after it was made, and after the next one. */
     @Test
-    void a_message_may_be_taken_from_a_consumer_that_learns_of_it_after_its_lease_was_lost() {
+    void a_redelivery_is_valid_if_the_first_consumer_received_the_message_after_losing_its_lease() {
         story.send(message("1")).after(1).leasesAlive(false).after(15_000);
         story.receive("1", 1, 2, 0).done("1", 2).after(1).receive("1", 1, 1, 0);
         assertThat(verdicts(story.after(1).leasesAlive(true).end()))
@@ -154,34 +154,34 @@ class QueueChecksTest {
     }
 
     @Test
-    void a_message_may_be_taken_from_a_consumer_whose_lease_was_lost() {
+    void a_redelivery_is_valid_if_the_first_consumer_lost_its_lease() {
         story.send(message("1")).receive("1", 1, 1, 0).after(300).receive("1", 1, 2, 0);
         assertThat(verdicts(story.done("1", 2).after(1).leasesAlive(false).end()))
                 .noneMatch(verdict -> verdict.result() == Result.INVALID);
     }
 
     @Test
-    void a_message_may_be_taken_from_a_consumer_that_is_stopped_now_and_then() {
+    void a_redelivery_is_valid_if_the_first_consumer_is_paused_intermittently() {
         story.isStopped().send(message("1")).receive("1", 1, 1, 0).after(300).receive("1", 1, 2, 0);
         assertThat(verdicts(story.done("1", 2).after(1).leasesAlive(true).end()))
                 .noneMatch(verdict -> verdict.result() == Result.INVALID);
     }
 
     @Test
-    void timely_messages_that_stay_indefinitely() {
+    void messages_left_in_a_queue_at_the_end_are_a_violation() {
         story.send(message("1")).length("q", 1);
         assertOnly(TIMELY, "queue q still has 1 messages", story.endAsIs());
     }
 
     @Test
-    void dead_exact_a_letter_that_did_not_deserve_it() {
+    void a_message_dead_lettered_before_its_failure_limit_is_a_violation() {
         story.send(message("1")).receive("1", 1, 1, 0).settle(1, Kind.RETRY);
         story.letter("1", 1, 2, 1).done("1", 2);
         assertOnly(DEAD_EXACT, "message 1 is a dead letter after 1 failures", story.end());
     }
 
     @Test
-    void dead_exact_a_letter_that_is_missing_and_one_that_should_be() {
+    void a_missing_dead_letter_and_a_delivery_beyond_the_failure_limit_are_violations() {
         story.send(message("1")).receive("1", 1, 1, 0).settle(1, Kind.DEAD);
         story.send(message("2")).receive("2", 2, 2, 2).done("2", 2);
         assertThat(reasons(DEAD_EXACT, story.end()))
@@ -190,7 +190,7 @@ class QueueChecksTest {
     }
 
     @Test
-    void dead_exact_a_letter_that_is_two_and_one_whose_message_stayed() {
+    void a_duplicate_dead_letter_and_a_dead_letter_still_delivered_from_its_queue_are_violations() {
         story.send(message("1")).receive("1", 1, 1, 0).settle(1, Kind.DEAD);
         story.letter("1", 1, 2, 0).letter("1", 7, 3, 0).done("1", 3);
         story.send(message("2")).receive("2", 2, 4, 0).settle(4, Kind.DEAD);
@@ -202,7 +202,7 @@ class QueueChecksTest {
     }
 
     @Test
-    void dead_exact_a_letter_with_the_reason_of_another_failure() {
+    void a_dead_letter_with_the_reason_of_an_earlier_failure_is_a_violation() {
         story.send(message("1")).receive("1", 1, 1, 0).settle(1, Kind.RETRY);
         story.after(1_000).receive("1", 1, 2, 1).settle(2, Kind.DEAD);
         String first = QueueSettlement.REASON + 1;
@@ -214,14 +214,14 @@ class QueueChecksTest {
     }
 
     @Test
-    void a_letter_that_fails_among_the_letters_has_that_reason() {
+    void a_dead_letter_may_have_the_reason_of_a_failure_in_the_dead_letter_queue() {
         story.send(message("1")).receive("1", 1, 1, 0).settle(1, Kind.DEAD);
         story.receive("q.dead", new QueueResponse.Received("1", 1, 3, 1, Data.UNREAD, "its consumer died"));
         assertThat(reasons(DEAD_EXACT, story.done("1", 3).end())).isEmpty();
     }
 
     @Test
-    void from_nowhere_a_message_that_was_never_sent_or_whose_commit_failed() {
+    void a_delivered_message_that_was_never_sent_or_whose_commit_failed_is_a_violation() {
         story.receive("1", 1, 1, 0)
                 .refused("QueueFullException: full", message("2"))
                 .receive("2", 2, 2, 0);
@@ -231,26 +231,26 @@ class QueueChecksTest {
     }
 
     @Test
-    void from_nowhere_an_id_that_is_known_although_it_was_never_sent() {
+    void a_duplicate_rejection_of_a_message_id_that_was_never_sent_is_a_violation() {
         story.refused("DuplicateMessageException: known", message("1").messageId("x"));
         assertOnly(FROM_NOWHERE, "id q x was rejected as a duplicate", story.end());
     }
 
     @Test
-    void bounded_a_queue_with_more_messages_than_it_may_have() {
+    void a_reported_queue_length_above_the_limit_is_a_violation() {
         story.length("q", 3).length("q", 4);
         assertOnly(BOUNDED, "queue q held 4 messages", story.end());
     }
 
     @Test
-    void bounded_a_queue_that_took_more_than_it_says() {
+    void accepting_more_messages_than_the_queue_limit_is_a_violation() {
         IntStream.rangeClosed(1, 4).forEach(i -> story.send(message("" + i)));
         IntStream.rangeClosed(1, 4).forEach(i -> story.receive("" + i, i, i, 0).done("" + i, i));
         assertOnly(BOUNDED, "queue q held 4 messages", story.end());
     }
 
     @Test
-    void queues_in_which_nothing_happened_are_not_known_to_be_good() {
+    void an_empty_history_gives_unknown_verdicts() {
         assertThat(QueueChecks.verdicts(List.of(), 1)).allMatch(verdict -> verdict.result() == Result.UNKNOWN);
     }
 

@@ -16,7 +16,7 @@ class RegisterZonesTest {
     private final HistoryRecorder recorder = new HistoryRecorder();
 
     @Property(tries = 2_000, edgeCases = EdgeCasesMode.NONE)
-    void agrees_with_trying_every_order(
+    void verdicts_match_a_brute_force_search(
             @ForAll long seed,
             @ForAll @IntRange(min = 1, max = 12) int calls,
             @ForAll @IntRange(min = 1, max = 4) int clients,
@@ -33,7 +33,7 @@ class RegisterZonesTest {
     }
 
     @Test
-    void a_read_of_an_old_value_after_a_newer_one_was_answered_is_stale() {
+    void a_read_of_an_old_value_after_a_newer_acknowledged_write_is_a_violation() {
         recorder.write(0, "k", "a").written(2);
         recorder.write(0, "k", "b").written(3);
         recorder.read(1, "k").found("a", 2, 2);
@@ -41,14 +41,14 @@ class RegisterZonesTest {
     }
 
     @Test
-    void a_read_of_nothing_after_a_write_was_answered_is_stale() {
+    void a_read_that_finds_no_value_after_an_acknowledged_write_is_a_violation() {
         recorder.write(0, "k", "a").written(2);
         recorder.read(1, "k").found(null, 1, 0);
         assertThat(RegisterZones.check(recorder.history())).hasSize(1);
     }
 
     @Test
-    void a_read_may_find_either_value_while_a_write_is_open() {
+    void a_read_may_return_either_value_while_a_write_is_in_flight() {
         recorder.write(0, "k", "a").written(2);
         HistoryRecorder.Invocation write = recorder.write(0, "k", "b");
         recorder.read(1, "k").found("a", 2, 2);
@@ -58,7 +58,7 @@ class RegisterZonesTest {
     }
 
     @Test
-    void values_that_flip_back_are_seen() {
+    void reads_that_return_to_an_overwritten_value_are_a_violation() {
         HistoryRecorder.Invocation first = recorder.write(0, "k", "a");
         HistoryRecorder.Invocation second = recorder.write(1, "k", "b");
         recorder.read(2, "k").found("a", 2, 2);
@@ -70,7 +70,7 @@ class RegisterZonesTest {
     }
 
     @Test
-    void a_write_of_unknown_outcome_may_be_seen_at_any_time_or_never() {
+    void a_write_with_an_unknown_outcome_may_take_effect_late_or_never() {
         recorder.write(0, "k", "a").unknown("timeout");
         recorder.write(1, "k", "b").written(2);
         recorder.read(2, "k").found("b", 2, 2);
@@ -80,13 +80,13 @@ class RegisterZonesTest {
     }
 
     @Test
-    void a_value_from_nowhere_is_seen() {
+    void a_read_of_a_value_that_was_never_written_is_a_violation() {
         recorder.read(2, "k").found("ghost", 2, 2);
         assertThat(RegisterZones.check(recorder.history())).hasSize(1);
     }
 
     @Test
-    void a_write_that_claimed_to_have_failed_must_not_be_seen() {
+    void a_read_of_a_write_reported_as_failed_is_a_violation() {
         recorder.write(0, "k", "a").failed("not leader");
         recorder.read(2, "k").found("a", 2, 2);
         assertThat(RegisterZones.check(recorder.history())).hasSize(1);

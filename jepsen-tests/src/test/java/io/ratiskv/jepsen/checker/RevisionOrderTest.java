@@ -16,7 +16,7 @@ class RevisionOrderTest {
     private final HistoryRecorder recorder = new HistoryRecorder();
 
     @Property(tries = 500, edgeCases = EdgeCasesMode.NONE)
-    void a_correct_store_passes_and_whatever_zones_refuse_is_refused_here_too(
+    void correct_histories_pass_and_every_history_rejected_by_the_zone_checker_is_rejected(
             @ForAll long seed,
             @ForAll @IntRange(min = 1, max = 60) int calls,
             @ForAll @IntRange(min = 1, max = 6) int clients,
@@ -30,7 +30,7 @@ class RevisionOrderTest {
     }
 
     @Property(tries = 5_000, edgeCases = EdgeCasesMode.NONE)
-    void histories_are_checked_as_by_doing_them_again_in_the_order_of_their_revisions(
+    void verdicts_match_a_replay_in_revision_order(
             @ForAll long seed,
             @ForAll @IntRange(min = 1, max = 9) int calls,
             @ForAll @IntRange(min = 1, max = 3) int keys,
@@ -48,7 +48,7 @@ class RevisionOrderTest {
     }
 
     @Test
-    void a_stale_read_is_named_with_the_call_that_makes_it_stale() {
+    void a_stale_read_is_reported_with_the_call_that_makes_it_stale() {
         recorder.write(0, "k", "a").written(2);
         recorder.write(0, "k", "b").written(3);
         recorder.read(1, "k").found("a", 2, 2);
@@ -59,7 +59,7 @@ class RevisionOrderTest {
     }
 
     @Test
-    void a_read_of_another_key_at_an_older_revision_is_stale_too() {
+    void a_read_at_a_revision_older_than_an_acknowledged_write_to_another_key_is_a_violation() {
         recorder.write(0, "k", "a").written(2);
         recorder.write(0, "l", "b").written(3);
         recorder.read(1, "k").found("a", 2, 2);
@@ -68,7 +68,7 @@ class RevisionOrderTest {
     }
 
     @Test
-    void a_read_that_names_a_new_revision_with_an_old_value_is_refused() {
+    void a_read_of_an_old_value_at_a_newer_revision_is_a_violation() {
         recorder.write(0, "k", "a").written(2);
         HistoryRecorder.Invocation write = recorder.write(0, "k", "b");
         recorder.read(1, "k").found("a", 3, 2);
@@ -77,14 +77,14 @@ class RevisionOrderTest {
     }
 
     @Test
-    void a_lost_write_is_seen() {
+    void a_lost_write_is_a_violation() {
         recorder.write(0, "k", "a").written(2);
         recorder.read(1, "k").found(null, 5, 0);
         assertThat(RevisionOrder.check(recorder.history())).hasSize(1);
     }
 
     @Test
-    void two_writes_at_one_revision_are_refused() {
+    void two_writes_at_one_revision_are_a_violation() {
         HistoryRecorder.Invocation first = recorder.write(0, "k", "a");
         HistoryRecorder.Invocation second = recorder.write(1, "k", "b");
         first.written(2);
@@ -93,7 +93,7 @@ class RevisionOrderTest {
     }
 
     @Test
-    void a_write_that_claimed_to_have_failed_must_not_be_seen() {
+    void a_read_of_a_write_reported_as_failed_is_a_violation() {
         recorder.write(0, "k", "a").failed("not leader");
         recorder.read(2, "k").found("a", 2, 2);
         assertThat(RevisionOrder.check(recorder.history()))
@@ -101,7 +101,7 @@ class RevisionOrderTest {
     }
 
     @Test
-    void an_unknown_write_that_was_seen_counts_as_written_from_then_on() {
+    void a_write_with_an_unknown_outcome_counts_as_applied_once_it_is_read() {
         recorder.write(0, "k", "a").unknown("timeout");
         recorder.read(1, "k").found("a", 2, 2);
         recorder.cas(1, "k", 2, "b").written(3);
@@ -111,7 +111,7 @@ class RevisionOrderTest {
     }
 
     @Test
-    void an_unknown_write_that_only_a_refused_compare_and_set_found_counts_as_written() {
+    void a_write_with_an_unknown_outcome_counts_as_applied_once_a_failed_compare_and_set_observes_it() {
         recorder.write(0, "k", "a").written(2);
         recorder.cas(0, "k", 2, "b").unknown("timeout");
         recorder.cas(1, "k", 2, "c").refused("b", 4, 3);
@@ -122,7 +122,7 @@ class RevisionOrderTest {
     }
 
     @Test
-    void what_a_refused_compare_and_set_found_is_checked_like_a_read() {
+    void the_value_returned_by_a_failed_compare_and_set_is_checked_like_a_read() {
         recorder.write(0, "k", "a").written(2);
         recorder.write(0, "k", "b").written(3);
         recorder.cas(1, "k", 0, "c").refused("a", 2, 2);
@@ -132,14 +132,14 @@ class RevisionOrderTest {
     }
 
     @Test
-    void a_compare_and_set_that_was_refused_although_it_found_what_it_asked_for_is_refused() {
+    void a_compare_and_set_that_fails_although_its_expected_revision_matches_is_a_violation() {
         recorder.write(0, "k", "a").written(2);
         recorder.cas(1, "k", 2, "b").refused("a", 2, 2);
         assertThat(RevisionOrder.check(recorder.history())).hasSize(1);
     }
 
     @Test
-    void a_compare_and_set_over_a_newer_write_is_refused() {
+    void a_successful_compare_and_set_over_a_newer_write_is_a_violation() {
         recorder.write(0, "k", "a").written(2);
         recorder.write(0, "k", "b").written(3);
         recorder.cas(1, "k", 2, "c").written(4);
@@ -147,7 +147,7 @@ class RevisionOrderTest {
     }
 
     @Test
-    void ten_thousand_calls_take_no_time() {
+    void a_correct_history_of_ten_thousand_calls_passes() {
         History history = Histories.of(7, 10_000, 20, 5, 0, 0.02);
         assertThat(RevisionOrder.check(history)).isEmpty();
         assertThat(RegisterZones.check(history)).isEmpty();

@@ -24,7 +24,7 @@ class SetCheckTest {
     private final CallRecorder<SetRequest, List<Long>> recorder = new CallRecorder<>();
 
     @Property(tries = 4_000, edgeCases = EdgeCasesMode.NONE)
-    void sets_are_checked_as_by_trying_every_order(
+    void set_verdicts_match_a_brute_force_search(
             @ForAll long seed,
             @ForAll @IntRange(min = 1, max = 9) int calls,
             @ForAll @IntRange(min = 1, max = 5) int clients,
@@ -69,7 +69,7 @@ class SetCheckTest {
     }
 
     @Test
-    void a_read_that_found_an_add_but_not_one_that_had_ended_before_it_began_is_no_snapshot() {
+    void a_read_that_contains_an_add_but_misses_an_earlier_add_is_reported_as_torn() {
         CallRecorder<SetRequest, List<Long>>.OpenCall read = recorder.begin(0, "read", new SetRequest.ReadAll());
         recorder.begin(1, "add", new SetRequest.Add(1)).ok(List.of());
         recorder.begin(1, "add", new SetRequest.Add(2)).ok(List.of());
@@ -82,7 +82,7 @@ class SetCheckTest {
     }
 
     @Test
-    void two_reads_that_each_miss_what_the_other_found_are_a_long_fork() {
+    void two_reads_that_each_miss_an_element_of_the_other_are_reported_as_a_long_fork() {
         CallRecorder<SetRequest, List<Long>>.OpenCall one = recorder.begin(0, "add", new SetRequest.Add(1));
         CallRecorder<SetRequest, List<Long>>.OpenCall two = recorder.begin(1, "add", new SetRequest.Add(2));
         CallRecorder<SetRequest, List<Long>>.OpenCall read = recorder.begin(2, "read", new SetRequest.ReadAll());
@@ -97,7 +97,7 @@ class SetCheckTest {
     }
 
     @Test
-    void a_long_history_is_checked_in_the_time_that_it_takes_to_read_it() {
+    void a_correct_history_of_ten_thousand_adds_passes() {
         List<Long> found = new ArrayList<>();
         for (long element = 1; element <= 10_000; element++) {
             recorder.begin(0, "add", new SetRequest.Add(element)).ok(List.of());

@@ -28,7 +28,7 @@ class TransactionCyclesTest {
     private final CallRecorder<List<Mop>, List<Mop>> recorder = new CallRecorder<>();
 
     @Property(tries = 1_500, edgeCases = EdgeCasesMode.NONE)
-    void lists_are_checked_as_by_trying_every_order(
+    void list_verdicts_match_a_brute_force_search(
             @ForAll long seed,
             @ForAll @IntRange(min = 1, max = 7) int calls,
             @ForAll @IntRange(min = 1, max = 4) int clients,
@@ -49,7 +49,7 @@ class TransactionCyclesTest {
     }
 
     @Property(tries = 1_500, edgeCases = EdgeCasesMode.NONE)
-    void registers_are_never_blamed_wrongly_and_with_their_versions_nothing_is_missed(
+    void register_verdicts_have_no_false_positives_and_with_version_orders_no_false_negatives(
             @ForAll long seed,
             @ForAll @IntRange(min = 1, max = 7) int calls,
             @ForAll @IntRange(min = 1, max = 4) int clients,
@@ -73,7 +73,7 @@ class TransactionCyclesTest {
     }
 
     @Property(tries = 1_000, edgeCases = EdgeCasesMode.NONE)
-    void registers_written_down_as_lists_show_others_what_their_versions_show_us(
+    void converting_registers_to_lists_preserves_violations_and_adds_none_to_correct_histories(
             @ForAll long seed,
             @ForAll @IntRange(min = 1, max = 12) int calls,
             @ForAll @IntRange(min = 1, max = 3) int keys,
@@ -110,7 +110,7 @@ class TransactionCyclesTest {
     }
 
     @Property(tries = 60, edgeCases = EdgeCasesMode.NONE)
-    void long_histories_of_a_good_store_pass(
+    void long_histories_of_a_correct_store_pass(
             @ForAll long seed, @ForAll boolean lists, @ForAll @IntRange(min = 1, max = 20) int clients) {
         TxnHistories.Recording history = TxnHistories.of(seed, lists, 300, clients, 5, 0, 0.1);
         assertThat(TransactionCycles.check(history.calls(), Isolation.STRICT_SERIALIZABLE, history.versions())
@@ -127,7 +127,7 @@ class TransactionCyclesTest {
     }
 
     @Test
-    void two_that_read_each_other_are_G1c() {
+    void two_transactions_that_read_each_others_writes_are_G1c() {
         txn(0, new Append("x", 1), new ReadList("y", List.of(1L)));
         txn(1, new Append("y", 1), new ReadList("x", List.of(1L)));
         assertThat(kinds(Isolation.SERIALIZABLE)).containsExactly("G1c");
@@ -142,7 +142,7 @@ class TransactionCyclesTest {
     }
 
     @Test
-    void two_that_miss_each_other_are_G2() {
+    void two_transactions_that_miss_each_others_writes_are_G2_item() {
         txn(0, new ReadList("x", List.of()), new Append("y", 1));
         txn(1, new ReadList("y", List.of()), new Append("x", 1));
         txn(2, new ReadList("x", List.of(1L)), new ReadList("y", List.of(1L)));
@@ -150,7 +150,7 @@ class TransactionCyclesTest {
     }
 
     @Test
-    void a_stale_read_is_a_cycle_of_real_time_only_and_says_so() {
+    void a_stale_read_violates_only_strict_serializability_and_the_report_explains_the_cycle() {
         txn(0, new Append("x", 1));
         txn(1, new ReadList("x", List.of()));
         txn(2, new ReadList("x", List.of(1L)));
@@ -164,7 +164,7 @@ class TransactionCyclesTest {
     }
 
     @Test
-    void an_acknowledged_append_that_was_never_found_is_reported_with_the_later_read() {
+    void an_acknowledged_append_missing_from_a_later_read_is_G_single_realtime() {
         txn(0, new Append("x", 1));
         txn(0, new Append("x", 2));
         txn(1, new ReadList("x", List.of(1L)));
@@ -172,7 +172,7 @@ class TransactionCyclesTest {
     }
 
     @Test
-    void a_process_that_goes_back_is_a_cycle_of_its_session() {
+    void a_non_monotonic_read_within_a_process_is_G_single_process() {
         txn(0, new Append("x", 1));
         txn(1, new ReadList("x", List.of(1L)));
         txn(1, new ReadList("x", List.of()));
@@ -181,7 +181,7 @@ class TransactionCyclesTest {
     }
 
     @Test
-    void what_failed_and_is_found_is_G1a_and_written_over_a_dirty_update() {
+    void a_read_of_a_failed_write_is_G1a_and_a_write_on_top_of_it_is_a_dirty_update() {
         recorder.begin(0, "txn", List.of(new Append("x", 1))).failed("conflict");
         txn(1, new Append("x", 2));
         txn(2, new ReadList("x", List.of(1L, 2L)));
@@ -189,14 +189,14 @@ class TransactionCyclesTest {
     }
 
     @Test
-    void the_middle_of_a_transaction_is_G1b() {
+    void a_read_of_an_intermediate_state_is_G1b() {
         txn(0, new Append("x", 1), new Append("x", 2));
         txn(1, new ReadList("x", List.of(1L)));
         assertThat(kinds(Isolation.SERIALIZABLE)).contains("G1b");
     }
 
     @Test
-    void lists_that_cannot_be_are_named() {
+    void duplicate_elements_incompatible_orders_and_phantoms_are_reported() {
         txn(0, new Append("x", 1));
         txn(0, new Append("x", 2));
         txn(1, new ReadList("x", List.of(1L, 2L, 1L)));
@@ -206,7 +206,7 @@ class TransactionCyclesTest {
     }
 
     @Test
-    void a_transaction_must_find_its_own_writes() {
+    void a_transaction_that_contradicts_its_own_reads_or_writes_is_an_internal_anomaly() {
         txn(0, new Append("x", 1), new ReadList("x", List.of()));
         txn(1, new Write("r", 1), new Read("r", null));
         txn(1, new Read("r", null), new Read("r", 1L));
@@ -225,7 +225,7 @@ class TransactionCyclesTest {
     }
 
     @Test
-    void an_unknown_transaction_of_which_something_was_found_happened_whole() {
+    void a_partly_visible_transaction_with_an_unknown_outcome_is_G_single() {
         recorder.begin(0, "txn", List.of(new Append("x", 1), new Append("y", 1)))
                 .unknown("timeout");
         txn(1, new ReadList("x", List.of(1L)), new ReadList("y", List.of()));
@@ -233,7 +233,7 @@ class TransactionCyclesTest {
     }
 
     @Test
-    void given_versions_order_registers_that_were_never_read() {
+    void version_orders_reveal_G0_in_registers_that_were_never_read() {
         txn(0, new Write("a", 1), new Write("b", 1));
         txn(1, new Write("a", 2), new Write("b", 2));
         assertThat(kinds(Isolation.SERIALIZABLE)).isEmpty();

@@ -48,7 +48,7 @@ class WatchChecksTest {
     }
 
     @Test
-    void a_watcher_that_receives_everything_rightly_is_valid_in_all_nine_ways() {
+    void a_correct_watch_history_passes_all_nine_checks() {
         story.watcher(ALL.at(first).withPrevious())
                 .right(first, second)
                 .resume(third)
@@ -61,7 +61,7 @@ class WatchChecksTest {
     }
 
     @Test
-    void filters_marks_snapshots_and_coalescing_are_no_violations() {
+    void filters_progress_notifications_snapshots_and_coalescing_are_valid() {
         story.watcher(ALL.at(first).onlyDeletes()).right(third).delivers(ReceivedItem.progress(fourth));
         story.watcher(ALL.at(first).onlyPuts()).right(first, second, third, fourth);
         story.watcher(new WatchSpec("k/b", "k/c", WatchSpec.Start.REVISION, 1, false, true, true, false, true))
@@ -79,7 +79,7 @@ class WatchChecksTest {
     }
 
     @Test
-    void a_reset_is_right_if_history_is_gone_and_it_has_the_state_and_what_was_removed() {
+    void a_reset_after_compaction_is_valid_if_it_has_the_state_and_the_removed_keys() {
         story.watcher(ALL.at(first))
                 .right(first)
                 .delivers(ReceivedItem.reset(fourth, story.state().subList(0, 1), false, List.of(), true, third), first)
@@ -88,7 +88,7 @@ class WatchChecksTest {
     }
 
     @Test
-    void a_state_that_restarts_after_its_first_part_voids_that_part_and_says_what_is_gone_of_it() {
+    void a_restarted_reset_is_valid_if_it_reports_the_removed_keys_of_its_discarded_part() {
         ReceivedItem part = ReceivedItem.reset(fourth, story.state().subList(0, 1), false, List.of(), true, third);
         long fifth = story.write(delete("a"));
         story.watcher(ALL.at(first))
@@ -99,7 +99,7 @@ class WatchChecksTest {
     }
 
     @Test
-    void ordered_a_state_that_restarts_at_an_older_revision() {
+    void a_snapshot_that_restarts_at_an_older_revision_violates_ordering() {
         story.watcher(ALL.snapshot())
                 .delivers(ReceivedItem.snapshot(fourth, story.state().subList(0, 1), false), 0)
                 .delivers(ReceivedItem.snapshot(
@@ -109,7 +109,7 @@ class WatchChecksTest {
     }
 
     @Test
-    void reliable_a_state_that_restarts_without_saying_that_a_key_of_the_void_part_is_gone() {
+    void a_restarted_reset_that_omits_a_removed_key_of_its_discarded_part_violates_reliability() {
         ReceivedItem part = ReceivedItem.reset(fourth, story.state().subList(2, 3), false, List.of(), true, third);
         long fifth = story.write(delete("d"));
         story.watcher(ALL.at(first))
@@ -121,7 +121,7 @@ class WatchChecksTest {
     }
 
     @Test
-    void writes_that_ended_unknown_count_once_they_are_received_or_resolved() {
+    void writes_with_unknown_outcomes_count_as_applied_once_they_are_received_or_resolved() {
         long fifth = story.unknown(put("a", "5a"), delete("d"));
         story.watcher(ALL.at(fourth).withPrevious()).right(fourth, fifth);
         story.unknown(delete("c"));
@@ -134,13 +134,13 @@ class WatchChecksTest {
     }
 
     @Test
-    void ordered_an_older_revision_after_a_newer_one() {
+    void an_older_revision_after_a_newer_revision_violates_ordering() {
         story.watcher(ALL.at(first)).right(first, third, second, fourth);
         assertThat(broken()).containsExactly(ORDERED);
     }
 
     @Test
-    void ordered_events_of_one_revision_in_another_order_than_they_were_made() {
+    void reordered_events_within_a_revision_violate_ordering() {
         WatchHistoryBuilder.Watcher watcher = story.watcher(ALL.at(fourth).withPrevious());
         List<ReceivedEvent> events = watcher.events(fourth);
         watcher.delivers(ReceivedItem.changes(fourth, List.of(events.get(1), events.get(0))));
@@ -148,13 +148,13 @@ class WatchChecksTest {
     }
 
     @Test
-    void ordered_a_mark_that_goes_back() {
+    void a_progress_notification_for_an_older_revision_violates_ordering() {
         story.watcher(ALL.at(first)).right(first, second).delivers(ReceivedItem.progress(first), second);
         assertThat(broken()).containsExactly(ORDERED);
     }
 
     @Test
-    void unique_an_event_delivered_twice() {
+    void an_event_delivered_twice_violates_uniqueness() {
         story.watcher(ALL.at(first))
                 .right(first, second)
                 .delivers(ReceivedItem.changes(second, List.of(new ReceivedEvent(true, state("a", second), null))));
@@ -162,7 +162,7 @@ class WatchChecksTest {
     }
 
     @Test
-    void atomic_half_of_a_revision() {
+    void a_partly_delivered_revision_violates_atomicity() {
         WatchHistoryBuilder.Watcher watcher =
                 story.watcher(ALL.at(third).withPrevious()).right(third);
         watcher.delivers(ReceivedItem.changes(fourth, watcher.events(fourth).subList(0, 1)));
@@ -170,7 +170,7 @@ class WatchChecksTest {
     }
 
     @Test
-    void atomic_a_revision_in_two_halves() {
+    void a_revision_split_across_two_items_violates_atomicity() {
         WatchHistoryBuilder.Watcher watcher =
                 story.watcher(ALL.at(third).withPrevious()).right(third);
         watcher.delivers(ReceivedItem.changes(fourth, watcher.events(fourth).subList(0, 1)));
@@ -179,27 +179,27 @@ class WatchChecksTest {
     }
 
     @Test
-    void reliable_a_revision_never_delivered() {
+    void a_skipped_revision_violates_reliability() {
         story.watcher(ALL.at(first)).right(first, second, fourth);
         assertThat(broken()).containsExactly(RELIABLE);
     }
 
     @Test
-    void reliable_a_revision_never_delivered_before_a_mark() {
+    void revisions_skipped_before_a_progress_notification_violate_reliability() {
         story.watcher(ALL.at(first)).right(first, second).delivers(ReceivedItem.progress(fourth));
         assertThat(broken()).containsExactly(RELIABLE);
         assertThat(reasons(RELIABLE)).hasSize(4);
     }
 
     @Test
-    void reliable_a_watch_that_falls_silent() {
+    void a_watch_that_stops_delivering_events_violates_reliability() {
         story.watcher(ALL.at(first)).right(first, second);
         story.readAll(0);
         assertThat(broken()).containsExactly(RELIABLE);
     }
 
     @Test
-    void reliable_the_newest_state_of_a_key_left_out_as_if_there_were_a_newer_one() {
+    void a_coalescing_watch_that_omits_the_latest_state_of_a_key_violates_reliability() {
         WatchHistoryBuilder.Watcher watcher =
                 story.watcher(ALL.at(first).coalescing()).right(first, second, third);
         watcher.delivers(ReceivedItem.progress(fourth));
@@ -207,7 +207,7 @@ class WatchChecksTest {
     }
 
     @Test
-    void reliable_a_snapshot_without_a_key_and_one_older_than_what_was_acknowledged() {
+    void an_incomplete_or_stale_snapshot_violates_reliability() {
         story.watcher(ALL.snapshot())
                 .delivers(ReceivedItem.snapshot(fourth, story.state().subList(0, 2), true));
         story.watcher(ALL.snapshot()).delivers(ReceivedItem.snapshot(second, List.of(), true));
@@ -218,7 +218,7 @@ class WatchChecksTest {
     }
 
     @Test
-    void reliable_a_reset_that_does_not_say_what_is_gone_and_one_without_need() {
+    void a_reset_that_omits_a_removed_key_or_occurs_without_compaction_violates_reliability() {
         story.watcher(ALL.at(first))
                 .right(first)
                 .delivers(ReceivedItem.reset(fourth, story.state(), true, List.of(), true, third));
@@ -232,13 +232,13 @@ class WatchChecksTest {
     }
 
     @Test
-    void resumable_a_gap_where_a_watcher_went_on() {
+    void a_gap_after_a_resume_violates_resumability() {
         story.watcher(ALL.at(first)).right(first).resume(second).right(third, fourth);
         assertThat(broken()).containsExactly(RESUMABLE);
     }
 
     @Test
-    void resumable_a_repetition_where_a_watcher_went_on() {
+    void a_repeated_event_after_a_resume_violates_resumability() {
         WatchHistoryBuilder.Watcher watcher =
                 story.watcher(ALL.at(first)).right(first, second).resume(third);
         watcher.delivers(
@@ -247,7 +247,7 @@ class WatchChecksTest {
     }
 
     @Test
-    void bookmarkable_an_event_after_a_mark_that_had_covered_it() {
+    void an_event_already_covered_by_a_progress_notification_violates_bookmarkability() {
         story.watcher(ALL.at(first))
                 .right(first, second)
                 .delivers(ReceivedItem.progress(third))
@@ -260,7 +260,7 @@ class WatchChecksTest {
     }
 
     @Test
-    void bookmarkable_a_position_that_no_item_had() {
+    void a_resume_position_that_no_item_had_violates_bookmarkability() {
         story.watcher(ALL.at(first))
                 .delivers(
                         ReceivedItem.changes(
@@ -273,7 +273,7 @@ class WatchChecksTest {
     }
 
     @Test
-    void filtered_a_key_beyond_the_range_a_kind_and_a_previous_value_that_were_not_asked_for() {
+    void unrequested_keys_event_kinds_previous_values_and_resets_violate_filtering() {
         WatchSpec narrow = new WatchSpec("k/a", "k/b", WatchSpec.Start.REVISION, first, false, true, true, false, true);
         story.watcher(narrow)
                 .delivers(ReceivedItem.changes(
@@ -299,7 +299,7 @@ class WatchChecksTest {
     }
 
     @Test
-    void previous_another_value_than_the_one_before_and_none_although_there_was_one() {
+    void a_wrong_or_missing_previous_value_is_a_violation() {
         story.watcher(ALL.at(second).withPrevious())
                 .delivers(ReceivedItem.changes(
                         second, List.of(new ReceivedEvent(true, state("a", second), state("b", first)))));
@@ -310,7 +310,7 @@ class WatchChecksTest {
     }
 
     @Test
-    void previous_may_be_gone_with_history() {
+    void a_missing_previous_value_is_accepted_after_compaction() {
         story.watcher(ALL.at(second).withPrevious())
                 .delivers(ReceivedItem.changes(second, List.of(new ReceivedEvent(true, state("a", second), null))));
         story.watcher(ALL.at(fourth)).right(fourth);
@@ -319,7 +319,7 @@ class WatchChecksTest {
     }
 
     @Test
-    void from_nowhere_what_was_never_written_what_was_refused_and_what_was_not_yet_written() {
+    void events_for_failed_invented_or_future_writes_are_violations() {
         story.failed(put("f", "refused"));
         WatchHistoryBuilder.Watcher watcher = story.watcher(ALL.at(fourth + 1));
         long fifth = fourth + 1;
@@ -337,7 +337,7 @@ class WatchChecksTest {
     }
 
     @Test
-    void from_nowhere_a_torn_value_and_a_wrong_version() {
+    void an_event_with_a_wrong_version_is_a_violation() {
         story.watcher(ALL.at(second))
                 .delivers(ReceivedItem.changes(
                         second,
@@ -346,7 +346,7 @@ class WatchChecksTest {
     }
 
     @Test
-    void nothing_delivered_is_not_known_to_be_good() {
+    void a_history_without_deliveries_gives_unknown_verdicts() {
         assertThat(WatchChecks.verdicts(story.calls())).allMatch(verdict -> verdict.result() == Result.UNKNOWN);
     }
 

@@ -21,7 +21,7 @@ class HostsTest {
     }
 
     @Test
-    void hosts_reach_each_other_until_one_drops_packets_and_counts_them() {
+    void dropping_packets_disconnects_hosts_until_it_is_undone_and_dropped_packets_are_counted() {
         try (Hosts hosts = Hosts.up(2, false)) {
             Host one = hosts.all().get(0);
             Host two = hosts.all().get(1);
@@ -41,7 +41,7 @@ class HostsTest {
     }
 
     @Test
-    void frames_are_late_or_come_twice_while_that_is_requested() {
+    void frames_are_delayed_and_duplicated_only_while_those_faults_are_enabled() {
         RequiredTools.require(Links.unavailable());
         try (Hosts hosts = Hosts.up(2, false)) {
             Host one = hosts.all().get(0);
@@ -60,7 +60,7 @@ class HostsTest {
     }
 
     @Test
-    void closing_leaves_nothing_and_what_a_dead_owner_left_is_removed_by_the_next() throws IOException {
+    void stale_namespaces_of_a_dead_process_are_removed_and_closing_restores_the_network_state() throws IOException {
         String before = state();
         Hosts lost = Hosts.up(2, true);
         String number = lost.all().get(0).namespace().replaceAll("rkv(\\d+)-.*", "$1");

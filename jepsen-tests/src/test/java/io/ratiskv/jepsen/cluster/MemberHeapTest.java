@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 
 class MemberHeapTest {
     @Test
-    void what_is_in_use_is_found_in_the_words_of_each_collector() {
+    void used_heap_is_parsed_from_the_output_of_the_parallel_serial_and_g1_collectors() {
         assertThat(MemberHeap.used("""
                          PSYoungGen      total 18944K, used 14446K [0x0, 0x0, 0x0)
                           eden space 16384K, 88% used [0x0,0x0,0x0)
@@ -24,7 +24,7 @@ class MemberHeapTest {
     }
 
     @Test
-    void words_that_are_not_understood_are_shown() {
+    void unrecognized_heap_output_is_included_in_the_exception() {
         assertThatThrownBy(() -> MemberHeap.used("ZHeap")).hasMessageContaining("ZHeap");
     }
 }

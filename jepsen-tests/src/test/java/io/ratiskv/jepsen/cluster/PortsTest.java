@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Test;
 
 class PortsTest {
     @Test
-    void jvms_that_run_tests_beside_each_other_take_different_ports_and_one_alone_takes_any() {
+    void parallel_test_jvms_get_disjoint_port_ranges_and_a_single_jvm_gets_the_whole_range() {
         Ports.Slice any = Ports.Slice.of(0);
         Ports.Slice first = Ports.Slice.of(1);
         Ports.Slice second = Ports.Slice.of(2);

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 
 class ServerCommandTest {
     @Test
-    void a_process_in_another_directory_finds_what_this_one_finds_by_relative_paths() {
+    void relative_class_path_entries_are_made_absolute() {
         Path here = Path.of("").toAbsolutePath();
         assertThat(ServerCommand.absolute("target/classes" + File.pathSeparator + "/lib/a.jar"))
                 .isEqualTo(here.resolve("target/classes") + File.pathSeparator + "/lib/a.jar");

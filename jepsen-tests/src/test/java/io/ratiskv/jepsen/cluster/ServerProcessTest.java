@@ -17,7 +17,7 @@ class ServerProcessTest {
     Path directory;
 
     @Test
-    void its_processes_share_a_log_and_a_kill_is_seen_as_such() {
+    void a_killed_process_reports_sigkill_and_its_restart_appends_to_the_same_log() {
         try (ServerProcess process = new ServerProcess("n1", directory)) {
             process.start(sleeper("-Dgreeting=hello"));
             awaitLine(process, "up, greeting=hello");
@@ -82,7 +82,7 @@ class ServerProcessTest {
     }
 
     @Test
-    void what_an_earlier_run_left_is_ended_by_the_next_one_on_the_directory() {
+    void a_leftover_process_is_killed_when_its_directory_is_reused() {
         try (ServerProcess lost = new ServerProcess("n1", directory)) {
             lost.start(sleeper("-Dgreeting=lost"));
             try (ServerProcess next = new ServerProcess("n1", directory)) {

@@ -43,7 +43,7 @@ import org.junit.jupiter.api.Test;
 /** Invalid requests are rejected promptly, with a specific error, and do not affect other clients. */
 interface BadInputContract extends ContractFixture {
     @Test
-    default void keys_are_neither_empty_nor_too_long() {
+    default void empty_and_oversized_keys_are_rejected() {
         assertThat(refused(InvalidArgumentException.class, () -> db().put("", "1"))
                         .field())
                 .isEqualTo("put.key");
@@ -68,7 +68,7 @@ interface BadInputContract extends ContractFixture {
     }
 
     @Test
-    default void a_request_is_not_larger_than_the_members_take() {
+    default void a_request_above_the_size_limit_is_rejected() {
         byte[] fits = new byte[1 << 20];
         db().put(key("a"), fits);
         assertThat(db().get(key("a")).orElseThrow().value().length()).isEqualTo(1 << 20);
@@ -88,7 +88,7 @@ interface BadInputContract extends ContractFixture {
     }
 
     @Test
-    default void a_transaction_has_its_bounds_and_names_the_one_that_was_broken() {
+    default void a_transaction_that_exceeds_a_limit_is_rejected_with_the_offending_field() {
         Op[] many =
                 IntStream.range(0, 129).mapToObj(i -> Put.of(numbered(i), "1")).toArray(Op[]::new);
         TooLargeException operations = refused(TooLargeException.class, () -> db().txn(Txn.of(many)));
@@ -115,7 +115,7 @@ interface BadInputContract extends ContractFixture {
     }
 
     @Test
-    default void ranges_and_numbers_make_sense() {
+    default void inverted_ranges_and_invalid_arguments_are_rejected() {
         KeyRange inverted = new KeyRange(Bytes.of(key("b")), Bytes.of(key("a")));
         refused(InvalidArgumentException.class, () -> KeyRange.between(key("b"), key("a")));
         assertThat(refused(InvalidArgumentException.class, () -> db().range(Range.of(inverted)))
@@ -143,7 +143,7 @@ interface BadInputContract extends ContractFixture {
     }
 
     @Test
-    default void an_identity_has_its_bounds() {
+    default void a_write_with_an_oversized_client_identity_is_rejected() {
         try (KvClient longName = client().identity("i".repeat(257)).build()) {
             assertThat(refused(TooLargeException.class, () -> longName.put(key("a"), "1"))
                             .limit())
@@ -153,7 +153,7 @@ interface BadInputContract extends ContractFixture {
     }
 
     @Test
-    default void another_cluster_is_refused_by_name() {
+    default void a_wrong_cluster_id_is_rejected_with_the_actual_cluster_id() {
         try (KvClient lost = client().clusterId("elsewhere").build()) {
             assertThat(refused(WrongClusterException.class, () -> lost.put(key("a"), "1")))
                     .hasMessageContaining(cluster().clusterId());
@@ -165,7 +165,7 @@ interface BadInputContract extends ContractFixture {
     }
 
     @Test
-    default void hosts_that_do_not_exist_or_do_not_answer_are_reported_each_with_its_reason() throws IOException {
+    default void unreachable_endpoints_are_listed_in_the_exception_and_one_reachable_endpoint_suffices() throws IOException {
         Duration timeout = Duration.ofSeconds(1);
         String closed = "127.0.0.1:" + Ports.free(1).get(0);
         try (KvClient lost = client().endpoints("no-such-host.invalid:7101", closed)
@@ -197,7 +197,7 @@ interface BadInputContract extends ContractFixture {
     }
 
     @Test
-    default void one_that_has_another_protocol_is_not_waited_for() throws IOException {
+    default void a_server_with_another_protocol_causes_a_protocol_mismatch_exception() throws IOException {
         try (ServerSocket web = new ServerSocket(0, 8, InetAddress.getLoopbackAddress())) {
             Thread server = new Thread(() -> {
                 while (!web.isClosed()) {
@@ -225,7 +225,7 @@ interface BadInputContract extends ContractFixture {
     }
 
     @Test
-    default void a_frame_that_is_none_costs_only_the_connection_it_came_on() throws IOException {
+    default void a_malformed_frame_closes_only_its_own_connection() throws IOException {
         int port = cluster().members().get(0).clientPort();
         byte[][] wrong = {
             {0x7f, (byte) 0xff, (byte) 0xff, (byte) 0xff}, // longer than any frame may be
@@ -243,7 +243,7 @@ interface BadInputContract extends ContractFixture {
     }
 
     @Test
-    default void more_calls_than_the_client_may_have_open_are_refused_immediately() {
+    default void calls_beyond_the_in_flight_limit_of_the_client_are_rejected() {
         try (KvClient narrow = client().inFlightMax(4).build()) {
             narrow.put(key("warm"), "1");
             List<CompletableFuture<PutResult>> flood = IntStream.range(0, 200)
@@ -255,7 +255,7 @@ interface BadInputContract extends ContractFixture {
     }
 
     @Test
-    default void a_flood_beyond_what_members_hold_is_refused_with_a_time_to_come_back() {
+    default void writes_that_overload_the_members_are_rejected_with_a_retry_delay() {
         byte[] value = new byte[1 << 20];
         db().put(numbered(999), value);
         int refused = 0;

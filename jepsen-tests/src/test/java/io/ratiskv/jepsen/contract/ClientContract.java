@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 /** Tests the asynchronous API, custom types, and the client's behaviour within its host process. */
 interface ClientContract extends ContractFixture {
     @Test
-    default void everything_can_be_done_without_waiting() {
+    default void the_async_client_supports_reads_writes_and_transactions() {
         AsyncKvClient async = db().async();
         String value = async.put(key("a"), "1")
                 .thenCompose(put -> async.compareAndSet(key("a"), "1", "2"))
@@ -45,7 +45,7 @@ interface ClientContract extends ContractFixture {
     }
 
     @Test
-    default void pages_can_be_had_without_waiting() {
+    default void the_async_client_pages_through_a_range() {
         fill(300, 1);
         List<String> names = new ArrayList<>();
         Range next = Range.prefix(prefix());
@@ -59,7 +59,7 @@ interface ClientContract extends ContractFixture {
     }
 
     @Test
-    default void a_view_has_the_programs_types() {
+    default void a_typed_view_encodes_and_decodes_keys_and_values() {
         TypedKv<String, Long> numbers = db().view(Codec.TEXT, Codec.LONG);
         numbers.put(key("a"), -5L);
         assertThat(numbers.get(key("a"))).hasValue(-5L);
@@ -99,7 +99,7 @@ interface ClientContract extends ContractFixture {
     }
 
     @Test
-    default void closing_ends_what_is_open_and_leaves_no_thread() {
+    default void closing_the_client_completes_pending_calls_rejects_new_calls_and_stops_its_threads() {
         String name = "closing-" + cluster().clusterId();
         KvClient closing = client().name(name).build();
         closing.put(key("a"), "1");

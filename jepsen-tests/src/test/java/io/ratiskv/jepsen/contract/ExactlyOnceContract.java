@@ -35,7 +35,7 @@ interface ExactlyOnceContract extends ContractFixture {
     }
 
     @Test
-    default void a_client_that_comes_back_writes_on_without_resolving_anything() {
+    default void a_restarted_client_can_write_without_resolving_earlier_requests() {
         KvClient first = named();
         first.put(key("a"), "1");
         drop(first);
@@ -49,7 +49,7 @@ interface ExactlyOnceContract extends ContractFixture {
     }
 
     @Test
-    default void a_client_may_come_back_many_times() {
+    default void a_client_can_restart_many_times_with_the_same_identity() {
         for (int run = 1; run <= 12; run++) {
             KvClient client = named();
             client.put(key("a"), "" + run);
@@ -60,7 +60,7 @@ interface ExactlyOnceContract extends ContractFixture {
     }
 
     @Test
-    default void one_that_was_replaced_learns_that_its_write_did_not_happen_and_can_still_read() {
+    default void a_replaced_client_is_fenced_from_writing_but_can_still_read() {
         KvClient old = named();
         try (KvClient successor = named()) {
             old.put(key("a"), "old");
@@ -77,7 +77,7 @@ interface ExactlyOnceContract extends ContractFixture {
     }
 
     @Test
-    default void the_answer_that_a_dead_client_never_confirmed_is_kept_for_the_next() {
+    default void a_restarted_client_resolves_an_unconfirmed_write_to_its_original_response() {
         KvClient dead = named();
         dead.put(key("a"), "1");
         TxnResult answered = dead.txn(Txn.when(Compare.exists(key("a"))).then(Put.of(key("a"), "2")));
@@ -99,7 +99,7 @@ interface ExactlyOnceContract extends ContractFixture {
     }
 
     @Test
-    default void one_that_is_never_resolved_is_abandoned() {
+    default void an_unresolved_request_can_be_abandoned() {
         KvClient dead = named();
         dead.put(key("a"), "1");
         drop(dead);
@@ -113,7 +113,7 @@ interface ExactlyOnceContract extends ContractFixture {
     }
 
     @Test
-    default void a_write_that_never_arrived_never_will_once_it_was_resolved() {
+    default void a_write_that_never_arrived_resolves_as_not_applied() {
         KvClient dead = named();
         dead.put(key("a"), "1");
         RequestId sent;
@@ -132,7 +132,7 @@ interface ExactlyOnceContract extends ContractFixture {
     }
 
     @Test
-    default void a_client_that_leaves_many_writes_behind_finds_each_with_its_first_answer() {
+    default void a_restarted_client_resolves_each_of_many_unconfirmed_writes_to_its_original_response() {
         KvClient dead = named();
         List<PutResult> answers = Stream.generate(() -> dead.async().put(key("a"), "x")).limit(50).toList().stream()
                 .map(answer -> answer.join())
@@ -154,7 +154,7 @@ interface ExactlyOnceContract extends ContractFixture {
     }
 
     @Test
-    default void a_client_without_a_name_is_given_one_and_leaves_nothing_open() {
+    default void a_client_without_an_identity_gets_a_unique_identity_and_has_no_unresolved_requests() {
         try (KvClient first = client().build();
                 KvClient second = client().build()) {
             assertThat(first.identity()).isNotEqualTo(second.identity());

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 /** Tests the limits on the staleness of reads. */
 interface FreshnessContract extends ContractFixture {
     @Test
-    default void what_one_client_was_answered_every_other_one_sees_through_any_member() {
+    default void an_acknowledged_write_is_visible_to_other_clients_through_every_member() {
         for (Member member : cluster().members()) {
             try (KvClient there = client().endpoints(member.endpoint()).build()) {
                 for (int i = 0; i < 10; i++) {
@@ -28,7 +28,7 @@ interface FreshnessContract extends ContractFixture {
     }
 
     @Test
-    default void a_local_read_sees_the_write_in_the_end() {
+    default void a_local_read_eventually_sees_a_write() {
         db().put(key("a"), "1");
         for (Member member : cluster().members()) {
             try (KvClient there = client().endpoints(member.endpoint())
@@ -40,7 +40,7 @@ interface FreshnessContract extends ContractFixture {
     }
 
     @Test
-    default void a_read_that_names_a_revision_waits_for_it() {
+    default void a_local_read_waits_for_its_minimum_revision() {
         for (Member member : cluster().members()) {
             try (KvClient there = client().endpoints(member.endpoint()).build()) {
                 for (int i = 0; i < 10; i++) {
@@ -59,7 +59,7 @@ interface FreshnessContract extends ContractFixture {
     }
 
     @Test
-    default void a_read_that_names_a_revision_that_does_not_come_ends_in_time() {
+    default void a_read_with_an_unreachable_minimum_revision_times_out_with_a_retryable_error() {
         long now = db().put(key("a"), "1").revision();
         Duration timeout = Duration.ofMillis(500);
         UnavailableException waited = refused(
@@ -72,7 +72,7 @@ interface FreshnessContract extends ContractFixture {
     }
 
     @Test
-    default void a_bounded_read_says_its_age_and_keeps_the_bound() {
+    default void a_bounded_read_reports_an_age_within_its_bound_or_fails() {
         db().put(key("a"), "1");
         Duration bound = Duration.ofSeconds(5);
         await().atMost(DEADLINE).until(() -> {
@@ -94,7 +94,7 @@ interface FreshnessContract extends ContractFixture {
     }
 
     @Test
-    default void a_linearizable_read_has_no_age() {
+    default void a_linearizable_read_reports_an_age_of_zero() {
         db().put(key("a"), "1");
         assertThat(db().range(Range.key(key("a"))).age()).isZero();
     }

@@ -41,7 +41,7 @@ interface HistoryContract extends ContractFixture {
     }
 
     @Test
-    default void a_revision_to_come_is_refused_with_the_newest_there_is() {
+    default void a_future_revision_is_rejected_with_the_newest_revision() {
         long now = db().put(key("a"), "1").revision();
         Range tomorrow = Range.key(key("a")).atRevision(now + 1_000);
         assertThat(refused(FutureRevisionException.class, () -> db().range(tomorrow))
@@ -53,7 +53,7 @@ interface HistoryContract extends ContractFixture {
     }
 
     @Test
-    default void compaction_keeps_the_present_and_refuses_the_past_by_its_oldest_revision() {
+    default void compaction_keeps_current_data_and_rejects_older_revisions_with_the_oldest_available_revision() {
         long first = db().put(key("a"), "1").revision();
         db().put(key("b"), "1");
         db().delete(key("b"));
@@ -73,7 +73,7 @@ interface HistoryContract extends ContractFixture {
     }
 
     @Test
-    default void pages_whose_revision_is_compacted_end_with_that() {
+    default void paging_fails_when_its_revision_is_compacted() {
         fill(1_500, 1);
         Iterator<RangeResult> pages = db().pages(Range.prefix(prefix()));
         RangeResult first = pages.next();
@@ -91,7 +91,7 @@ interface HistoryContract extends ContractFixture {
     }
 
     @Test
-    default void a_transaction_whose_snapshot_is_compacted_runs_again_whether_it_reads_on_or_commits() {
+    default void a_transaction_is_retried_if_its_snapshot_is_compacted_before_a_read_or_the_commit() {
         db().put(key("a"), "1");
         for (boolean readsOn : new boolean[] {true, false}) {
             AtomicInteger attempts = new AtomicInteger();

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 /** Single keys: put, get, delete, compare-and-set. */
 interface KeysContract extends ContractFixture {
     @Test
-    default void a_key_remembers_when_it_was_created_and_how_often_it_was_written() {
+    default void a_key_tracks_its_create_revision_mod_revision_and_version() {
         long created = db().put(key("a"), "1").revision();
         long changed = db().put(key("a"), "2").revision();
         assertThat(changed).isEqualTo(created + 1);
@@ -31,7 +31,7 @@ interface KeysContract extends ContractFixture {
     }
 
     @Test
-    default void a_put_answers_with_the_previous_state_when_asked() {
+    default void a_put_returns_the_previous_entry_only_on_request() {
         Put put = Put.of(key("a"), "1").returningPrevious();
         assertThat(db().put(put).previous()).isEmpty();
         PutResult second = db().put(Put.of(key("a"), "2").returningPrevious());
@@ -50,7 +50,7 @@ interface KeysContract extends ContractFixture {
     }
 
     @Test
-    default void keeping_the_value_or_lease_of_a_missing_key_is_refused_by_its_name() {
+    default void keeping_the_value_or_lease_of_a_missing_key_fails_with_key_not_found() {
         Bytes missing = Bytes.of(key("missing"));
         assertThat(refused(KeyNotFoundException.class, () -> db().put(Put.touch(missing)))
                         .key())
@@ -72,7 +72,7 @@ interface KeysContract extends ContractFixture {
     }
 
     @Test
-    default void keys_and_values_are_any_bytes() {
+    default void binary_keys_and_empty_values_are_stored_unchanged() {
         byte[] key = Bytes.of(key("")).toArray();
         byte[] odd = Arrays.copyOf(key, key.length + 3);
         odd[key.length] = (byte) 0xff;
@@ -85,7 +85,7 @@ interface KeysContract extends ContractFixture {
     }
 
     @Test
-    default void a_delete_counts_and_shows_what_it_deleted() {
+    default void a_delete_returns_the_count_and_the_previous_entries() {
         db().put(key("a"), "1");
         long before = db().put(key("b"), "2").revision();
         DeleteResult one = db().delete(Delete.key(key("a")).returningPrevious());
@@ -99,7 +99,7 @@ interface KeysContract extends ContractFixture {
     }
 
     @Test
-    default void a_range_delete_is_one_revision_and_leaves_its_end() {
+    default void a_range_delete_uses_one_revision_and_excludes_the_end_key() {
         for (String name : new String[] {"a", "b", "c", "d"}) {
             db().put(key(name), name);
         }
@@ -124,7 +124,7 @@ interface KeysContract extends ContractFixture {
     }
 
     @Test
-    default void compare_and_set_writes_only_what_was_expected() {
+    default void compare_and_set_writes_only_if_the_expected_revision_or_value_matches() {
         long revision = db().put(key("a"), "1").revision();
         assertThat(db().compareAndSet(key("a"), revision, "2").succeeded()).isTrue();
         CasResult late = other().compareAndSet(key("a"), revision, "late");

@@ -76,7 +76,7 @@ abstract class KvContract
 
     /** Fails the test in which a member exited, with the end of its log. Later tests would only report timeouts. */
     @AfterEach
-    void no_member_has_ended_by_itself() {
+    void no_member_has_exited_unexpectedly() {
         cluster().requireAlive();
     }
 

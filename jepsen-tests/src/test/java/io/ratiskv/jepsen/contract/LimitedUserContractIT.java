@@ -57,8 +57,8 @@ class LimitedUserContractIT extends KvContract {
     @Test
     @Disabled("a client with TLS cannot flood the member in this JVM")
     @Override
-    public void a_flood_beyond_what_members_hold_is_refused_with_a_time_to_come_back() {
-        super.a_flood_beyond_what_members_hold_is_refused_with_a_time_to_come_back();
+    public void writes_that_overload_the_members_are_rejected_with_a_retry_delay() {
+        super.writes_that_overload_the_members_are_rejected_with_a_retry_delay();
     }
 
     @AfterAll

@@ -95,7 +95,7 @@ interface QueuesContract extends ContractFixture {
     }
 
     @Test
-    default void dead_letters_have_a_reason_and_go_back_where_they_came_from() throws InterruptedException {
+    default void dead_letters_keep_their_reason_and_can_be_redriven_to_their_source_queue() throws InterruptedException {
         String queue = queue("q");
         queues().send(Message.to(queue).body("a"));
         queues().send(Message.to(queue).body("b"));
@@ -113,7 +113,7 @@ interface QueuesContract extends ContractFixture {
     }
 
     @Test
-    default void a_paused_queue_hands_nothing_out() throws InterruptedException {
+    default void a_paused_queue_delivers_no_messages_until_it_is_resumed() throws InterruptedException {
         String queue = queue("q");
         queues().pause(queue);
         queues().send(Message.to(queue).body("a"));
@@ -183,7 +183,7 @@ interface QueuesContract extends ContractFixture {
     }
 
     @Test
-    default void what_queues_refuse_is_named_and_leaves_nothing_behind() {
+    default void queue_errors_name_the_queue_and_a_failed_transaction_writes_nothing() {
         String queue = key("q");
         queues().define(QueueSpec.of(queue).messagesMax(1));
         Message once = Message.to(queue).messageId("1");
@@ -260,7 +260,7 @@ interface QueuesContract extends ContractFixture {
     }
 
     @Test
-    default void queues_can_be_used_without_waiting() {
+    default void the_async_client_supports_queue_operations() {
         AsyncQueues async = db().async().queues();
         String queue = key("q");
         assertThat(async.define(QueueSpec.of(queue)).join()).isTrue();

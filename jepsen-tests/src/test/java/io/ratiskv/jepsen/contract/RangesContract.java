@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 /** Tests range reads: bounds, order, limits and pagination. */
 interface RangesContract extends ContractFixture {
     @Test
-    default void a_range_takes_its_start_and_leaves_its_end() {
+    default void a_range_includes_its_start_key_and_excludes_its_end_key() {
         fill(5, 1);
         assertThat(names(db().range(Range.between(numbered(1), numbered(3))))).containsExactly("0001", "0002");
         assertThat(names(db().range(Range.key(numbered(1))))).containsExactly("0001");
@@ -45,7 +45,7 @@ interface RangesContract extends ContractFixture {
     }
 
     @Test
-    default void a_range_comes_in_the_order_asked_for() {
+    default void a_range_is_sorted_in_the_requested_order() {
         // by create: c a b; by modification: c b a; by version: c(1) b(2) a(3); by value: b a c
         db().put(key("c"), "3");
         db().put(key("a"), "x");
@@ -71,7 +71,7 @@ interface RangesContract extends ContractFixture {
     }
 
     @Test
-    default void keys_and_counts_come_without_what_was_not_asked_for() {
+    default void keys_only_omits_values_and_count_only_omits_entries() {
         fill(3, 10);
         RangeResult keys = db().range(Range.prefix(prefix()).withKeysOnly());
         assertThat(names(keys)).hasSize(3);
@@ -82,7 +82,7 @@ interface RangesContract extends ContractFixture {
     }
 
     @Test
-    default void bounds_on_revisions_let_through_what_lies_between_them() {
+    default void revision_filters_select_keys_by_create_and_mod_revision() {
         long first = db().put(key("a"), "1").revision();
         long second = db().put(key("b"), "1").revision();
         long third = db().put(key("a"), "2").revision();
@@ -97,7 +97,7 @@ interface RangesContract extends ContractFixture {
     }
 
     @Test
-    default void pages_are_of_one_revision_while_others_write_and_delete() {
+    default void all_pages_show_one_revision_despite_concurrent_writes_and_deletes() {
         long revision = fill(900, 2_000);
         Iterator<RangeResult> pages = db().pages(Range.prefix(prefix()));
         List<KeyValue> seen = new ArrayList<>();
@@ -122,7 +122,7 @@ interface RangesContract extends ContractFixture {
     }
 
     @Test
-    default void a_cursor_made_by_hand_is_as_stable_as_pages() {
+    default void a_manual_continuation_reads_at_the_revision_of_the_first_page() {
         fill(10, 1);
         Range range = Range.prefix(prefix()).limit(4);
         RangeResult first = db().range(range);
@@ -132,7 +132,7 @@ interface RangesContract extends ContractFixture {
     }
 
     @Test
-    default void a_range_of_many_mebibytes_comes_whole() {
+    default void a_range_of_several_mebibytes_is_returned_in_full_unless_it_exceeds_a_memory_limit() {
         fill(1_200, 4_096);
         RangeResult whole = db().range(Range.prefix(prefix()));
         assertThat(names(whole)).hasSize(1_200).isSorted().doesNotHaveDuplicates();

@@ -27,7 +27,7 @@ class ThreeMemberContractIT extends KvContract {
     }
 
     @Test
-    void without_a_majority_nothing_is_pretended_and_afterwards_everything_is_delivered() {
+    void without_a_quorum_writes_and_linearizable_reads_fail_and_the_outcome_is_resolved_after_recovery() {
         db().put(key("a"), "1");
         Member leader = cluster().awaitLeader(DEADLINE);
         List<Member> followers =

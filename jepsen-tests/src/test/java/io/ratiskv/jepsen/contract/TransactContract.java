@@ -73,7 +73,7 @@ interface TransactContract extends ContractFixture {
     }
 
     @Test
-    default void a_key_that_changes_vanishes_or_returns_is_noticed() {
+    default void a_transaction_is_retried_if_a_key_that_it_read_is_changed_deleted_or_created() {
         db().put(key("a"), "1");
         Committed<String> changed = disturbed(tx -> text(tx, "a"), () -> other().put(key("a"), "2"));
         assertThat(changed.value()).isEqualTo("2");
@@ -96,7 +96,7 @@ interface TransactContract extends ContractFixture {
     }
 
     @Test
-    default void keys_that_appear_in_or_vanish_from_a_range_are_noticed() {
+    default void a_transaction_is_retried_if_a_key_is_added_to_or_deleted_from_a_range_that_it_read() {
         fill(3, 1);
         Committed<String> phantom = disturbed(this::rangeOfNumbers, () -> other().put(numbered(7), "v"));
         assertThat(phantom.value()).isEqualTo("[0000, 0001, 0002, 0007]");
@@ -118,7 +118,7 @@ interface TransactContract extends ContractFixture {
     }
 
     @Test
-    default void only_the_part_of_a_range_that_was_read_must_not_change() {
+    default void only_changes_to_the_part_of_a_range_that_was_read_cause_a_retry() {
         fill(9, 1);
         Committed<String> beyond = disturbed(this::firstThree, () -> other().put(numbered(7), "x"));
         assertThat(beyond.attempts()).isEqualTo(1);
@@ -131,7 +131,7 @@ interface TransactContract extends ContractFixture {
     }
 
     @Test
-    default void two_that_read_the_same_and_write_apart_cannot_both_go_by_what_they_read() {
+    default void write_skew_is_prevented() {
         db().put(key("on call/alice"), "yes");
         db().put(key("on call/bob"), "yes");
         AtomicInteger attempts = new AtomicInteger();
@@ -158,7 +158,7 @@ interface TransactContract extends ContractFixture {
     }
 
     @Test
-    default void one_that_only_reads_sees_one_revision_and_is_never_in_conflict() {
+    default void a_read_only_transaction_sees_one_revision_and_never_conflicts() {
         db().put(key("a"), "1");
         long before = db().put(key("b"), "1").revision();
         Committed<List<String>> read = db().transactReporting(tx -> {
@@ -195,7 +195,7 @@ interface TransactContract extends ContractFixture {
     }
 
     @Test
-    default void one_that_only_writes_may_write_as_much_as_one_that_reads() {
+    default void write_only_and_read_write_transactions_can_both_write_500_keys() {
         for (boolean reads : new boolean[] {false, true}) {
             db().transact(tx -> {
                 if (reads) {
@@ -209,7 +209,7 @@ interface TransactContract extends ContractFixture {
     }
 
     @Test
-    default void what_the_body_throws_comes_out_and_nothing_is_written() {
+    default void an_exception_from_the_transaction_body_propagates_and_nothing_is_written() {
         assertThatThrownBy(() -> db().transact(tx -> {
                     tx.put(key("a"), "1");
                     throw new IllegalArgumentException("changed my mind");
@@ -220,7 +220,7 @@ interface TransactContract extends ContractFixture {
     }
 
     @Test
-    default void a_conflict_that_never_ends_is_reported_at_the_deadline_with_its_key() {
+    default void a_persistent_conflict_is_reported_at_the_deadline_with_its_key() {
         Bytes contested = Bytes.of(key("contested"));
         ConflictException conflict = null;
         // The deadline may also pass in the middle of an attempt, and then that is the failure.

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 /** Tests conditional transactions: compare, then, else. */
 interface TxnContract extends ContractFixture {
     @Test
-    default void one_branch_runs_and_answers_in_order() {
+    default void a_transaction_runs_one_branch_and_returns_its_results_in_order() {
         db().put(key("stock"), "3");
         Txn take = Txn.when(Compare.value(key("stock")).equalTo("3"))
                 .then(Put.of(key("stock"), "2").returningPrevious(), Range.key(key("stock")), Delete.key(key("none")))
@@ -54,7 +54,7 @@ interface TxnContract extends ContractFixture {
     }
 
     @Test
-    default void every_target_is_compared_every_way() {
+    default void comparisons_work_on_version_create_revision_mod_revision_lease_value_and_existence() {
         long created = db().put(key("k"), "b").revision();
         long modified = db().put(key("k"), "m").revision();
         holds(Compare.version(key("k")).equalTo(2), Compare.version(key("k")).equalTo(1));
@@ -88,7 +88,7 @@ interface TxnContract extends ContractFixture {
     }
 
     @Test
-    default void a_comparison_of_a_range_is_one_of_each_key_in_it() {
+    default void a_range_comparison_must_hold_for_every_key_in_the_range() {
         fill(3, 1);
         KeyRange all = KeyRange.prefix(prefix());
         holds(Compare.version(all).equalTo(1), Compare.version(all).greaterThan(1));
@@ -112,7 +112,7 @@ interface TxnContract extends ContractFixture {
     }
 
     @Test
-    default void transactions_nest_and_see_what_was_done_around_them() {
+    default void a_nested_transaction_sees_earlier_writes_and_shares_the_revision_of_the_outer_transaction() {
         Txn inner = Txn.when(Compare.value(key("a")).equalTo("outer"))
                 .then(Put.of(key("b"), "inner saw it"))
                 .otherwise(Put.of(key("b"), "inner did not"));
@@ -143,7 +143,7 @@ interface TxnContract extends ContractFixture {
     }
 
     @Test
-    default void an_operation_that_fails_takes_the_whole_transaction_with_it() {
+    default void a_failed_operation_aborts_the_whole_transaction() {
         Txn txn = Txn.of(Put.of(key("a"), "1"), Put.touch(Bytes.of(key("missing"))));
         assertThat(refused(KeyNotFoundException.class, () -> db().txn(txn)).key())
                 .isEqualTo(Bytes.of(key("missing")));

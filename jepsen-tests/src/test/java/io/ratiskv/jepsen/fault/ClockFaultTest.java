@@ -19,7 +19,7 @@ class ClockFaultTest {
     Path directory;
 
     @Test
-    void a_step_moves_the_wall_clock_alone_and_healing_takes_it_back() throws IOException {
+    void a_clock_step_moves_only_the_wall_clock_and_healing_reverts_it() throws IOException {
         ClockFault clock = clock();
         try (ProgramProcess program = program(clock)) {
             assertThat(program.number("wall")).isCloseTo(System.currentTimeMillis(), within(5_000L));
@@ -34,7 +34,7 @@ class ClockFaultTest {
     }
 
     @Test
-    void a_drift_changes_both_clocks_without_a_jump_and_what_is_gained_stays_with_the_monotonic_one()
+    void a_drift_speeds_up_the_monotonic_clock_and_healing_does_not_move_it_backward()
             throws IOException {
         ClockFault clock = clock();
         try (ProgramProcess program = program(clock)) {

@@ -33,7 +33,7 @@ class DiskFaultTest {
     }
 
     @Test
-    void a_power_cut_takes_back_what_was_written_since_the_last_sync_and_nothing_else() throws IOException {
+    void a_power_cut_discards_exactly_the_writes_since_the_last_sync() throws IOException {
         try (ProgramProcess program = program()) {
             program.ask("write one,");
             program.ask("sync");
@@ -60,7 +60,7 @@ class DiskFaultTest {
     }
 
     @Test
-    void a_sync_fails_once_or_is_late() throws IOException {
+    void a_sync_can_be_made_to_fail_once_or_to_be_delayed() throws IOException {
         try (ProgramProcess program = program()) {
             disk.failSyncs(DiskFault.EIO, 1);
             assertThat(program.ask("sync")).isEqualTo("Input/output error");
@@ -75,7 +75,7 @@ class DiskFaultTest {
     }
 
     @Test
-    void files_elsewhere_are_left_alone() throws IOException {
+    void files_outside_the_faulty_directory_are_unaffected() throws IOException {
         file = directory.resolve("elsewhere");
         disk.failWrites(DiskFault.ENOSPC, DiskFault.ALWAYS);
         try (ProgramProcess program = program()) {

@@ -55,7 +55,7 @@ class DiskRecordTest {
     }
 
     @Test
-    void the_disk_can_be_had_as_it_was_at_every_sync() throws IOException {
+    void the_disk_state_can_be_reconstructed_at_every_sync() throws IOException {
         DiskRecord record = new DiskRecord(directory, data, true);
         try (ProgramProcess program = new ProgramProcess(DiskRecord.library(), record.variables(), file)) {
             program.ask("write one");

@@ -22,7 +22,7 @@ class FileDamageTest {
     }
 
     @Test
-    void a_flipped_bit_changes_one_byte_in_the_middle_of_what_is_written() throws IOException {
+    void a_bit_flip_changes_one_byte_in_the_middle_of_the_written_data() throws IOException {
         Path file = preallocated();
         FileDamage.flipBit(file);
         assertThat(Files.readAllBytes(file)).hasSize(100).startsWith(1, 2, 3, 4, 5, 6 ^ 0x10, 7, 8, 9, 10, 0);

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 
 class EdnReaderTest {
     @Property(tries = 200, edgeCases = EdgeCasesMode.NONE)
-    void what_was_written_is_read_back(@ForAll long seed, @ForAll @IntRange(max = 30) int calls) throws IOException {
+    void written_histories_are_read_back_unchanged(@ForAll long seed, @ForAll @IntRange(max = 30) int calls) throws IOException {
         same(
                 seed,
                 calls,
@@ -122,7 +122,7 @@ class EdnReaderTest {
     }
 
     @Test
-    void reads_of_sets_and_banks_and_counters_come_back_and_unknown_ones_did_nothing() throws IOException {
+    void set_bank_and_counter_reads_round_trip_and_an_unknown_read_is_parsed_as_failed() throws IOException {
         CallRecorder<SetRequest, List<Long>> set = new CallRecorder<>();
         set.begin(0, "read", new SetRequest.ReadAll()).ok(List.of(3L, 1L, 3L));
         set.begin(0, "read", new SetRequest.ReadAll()).unknown("timeout");
@@ -147,7 +147,7 @@ class EdnReaderTest {
     }
 
     @Test
-    void histories_of_others_are_understood() {
+    void jepsen_histories_with_comments_tags_and_nemesis_events_are_parsed() {
         String text = """
             ; from the field
             [{:index 0, :process 0, :type :invoke, :f :txn, :value [[:r 1 nil] [:append 1 1]], :time 10}

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 class EdnWriterTest {
     @Test
-    void events_stand_in_real_time_order_with_dense_indices() throws IOException {
+    void events_are_written_in_real_time_order_with_consecutive_indices() throws IOException {
         HistoryRecorder recorder = new HistoryRecorder();
         HistoryRecorder.Invocation write = recorder.write(0, "k", "a\"b");
         HistoryRecorder.Invocation read = recorder.read(1, "k");
@@ -36,7 +36,7 @@ class EdnWriterTest {
     }
 
     @Test
-    void transactions_over_registers_name_revisions_beside_their_steps_and_the_order_of_values_as_lists()
+    void register_transactions_are_written_with_revisions_or_as_list_appends()
             throws IOException {
         CallRecorder<List<Mop>, List<Mop>> recorder = new CallRecorder<>();
         List<Mop> write = List.of(new Mop.Write("x", 2));

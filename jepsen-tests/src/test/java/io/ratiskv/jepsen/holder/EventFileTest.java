@@ -14,7 +14,7 @@ class EventFileTest {
     Path directory;
 
     @Test
-    void what_was_written_is_read_and_an_incomplete_line_is_left_out() throws IOException {
+    void written_events_are_read_back_and_an_incomplete_line_is_skipped() throws IOException {
         Path file = directory.resolve("events");
         long before = System.nanoTime();
         try (EventFile events = new EventFile(file)) {
@@ -30,7 +30,7 @@ class EventFileTest {
     }
 
     @Test
-    void a_holder_that_has_not_begun_did_nothing() {
+    void a_missing_event_file_is_read_as_empty() {
         assertThat(EventFile.read(directory.resolve("none"))).isEmpty();
     }
 }

@@ -29,7 +29,7 @@ class QueueHolderHistoryTest {
     }
 
     @Test
-    void calls_of_two_processes_stand_in_the_order_of_their_clock() {
+    void calls_of_two_processes_are_merged_in_clock_order() {
         List<Call<QueueRequest, QueueResponse>> one = QueueHolderHistory.of(LINES, 1_000, 1);
         List<Call<QueueRequest, QueueResponse>> later = QueueHolderHistory.of(LINES, 985, 2);
         List<Call<QueueRequest, QueueResponse>> merged = MergedHistory.of(List.of(one, later));

@@ -15,7 +15,7 @@ class KillMatrixIT {
             List.of(Duration.ofSeconds(3), Duration.ofSeconds(10), Duration.ofSeconds(30));
 
     @Test
-    void a_broken_mechanism_is_noticed_within_seconds() {
+    void a_short_run_detects_the_lost_at_page_end_mutant() {
         Mutant mutant = Mutants.named(Set.of("lost-at-page-end")).get(0);
         Trial trial = new KillMatrix(1, SHORT, ignored -> {}).kill(mutant);
         assertThat(trial.caught()).as("%s", trial).isNotEmpty();
@@ -23,7 +23,7 @@ class KillMatrixIT {
 
     @Test
     @Tag("soak")
-    void every_broken_mechanism_is_noticed_and_nothing_else() {
+    void every_mutant_is_detected_without_false_positives() {
         assertThat(KillMatrix.run(Set.of(), 1, 1, System.out)).isTrue();
     }
 }

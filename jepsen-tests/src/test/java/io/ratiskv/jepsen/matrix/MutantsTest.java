@@ -24,7 +24,7 @@ class MutantsTest {
     }
 
     @Test
-    void an_unknown_name_is_refused_with_those_that_there_are() {
+    void an_unknown_mutant_name_is_rejected_with_the_known_names() {
         assertThatThrownBy(() -> Mutants.named(Set.of("no-such")))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("no-such")
@@ -32,7 +32,7 @@ class MutantsTest {
     }
 
     @Test
-    void the_clean_twin_of_a_run_differs_in_the_sabotage_alone() {
+    void the_clean_plan_differs_from_the_mutant_plan_only_in_the_sabotage() {
         Mutant mutant = Mutants.named(Set.of("ratis-read")).get(0);
         Duration lasting = Duration.ofSeconds(10);
         assertThat(mutant.plan(7, lasting).sabotage()).contains("ratis-read");
@@ -41,7 +41,7 @@ class MutantsTest {
     }
 
     @Test
-    void the_run_as_a_whole_being_red_is_not_enough_to_have_noticed() {
+    void log_and_liveness_violations_do_not_count_as_detecting_a_mutant() {
         Mutant mutant = Mutant.of("x", "something", "register");
         assertThat(mutant.isExpected("register/zones")).isTrue();
         assertThat(mutant.isExpected("run/same-state")).isTrue();

@@ -30,7 +30,7 @@ final class MoneyChecksTest {
     private final Map<String, Long> balances = new HashMap<>(Map.of(A, EACH, B, EACH, STORE, EACH));
 
     @Test
-    void transfers_that_happened_whole_or_not_at_all_are_right_whatever_their_protocol() {
+    void atomic_transfers_are_valid_under_every_protocol() {
         transfer("1", Protocol.TWO_PHASE, Report.DONE);
         move(A, "1", "pay", -10);
         move(B, "1", "pay", 9);
@@ -56,7 +56,7 @@ final class MoneyChecksTest {
     }
 
     @Test
-    void a_credit_that_is_missing_is_money_lost_and_a_transfer_in_part() {
+    void a_missing_credit_violates_conservation_and_atomicity() {
         transfer("1", Protocol.TWO_PHASE, Report.UNKNOWN);
         move(A, "1", "pay", -10);
         move(STORE, "1", "fee", 1);
@@ -65,7 +65,7 @@ final class MoneyChecksTest {
     }
 
     @Test
-    void a_transfer_over_three_databases_is_whole_only_with_the_one_in_between() {
+    void a_transfer_over_three_databases_is_valid_only_if_the_intermediate_database_took_part() {
         transfers.add(new Transfer("1", Protocol.TWO_PHASE, List.of(A, "between", B), 10, Report.DONE));
         move(A, "1", "pay", -10);
         move(B, "1", "pay", 8);
@@ -77,14 +77,14 @@ final class MoneyChecksTest {
     }
 
     @Test
-    void a_row_without_a_captured_key_and_a_key_without_a_row_are_found() {
+    void a_row_without_a_captured_key_and_a_captured_key_without_a_row_are_violations() {
         assertThat(MoneyChecks.captured(Set.of("1"), Set.of("1")).result()).isEqualTo(Result.VALID);
         assertThat(MoneyChecks.captured(Set.of("1", "2"), Set.of("1")).result()).isEqualTo(Result.INVALID);
         assertThat(MoneyChecks.captured(Set.of("1"), Set.of("1", "2")).result()).isEqualTo(Result.INVALID);
     }
 
     @Test
-    void a_balance_without_a_movement_is_money_made() {
+    void a_balance_change_without_a_movement_violates_conservation() {
         transfer("1", Protocol.TWO_PHASE, Report.NOT_DONE);
         transfer("2", Protocol.SAGA, Report.DONE);
         move(A, "2", "take", -10);
@@ -96,7 +96,7 @@ final class MoneyChecksTest {
     }
 
     @Test
-    void a_step_that_took_effect_twice_is_found_even_if_the_money_is_right() {
+    void a_step_applied_twice_is_a_violation_even_if_the_balances_are_correct() {
         transfer("1", Protocol.TCC, Report.DONE);
         move(A, "1", "try", -10);
         move(B, "1", "confirm", 9);
@@ -108,7 +108,7 @@ final class MoneyChecksTest {
     }
 
     @Test
-    void a_try_that_is_cancelled_at_one_participant_and_confirmed_at_the_other_is_found() {
+    void a_try_cancelled_at_one_participant_and_confirmed_at_another_is_a_violation() {
         transfer("1", Protocol.TCC, Report.UNKNOWN);
         move(A, "1", "try", -10);
         move(A, "1", "cancel", 10);
@@ -118,7 +118,7 @@ final class MoneyChecksTest {
     }
 
     @Test
-    void a_transfer_that_was_reported_as_rolled_back_and_has_happened_is_found() {
+    void an_applied_transfer_reported_as_rolled_back_is_a_violation() {
         transfer("1", Protocol.TWO_PHASE, Report.NOT_DONE);
         move(A, "1", "pay", -10);
         move(B, "1", "pay", 9);
@@ -128,7 +128,7 @@ final class MoneyChecksTest {
     }
 
     @Test
-    void a_transfer_that_was_reported_as_done_and_left_nothing_is_found() {
+    void an_unapplied_transfer_reported_as_done_is_a_violation() {
         transfer("1", Protocol.SAGA, Report.DONE);
         transfer("2", Protocol.TCC, Report.DONE);
         move(A, "2", "try", -10);
@@ -139,7 +139,7 @@ final class MoneyChecksTest {
     }
 
     @Test
-    void a_false_report_of_damage_is_found() {
+    void a_false_damage_report_is_a_violation() {
         transfer("1", Protocol.TWO_PHASE, Report.DONE);
         move(A, "1", "pay", -10);
         move(B, "1", "pay", 9);
@@ -150,7 +150,7 @@ final class MoneyChecksTest {
     }
 
     @Test
-    void a_branch_that_is_still_prepared_is_found() {
+    void a_branch_left_prepared_is_a_violation() {
         transfer("1", Protocol.TWO_PHASE, Report.DONE);
         move(A, "1", "pay", -10);
         move(B, "1", "pay", 9);
@@ -178,7 +178,7 @@ final class MoneyChecksTest {
     }
 
     @Test
-    void a_saga_that_is_undone_while_it_waits_for_a_signal_that_it_accepted_is_found() {
+    void a_saga_compensated_while_waiting_for_an_accepted_signal_is_a_violation() {
         sagaUndoneAtItsSignal("1");
         inputs.add(new SagaInput("1", Kind.SIGNAL, Response.ACCEPTED));
         inputs.add(new SagaInput("1", Kind.COMPENSATE, Response.REJECTED));
@@ -200,7 +200,7 @@ final class MoneyChecksTest {
     }
 
     @Test
-    void without_transfers_nothing_is_proved() {
+    void a_history_without_transfers_gives_unknown_verdicts() {
         assertThat(verdicts()).allMatch(verdict -> verdict.result() == Result.UNKNOWN);
     }
 

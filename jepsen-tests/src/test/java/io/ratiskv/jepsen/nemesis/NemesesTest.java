@@ -39,7 +39,7 @@ class NemesesTest {
     }
 
     @Test
-    void names_and_groups_are_added_and_left_out() {
+    void a_selection_includes_and_excludes_faults_by_name_and_by_group() {
         assertThat(names(nemeses.select("clock,kill-one,-clock-drift")))
                 .containsExactly("clock-step", "clock-hour", "kill-one");
         assertThat(nemeses.select("none")).isEmpty();
@@ -49,7 +49,7 @@ class NemesesTest {
     }
 
     @Test
-    void an_unknown_name_is_refused_with_the_known_ones() {
+    void an_unknown_fault_name_is_rejected_with_the_known_names() {
         assertThatThrownBy(() -> nemeses.select("process,earthquake"))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("earthquake")
@@ -57,14 +57,14 @@ class NemesesTest {
     }
 
     @Test
-    void an_unknown_name_is_refused_also_where_it_is_taken_out() {
+    void an_unknown_fault_name_is_also_rejected_in_an_exclusion() {
         assertThatThrownBy(() -> Nemeses.names("process,-earthquake"))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("earthquake");
     }
 
     @Test
-    void what_a_plain_cluster_on_loopback_cannot_suffer_is_reported_in_words() {
+    void faults_unavailable_on_a_plain_loopback_cluster_are_reported_with_a_reason() {
         assertThat(nemeses.unavailable())
                 .containsKeys(
                         "partition-half", "net-delay", "clock-step", "power-cut", "proxy-lossy", "snapshot-install")

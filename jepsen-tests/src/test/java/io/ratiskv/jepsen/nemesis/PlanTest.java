@@ -19,12 +19,12 @@ class PlanTest {
     }
 
     @Test
-    void another_seed_gives_others() {
+    void different_seeds_give_different_plans() {
         assertThat(steps(7, KINDS, 50)).isNotEqualTo(steps(8, KINDS, 50));
     }
 
     @Test
-    void every_kind_comes_once_before_any_comes_again() {
+    void every_fault_kind_occurs_once_before_any_kind_repeats() {
         List<Plan.Step> steps = steps(3, KINDS, 40);
         for (int round = 0; round < 10; round++) {
             Set<String> seen = new HashSet<>();
@@ -37,7 +37,7 @@ class PlanTest {
     }
 
     @Test
-    void begins_and_durations_keep_to_the_pace() {
+    void fault_intervals_and_durations_stay_within_the_bounds_of_the_pace() {
         Duration at = Duration.ZERO;
         for (Plan.Step step : steps(1, KINDS, 100)) {
             Duration gap = step.at().minus(at);

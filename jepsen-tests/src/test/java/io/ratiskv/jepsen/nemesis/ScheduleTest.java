@@ -49,7 +49,7 @@ class ScheduleTest {
     }
 
     @Test
-    void whatever_has_begun_is_ended_and_everything_healed_at_the_end() {
+    void closing_the_schedule_ends_every_started_fault_and_heals_once() {
         runUntil(20);
         assertThat(all).noneMatch(nemesis -> ((FakeNemesis) nemesis).begun());
         assertThat(healed).hasValue(1);
@@ -76,7 +76,7 @@ class ScheduleTest {
     }
 
     @Test
-    void while_it_is_held_faults_end_and_none_begins() {
+    void while_the_schedule_is_on_hold_active_faults_end_and_no_new_fault_starts() {
         try (Schedule schedule = start(all, 5)) {
             await().atMost(TIMEOUT).until(() -> begins().size() >= 3);
             schedule.hold(true);
@@ -105,7 +105,7 @@ class ScheduleTest {
     }
 
     @Test
-    void a_fault_that_cannot_be_ended_is_a_problem_and_the_others_are_ended_all_the_same() {
+    void a_fault_that_fails_to_end_is_reported_and_the_other_faults_are_still_ended() {
         cut.failsToEnd = true;
         runUntil(20);
         assertThat(timeline.problems()).isNotEmpty().allMatch(problem -> problem.contains("cut cannot end"));
@@ -114,7 +114,7 @@ class ScheduleTest {
     }
 
     @Test
-    void a_fault_that_cannot_begin_is_a_problem_and_is_ended() {
+    void a_fault_that_fails_to_start_is_reported_and_ended() {
         kill.failsToBegin = true;
         runUntil(20);
         assertThat(timeline.problems()).isNotEmpty().allMatch(problem -> problem.contains("kill cannot begin"));
@@ -132,7 +132,7 @@ class ScheduleTest {
     }
 
     @Test
-    void what_came_late_moves_all_that_follows_instead_of_being_made_up_for() {
+    void a_slow_fault_delays_later_faults_instead_of_shortening_their_intervals() {
         wipe.takesToBegin = Duration.ofMillis(300);
         Pace pace = new Pace(Duration.ofMillis(40), Duration.ofMillis(3), Duration.ofMillis(12), 2);
         try (Schedule schedule = Schedule.start(all, pace, 5, timeline, healed::incrementAndGet)) {
@@ -149,7 +149,7 @@ class ScheduleTest {
     }
 
     @Test
-    void a_kind_that_met_nothing_is_tried_again_alone_at_the_end_and_before_the_healing() {
+    void a_fault_kind_without_evidence_is_retried_alone_before_the_final_healing() {
         AtomicInteger quiet = new AtomicInteger();
         pause.leavesEvidence = () -> {
             boolean alone = !kill.begun() && !cut.begun() && !wipe.begun();
@@ -167,7 +167,7 @@ class ScheduleTest {
     }
 
     @Test
-    void a_kind_that_meets_nothing_at_all_is_tried_so_often_and_no_more() {
+    void a_fault_kind_that_never_leaves_evidence_is_retried_and_then_reported_as_unseen() {
         FakeNemesis never = new FakeNemesis("never", false, calls);
         never.leavesEvidence = () -> false;
         try (Schedule schedule = start(List.of(never), 5)) {
@@ -178,7 +178,7 @@ class ScheduleTest {
     }
 
     @Test
-    void a_fault_that_is_still_at_work_is_in_the_timeline_until_now() {
+    void an_active_fault_appears_in_the_timeline_before_it_ends() {
         Timeline.Entry entry = timeline.begin("kill", "n1");
         FaultSpan open = timeline.spans().get(0);
         assertThat(open.endedNanos()).isGreaterThanOrEqualTo(open.beganNanos());

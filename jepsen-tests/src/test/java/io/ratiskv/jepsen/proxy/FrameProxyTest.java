@@ -67,7 +67,7 @@ class FrameProxyTest {
 
     /** Losing frames in the middle of a stream is what no connection does, and no client could notice. */
     @Test
-    void a_stream_that_has_begun_loses_nothing() throws IOException {
+    void responses_of_an_established_watch_stream_are_never_dropped() throws IOException {
         try (WireConnection connection = WireConnection.open(proxy.port(), TIMEOUT)) {
             connection.sendRaw(Frames.frame(Request.newBuilder()
                     .setRequestId(7)
@@ -85,7 +85,7 @@ class FrameProxyTest {
     }
 
     @Test
-    void a_dropped_reply_never_comes_although_the_member_did_the_work() throws IOException {
+    void a_dropped_response_times_out_although_the_member_received_the_request() throws IOException {
         try (WireConnection connection = WireConnection.open(proxy.port(), SHORT)) {
             proxy.setFaults(ProxyFaults.lossy(1, 0));
             assertThatThrownBy(() -> connection.put("k", "v")).isInstanceOf(SocketTimeoutException.class);
@@ -95,7 +95,7 @@ class FrameProxyTest {
     }
 
     @Test
-    void the_welcome_is_never_dropped() throws IOException {
+    void the_welcome_frame_is_never_dropped() throws IOException {
         proxy.setFaults(ProxyFaults.lossy(1, 1));
         try (WireConnection connection = WireConnection.open(proxy.port(), TIMEOUT)) {
             assertThat(connection.welcome().getMemberId()).isEqualTo("echo");
@@ -104,7 +104,7 @@ class FrameProxyTest {
     }
 
     @Test
-    void the_same_seed_drops_the_same_replies_and_about_the_asked_share() throws IOException {
+    void the_same_seed_drops_the_same_responses_at_about_the_configured_rate() throws IOException {
         List<Integer> first = answered(proxy);
         try (FrameProxy again = new FrameProxy(0, member.port(), SEED);
                 FrameProxy other = new FrameProxy(0, member.port(), SEED + 1)) {
@@ -136,7 +136,7 @@ class FrameProxyTest {
     }
 
     @Test
-    void members_among_themselves_lose_and_double_nothing() throws IOException {
+    void frames_between_members_are_neither_dropped_nor_duplicated() throws IOException {
         proxy.setFaults(ProxyFaults.lossy(1, 1));
         try (WireConnection connection =
                 WireConnection.open(proxy.port(), TIMEOUT, WireConnection.hello("member/n2"))) {
@@ -146,7 +146,7 @@ class FrameProxyTest {
     }
 
     @Test
-    void a_second_copy_on_its_own_connection_reaches_the_member_and_its_response_is_discarded() throws IOException {
+    void a_duplicate_request_on_a_separate_connection_reaches_the_member_and_its_response_is_discarded() throws IOException {
         proxy.setFaults(ProxyFaults.lossy(0, 1));
         try (WireConnection connection = WireConnection.open(proxy.port(), TIMEOUT)) {
             connection.put("k", "v");
@@ -159,7 +159,7 @@ class FrameProxyTest {
     }
 
     @Test
-    void a_second_copy_on_the_same_connection_is_answered_once_or_twice_as_asked() throws IOException {
+    void a_duplicate_request_on_the_same_connection_gets_one_or_two_responses_as_configured() throws IOException {
         try (WireConnection connection = WireConnection.open(proxy.port(), TIMEOUT)) {
             proxy.setFaults(ProxyFaults.lossy(0, 1).with(Duplicates.SAME_CONNECTION_ONE_ANSWER, Duration.ZERO));
             connection.sendRaw(Frames.frame(putRequest(7)));
@@ -174,7 +174,7 @@ class FrameProxyTest {
     }
 
     @Test
-    void a_late_second_copy_comes_after_the_first_was_answered() throws IOException {
+    void a_delayed_duplicate_request_reaches_the_member_and_its_response_is_dropped() throws IOException {
         proxy.setFaults(ProxyFaults.lossy(0, 1).with(Duplicates.SAME_CONNECTION_ONE_ANSWER, Duration.ofMillis(300)));
         try (WireConnection connection = WireConnection.open(proxy.port(), TIMEOUT)) {
             connection.put("k", "v");
@@ -184,7 +184,7 @@ class FrameProxyTest {
     }
 
     @Test
-    void late_frames_keep_their_order() throws IOException {
+    void delayed_frames_keep_their_order() throws IOException {
         proxy.setFaults(ProxyFaults.NONE.delayedUpTo(Duration.ofMillis(20)));
         try (WireConnection connection = WireConnection.open(proxy.port(), TIMEOUT)) {
             for (int id = 1; id <= 50; id++) {
@@ -197,7 +197,7 @@ class FrameProxyTest {
     }
 
     @Test
-    void a_cut_ends_connections_and_lets_new_ones_in() throws IOException {
+    void a_cut_closes_existing_connections_and_allows_new_connections() throws IOException {
         try (WireConnection connection = WireConnection.open(proxy.port(), TIMEOUT)) {
             proxy.cutAll();
             assertThatThrownBy(connection::receive).isInstanceOfAny(EOFException.class, IOException.class);
@@ -209,7 +209,7 @@ class FrameProxyTest {
     }
 
     @Test
-    void one_way_silence_holds_frames_back_until_it_is_healed() throws IOException {
+    void a_one_way_partition_holds_frames_until_it_is_healed() throws IOException {
         try (WireConnection connection = WireConnection.open(proxy.port(), TIMEOUT)) {
             proxy.silenceTowardsClient();
             CompletableFuture<Long> revision = CompletableFuture.supplyAsync(() -> put(connection));
@@ -227,7 +227,7 @@ class FrameProxyTest {
     }
 
     @Test
-    void a_member_that_is_down_is_shown_as_down() throws IOException {
+    void a_request_through_the_proxy_fails_if_the_member_is_down() throws IOException {
         member.close();
         // The port is now free, and may even be taken by this connection itself; in that case, retry.
         await().atMost(TIMEOUT)

@@ -56,7 +56,7 @@ class PageTest {
     }
 
     @Test
-    void what_comes_from_a_run_is_escaped() {
+    void the_run_name_is_html_escaped() {
         assertThat(Page.of(report(List.of()))).contains("Run of &lt;test&gt;").doesNotContain("Run of <test>");
     }
 
@@ -71,7 +71,7 @@ class PageTest {
     }
 
     @Test
-    void violations_are_shown_with_their_calls_and_most_of_many_are_counted() {
+    void violations_are_shown_with_their_calls_and_those_beyond_the_first_five_are_only_counted() {
         Violation violation = new Violation("wrong total: 90", List.of(FakeCall.in(1, "read", Completion.OK)));
         String page = Page.of(report(java.util.Collections.nCopies(8, violation)));
         assertThat(page).contains("wrong total: 90").contains("read OK").contains("and 3 more");
@@ -106,7 +106,7 @@ class PageTest {
     }
 
     @Test
-    void the_terminal_gets_a_table_and_the_replay_command_if_something_is_wrong() {
+    void the_summary_shows_a_table_and_adds_the_replay_command_only_for_an_invalid_run() {
         assertThat(Summary.of(report(List.of())))
                 .contains("bank         3 calls: ok 2, fail 1, info 0")
                 .contains("bank         bank                   VALID    2 reads")

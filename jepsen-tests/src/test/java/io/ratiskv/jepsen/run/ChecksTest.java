@@ -39,7 +39,7 @@ class ChecksTest {
     }
 
     @Test
-    void a_run_in_which_a_function_hardly_ever_succeeded_is_unknown() {
+    void a_run_with_too_few_successful_calls_of_a_function_gives_an_unknown_verdict() {
         Duration twoMinutes = Duration.ofMinutes(2);
         assertThat(MinimumActivity.verdict(List.of(result(50, 50)), twoMinutes, twoMinutes)
                         .valid())
@@ -50,14 +50,14 @@ class ChecksTest {
     }
 
     @Test
-    void short_runs_need_less() {
+    void shorter_runs_require_fewer_successful_calls() {
         assertThat(MinimumActivity.least(Duration.ofSeconds(1))).isEqualTo(3);
         assertThat(MinimumActivity.least(Duration.ofSeconds(60))).isEqualTo(25);
         assertThat(MinimumActivity.least(Duration.ofHours(1))).isEqualTo(MinimumActivity.OK_MIN);
     }
 
     @Test
-    void a_run_that_has_too_little_to_show_gets_as_much_time_again_and_no_more() {
+    void a_run_with_too_little_activity_is_extended_to_at_most_twice_its_duration() {
         RunPlan plan = RunPlan.of("x", 1, List.of("set")).lasting(Duration.ofMinutes(2));
         Duration over = Duration.ofMinutes(2);
         assertThat(MinimumActivity.continues(plan, Duration.ofSeconds(119), least -> true))
@@ -69,14 +69,14 @@ class ChecksTest {
     }
 
     @Test
-    void what_is_sabotaged_has_to_show_in_the_time_that_was_planned() {
+    void a_sabotaged_run_is_not_extended() {
         RunPlan plan = RunPlan.of("x", 1, List.of("set")).lasting(Duration.ofMinutes(2));
         assertThat(MinimumActivity.continues(plan.sabotage("no-sessions"), Duration.ofMinutes(2), least -> false))
                 .isFalse();
     }
 
     @Test
-    void two_faults_are_not_enough_when_many_kinds_were_asked_for_and_there_was_time_for_them() {
+    void the_verdict_is_unknown_until_the_minimum_number_of_fault_kinds_has_left_evidence() {
         List<String> kinds = IntStream.range(0, 38).mapToObj(i -> "kind-" + i).toList();
         Timeline timeline = new Timeline(0);
         int least = MinimumActivity.leastKinds(Duration.ofMinutes(3), Duration.ofSeconds(5), kinds.size());
@@ -107,7 +107,7 @@ class ChecksTest {
     }
 
     @Test
-    void an_error_in_a_log_is_a_violation_and_our_own_notes_are_none() throws IOException {
+    void an_error_in_a_log_is_a_violation_but_harness_notes_are_ignored() throws IOException {
         Path good = Files.writeString(
                 directory.resolve("good.log"), "--- start -Dx=ERROR\n12:00 INFO ready\n12:01 WARN slow\n");
         Path bad = Files.writeString(directory.resolve("bad.log"), "12:00 ERROR a thread has died\n");
@@ -128,7 +128,7 @@ class ChecksTest {
     }
 
     @Test
-    void members_that_are_not_found_at_one_index_in_time_have_not_been_seen_to_differ() {
+    void a_state_comparison_that_times_out_is_unknown_and_a_difference_is_a_violation() {
         Verdict late = Checks.compare(
                 "same-state", () -> Poll.until("the same state on all members", Duration.ZERO, Optional::empty));
         assertThat(late.result()).isEqualTo(Verdict.Result.UNKNOWN);
@@ -143,13 +143,13 @@ class ChecksTest {
     }
 
     @Test
-    void a_member_that_does_not_serve_in_time_breaks_a_promise() {
+    void a_member_that_does_not_serve_in_time_is_a_violation() {
         Verdict late = Checks.ask("liveness", () -> Poll.until("n1 to serve", Duration.ZERO, Optional::empty));
         assertThat(late.result()).isEqualTo(Verdict.Result.INVALID);
     }
 
     @Test
-    void a_question_that_fails_is_a_violation_with_its_reason() {
+    void a_check_that_throws_is_a_violation_with_the_exception_message() {
         Verdict verdict = Checks.ask("liveness", () -> {
             throw new IllegalStateException("timed out\nfor n1");
         });

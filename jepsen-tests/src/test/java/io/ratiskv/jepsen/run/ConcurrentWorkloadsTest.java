@@ -72,7 +72,7 @@ class ConcurrentWorkloadsTest {
     }
 
     @Test
-    void the_rate_is_shared_and_lowered_so_that_the_bound_on_calls_lasts_for_the_whole_run() {
+    void the_rate_is_split_among_workloads_and_lowered_so_that_the_call_limit_lasts_for_the_whole_run() {
         RunPlan plan = RunPlan.of("test", 1, List.of("a", "b")).opsPerSecond(400);
         assertThat(ConcurrentWorkloads.rate(plan.lasting(Duration.ofMinutes(1))))
                 .isEqualTo(200);

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class DiskProbeTest {
     @Test
-    void a_sync_that_hangs_counts_while_it_hangs_and_afterwards() {
+    void a_hanging_sync_is_counted_both_while_it_hangs_and_after_it_completes() {
         CountDownLatch works = new CountDownLatch(1);
         AtomicInteger syncs = new AtomicInteger();
         DiskProbe.Disk hangsOnce = round -> {
@@ -30,7 +30,7 @@ class DiskProbeTest {
     }
 
     @Test
-    void its_file_is_gone_at_the_end(@TempDir Path directory) {
+    void closing_the_probe_deletes_its_file(@TempDir Path directory) {
         try (DiskProbe probe = DiskProbe.in(directory)) {
             assertThat(probe.hung()).isLessThan(Duration.ofMinutes(1));
         }

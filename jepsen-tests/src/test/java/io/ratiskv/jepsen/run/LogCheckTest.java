@@ -38,7 +38,7 @@ class LogCheckTest {
     }
 
     @Test
-    void a_log_without_errors_is_fine() throws IOException {
+    void a_log_with_only_warnings_is_valid() throws IOException {
         Verdict verdict = verdict(Set.of("kill-one"), "05:37:09.432 WARN  timer4  o.a.r.g.s.GrpcLogAppender Failed");
         assertThat(verdict.violations()).isEmpty();
         assertThat(verdict.summary()).isEqualTo("no error");
@@ -61,27 +61,27 @@ class LogCheckTest {
     }
 
     @Test
-    void entries_that_reach_a_member_while_it_stops_are_no_news() throws IOException {
+    void append_errors_of_a_stopping_member_are_expected_during_a_rolling_restart() throws IOException {
         Verdict verdict = verdict(Set.of("rolling-restart", "compact"), REFUSED, STOPPING, FRAME);
         assertThat(verdict.violations()).isEmpty();
         assertThat(verdict.summary()).isEqualTo("no error but 1 expected ones");
     }
 
     @Test
-    void entries_that_are_refused_are_news_where_no_member_is_stopped() throws IOException {
+    void append_errors_of_a_stopping_member_are_violations_if_no_fault_stops_a_member_gracefully() throws IOException {
         assertThat(verdict(Set.of("kill-one"), REFUSED, STOPPING, FRAME).violations())
                 .hasSize(1);
     }
 
     @Test
-    void a_member_that_refuses_the_disk_of_another_is_news_unless_disks_were_swapped() throws IOException {
+    void an_error_about_the_disk_of_another_member_is_a_violation_unless_disks_were_swapped() throws IOException {
         assertThat(verdict(Set.of("swap-disks"), NOT_ITS_DISK).violations()).isEmpty();
         assertThat(verdict(Set.of("stale-disk", "remove-member"), NOT_ITS_DISK).violations())
                 .hasSize(1);
     }
 
     @Test
-    void entries_that_fail_for_another_reason_are_news() throws IOException {
+    void append_errors_with_another_cause_or_no_cause_are_violations() throws IOException {
         assertThat(verdict(Set.of("rolling-restart"), REFUSED, "java.lang.IllegalStateException: a hole", FRAME)
                         .violations())
                 .hasSize(1);

@@ -31,20 +31,20 @@ class RunOutcomeTest {
     }
 
     @Test
-    void valid_only_if_every_verdict_is() {
+    void a_run_is_valid_only_if_every_verdict_is_valid() {
         assertThat(outcome(List.of(GOOD), List.of(GOOD)).status()).isEqualTo(Status.VALID);
         assertThat(outcome(List.of(GOOD), List.of(UNKNOWN)).status()).isEqualTo(Status.UNKNOWN);
     }
 
     @Test
-    void one_violation_outweighs_everything_that_is_unknown() {
+    void a_violation_takes_precedence_over_unknown_verdicts() {
         RunOutcome outcome = outcome(List.of(GOOD, BAD), List.of(UNKNOWN));
         assertThat(outcome.status()).isEqualTo(Status.VIOLATION);
         assertThat(outcome.violated()).containsExactly("w/bank");
     }
 
     @Test
-    void of_two_workloads_of_one_name_neither_hides_what_the_other_broke() {
+    void two_workloads_with_the_same_name_do_not_hide_each_others_violations() {
         Verdict worse = Verdict.of("bank", 10, "10 reads", List.of(new Violation("negative balance", List.of())));
         Verdict fine = Verdict.of("bank", 10, "10 reads", List.of());
         assertThat(twice(BAD, fine).violated()).containsExactly("w/bank");
@@ -55,7 +55,7 @@ class RunOutcomeTest {
     }
 
     @Test
-    void what_is_undecided_is_named_and_is_no_violation() {
+    void an_unknown_verdict_is_listed_as_undecided_and_not_as_violated() {
         RunOutcome outcome = outcome(List.of(GOOD), List.of(UNKNOWN));
         assertThat(outcome.undecided()).containsExactly("run/enough");
         assertThat(outcome.violated()).isEmpty();
@@ -79,13 +79,13 @@ class RunOutcomeTest {
     }
 
     @Test
-    void exit_codes_distinguish_the_three() {
+    void valid_violation_and_unknown_have_distinct_exit_codes() {
         assertThat(List.of(Status.values())).extracting(Status::exitCode).containsExactly(0, 1, 3);
         assertThat(Status.VIOLATION.weight()).isGreaterThan(Status.UNKNOWN.weight());
     }
 
     @Test
-    void violated_checks_of_the_run_are_named_too() {
+    void violations_of_run_level_checks_are_listed_with_the_run_prefix() {
         RunOutcome outcome = outcome(List.of(GOOD), List.of(BAD));
         assertThat(outcome.violated()).containsExactly("run/bank");
         assertThat(outcome.verdictOf("run/bank")).contains(BAD);

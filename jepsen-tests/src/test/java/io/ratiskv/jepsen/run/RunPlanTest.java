@@ -25,7 +25,7 @@ class RunPlanTest {
     }
 
     @Test
-    void plans_that_cannot_be_are_refused() {
+    void invalid_plans_are_rejected() {
         assertThatThrownBy(() -> PLAN.members(2)).hasMessageContaining("1, 3 or 5");
         assertThatThrownBy(() -> PLAN.lasting(Duration.ZERO)).hasMessageContaining("duration");
         assertThatThrownBy(() -> PLAN.faults(List.of(), Duration.ofMillis(1))).hasMessageContaining("interval");

@@ -9,7 +9,7 @@ class UptimeTest {
     private final Uptime uptime = new Uptime();
 
     @Test
-    void it_is_short_from_below_a_third_until_it_is_half() {
+    void uptime_is_short_from_when_it_falls_below_a_third_until_it_reaches_half() {
         pass(10, 300);
         pass(20, 0);
         assertThat(uptime.isShort()).isFalse();
@@ -25,7 +25,7 @@ class UptimeTest {
     }
 
     @Test
-    void the_few_reads_that_need_no_majority_are_no_service() {
+    void a_trickle_of_successful_calls_does_not_count_as_uptime() {
         pass(1, 300);
         pass(3, 2);
 

@@ -19,7 +19,7 @@ class KeyPoolTest {
     }
 
     @Test
-    void no_key_gets_more_calls_than_allowed_and_new_ones_come() {
+    void a_key_is_replaced_when_it_reaches_its_call_limit() {
         KeyPool pool = new KeyPool("r/", 3, 10);
         Map<String, Long> picks = picks(pool, 100);
         assertThat(picks.values()).allMatch(calls -> calls <= 10);
@@ -28,14 +28,14 @@ class KeyPoolTest {
     }
 
     @Test
-    void a_key_of_many_unknown_calls_is_left() {
+    void a_key_with_too_many_unknown_outcomes_is_replaced() {
         KeyPool pool = new KeyPool("r/", 1, 1_000);
         IntStream.range(0, KeyPool.UNKNOWN_PER_KEY_MAX).forEach(i -> pool.unknown("r/0"));
         assertThat(picks(pool, 10)).containsOnlyKeys("r/1");
     }
 
     @Test
-    void without_a_bound_keys_stay() {
+    void keys_are_never_replaced_without_a_call_limit() {
         KeyPool pool = new KeyPool("r/", 2, Integer.MAX_VALUE);
         IntStream.range(0, 100).forEach(i -> pool.unknown("r/0"));
         assertThat(picks(pool, 1_000)).containsOnlyKeys("r/0", "r/1");

@@ -24,38 +24,38 @@ class MeterTest {
     }
 
     @Test
-    void calls_begin_at_the_rate() {
+    void calls_start_at_the_configured_rate() {
         assertThat(begunWithin(meter(100, 1_000), 1_000)).isBetween(98, 102);
     }
 
     @Test
-    void what_was_not_used_while_calls_hung_is_not_made_up_for() {
+    void unused_rate_does_not_accumulate_into_a_burst() {
         Meter meter = meter(100, 1_000);
         now.addAndGet(TimeUnit.SECONDS.toNanos(5));
         assertThat(begunWithin(meter, 100)).isBetween(9, 12);
     }
 
     @Test
-    void without_a_rate_every_call_may_begin() {
+    void calls_are_not_throttled_without_a_rate() {
         assertThat(begunWithin(meter(0, 1_000), 200)).isEqualTo(200);
     }
 
     @Test
-    void the_bound_on_calls_is_kept_and_the_meter_then_stands_still() {
+    void the_meter_stops_at_its_call_limit() {
         Meter meter = meter(0, 7);
         assertThat(begunWithin(meter, 100)).isEqualTo(7);
         assertThat(meter.stopped()).isTrue();
     }
 
     @Test
-    void a_stopped_meter_lets_nothing_begin() {
+    void a_stopped_meter_admits_no_call() {
         Meter meter = meter(0, 100);
         meter.stop();
         assertThat(meter.mayBegin()).isFalse();
     }
 
     @Test
-    void ends_are_counted_by_kind_and_can_be_compared_with_earlier_counts() {
+    void completions_are_counted_by_kind_and_counts_can_be_subtracted() {
         Meter meter = meter(0, 100);
         meter.ended("put", Completion.OK);
         Meter.Counts before = meter.counts();
@@ -67,7 +67,7 @@ class MeterTest {
     }
 
     @Test
-    void the_function_that_succeeds_least_is_known_and_one_that_never_did_counts() {
+    void fewest_ok_is_the_minimum_over_all_functions_including_those_that_never_succeeded() {
         Meter meter = meter(0, 100);
         assertThat(meter.fewestOk()).isZero();
         meter.ended("put", Completion.OK);

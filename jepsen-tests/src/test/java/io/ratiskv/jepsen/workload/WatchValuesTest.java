@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Test;
 
 class WatchValuesTest {
     @Test
-    void a_value_is_known_by_its_name_only_if_it_is_whole() {
+    void a_value_maps_to_its_name_only_if_it_is_intact() {
         String name = WatchValues.name(12, 3, 5);
         String value = WatchValues.value(name).utf8();
         assertThat(WatchValues.nameOf(value)).isEqualTo(name);

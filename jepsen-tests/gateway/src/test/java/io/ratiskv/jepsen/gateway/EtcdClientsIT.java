@@ -236,7 +236,7 @@ class EtcdClientsIT {
     }
 
     @Test
-    void what_is_not_offered_is_refused_with_the_command_that_does_it() {
+    void unsupported_etcdctl_commands_are_rejected_with_the_equivalent_kvctl_command() {
         String file = cluster.directory().resolve("snapshot.db").toString();
 
         assertThat(fails("snapshot", "save", file)).contains("Snapshot is not supported", "kvctl snapshot save");
@@ -254,7 +254,7 @@ class EtcdClientsIT {
     }
 
     @Test
-    void the_lock_of_etcdctl_and_that_of_the_gateway_exclude_each_other() throws Exception {
+    void an_etcdctl_lock_and_a_lock_from_the_lock_service_exclude_each_other() throws Exception {
         String key = JSON.readTree(send(gateway.url(), "lock/lock", "{\"name\":\"Ym90aA==\"}")
                         .body())
                 .get("key")

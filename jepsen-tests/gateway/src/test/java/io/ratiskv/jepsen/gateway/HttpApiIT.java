@@ -151,7 +151,7 @@ class HttpApiIT {
     }
 
     @Test
-    void bytes_that_are_not_text_travel_in_base64_and_a_lease_id_as_a_string() {
+    void binary_keys_and_values_are_encoded_in_base64_and_lease_ids_as_strings() {
         long lease = db.leases().grantOnce(WAIT, Long.MAX_VALUE);
         api.ok("PUT /v1/keys/%FF%00", "{'valueBase64': 'wK8=', 'lease': '" + lease + "'}");
 
@@ -224,7 +224,7 @@ class HttpApiIT {
     }
 
     @Test
-    void a_commit_is_applied_whole_or_not_at_all() {
+    void a_commit_is_atomic() {
         define("whole", "{'messagesMax': 1}");
         db.put("whole/old", "1");
         String commit = "{'compares': [%s], 'puts': [{'key': 'whole/new', 'value': 'v'}], "
@@ -337,7 +337,7 @@ class HttpApiIT {
     }
 
     @Test
-    void a_group_waits_for_its_first_message_through_every_kind_of_settlement() {
+    void a_group_stays_ordered_through_release_retry_extend_and_dead_letter_settlements() {
         define("ordered", "{'backoff': {'first': 0.001, 'max': 0.001, 'multiplier': 1}}");
         List.of("1", "2")
                 .forEach(body ->
@@ -368,7 +368,7 @@ class HttpApiIT {
     }
 
     @Test
-    void a_caller_that_is_too_late_commits_nothing() {
+    void a_commit_with_an_expired_receipt_is_rejected_and_writes_nothing() {
         define("late", "{'backoff': {'first': 0.001, 'max': 0.001, 'multiplier': 1}}");
         db.queues().send(Message.to("late"));
         String receipt = receive(api, "late", "{'timeout': 4}").at("/messages/0/receipt");
@@ -418,7 +418,7 @@ class HttpApiIT {
     }
 
     @Test
-    void messages_whose_caller_leaves_while_they_are_being_taken_are_released() throws IOException {
+    void messages_are_released_if_the_caller_disconnects_without_reading_the_response() throws IOException {
         define("left", "{}");
         // Large enough that the response cannot be written to a socket that nobody reads.
         List.of(1, 2).forEach(i -> db.queues().send(Message.to("left").body(new byte[500_000])));
@@ -491,7 +491,7 @@ class HttpApiIT {
     }
 
     @Test
-    void the_java_client_releases_what_a_cancelled_receive_has_taken() {
+    void the_java_client_releases_the_messages_of_a_cancelled_receive() {
         define("cancelled", "{}");
         List.of(1, 2).forEach(i -> db.queues().send(Message.to("cancelled")));
         member.process().pause();
@@ -561,7 +561,7 @@ class HttpApiIT {
     }
 
     @Test
-    void a_waiter_that_times_out_leaves_even_if_an_earlier_call_has_written_its_key_late() {
+    void a_lock_waiter_that_times_out_deletes_its_key_even_if_a_delayed_call_has_rewritten_it() {
         String lock = "POST /v1/locks/late";
         api.ok(lock, acquire(lease(600), 0));
         long lease = Long.parseLong(lease(600));
@@ -593,7 +593,7 @@ class HttpApiIT {
     }
 
     @Test
-    void callers_that_disappear_hold_neither_a_lock_nor_a_place() throws IOException {
+    void a_disconnected_lock_waiter_is_removed_and_a_holder_whose_lease_expires_loses_the_lock() throws IOException {
         String lock = "POST /v1/locks/gone%FF";
         String holder = lease(600);
         api.ok(lock, acquire(holder, 0));
@@ -622,7 +622,7 @@ class HttpApiIT {
         "PUT /v1/queues/q, If-None-Match",
         "DELETE /v1/keys/k, If-Unmodified-Since"
     })
-    void a_header_that_a_route_would_not_honor_is_refused(String line, String header) {
+    void a_header_that_the_route_does_not_support_is_rejected(String line, String header) {
         assertThat(api.call(line, "", header, "*").problem()).isEqualTo("400 invalid-request " + header);
     }
 
@@ -633,7 +633,7 @@ class HttpApiIT {
     }
 
     @Test
-    void a_delayed_copy_of_a_change_of_a_queue_has_no_effect() {
+    void repeating_a_queue_change_with_the_same_idempotency_key_has_no_effect() {
         String queue = " /v1/queues/copied";
         String binding = " /v1/topics/copied/bindings/copied";
         List<String> changes = List.of(
@@ -664,7 +664,7 @@ class HttpApiIT {
     }
 
     @Test
-    void copies_of_a_change_of_a_lease_or_a_protection_get_the_first_response() {
+    void repeating_a_lease_or_protection_change_with_the_same_idempotency_key_returns_the_first_response() {
         String grant = "POST /v1/leases";
         String lease = api.ok(grant, "{'ttl': 600}", KEY, grant).at("/lease");
         List<String> changes =
@@ -679,7 +679,7 @@ class HttpApiIT {
     }
 
     @Test
-    void a_repeated_renewal_does_not_vouch_for_a_lease_that_has_ended() {
+    void repeating_a_renewal_with_the_same_idempotency_key_fails_after_the_lease_is_revoked() {
         String lease =
                 " /v1/leases/" + api.ok("POST /v1/leases", "{'ttl': 600}").at("/lease");
         api.ok("POST" + lease + "/renew", "", KEY, "renewal");
@@ -719,7 +719,7 @@ class HttpApiIT {
     }
 
     @Test
-    void a_message_of_an_outbox_has_its_origin() {
+    void a_received_outbox_message_includes_its_origin() {
         define("relayed", "{}");
         db.queues().send(Origin.named("row 1", Instant.now().plus(WAIT)).attachTo(Message.to("relayed")));
 
@@ -727,7 +727,7 @@ class HttpApiIT {
     }
 
     @Test
-    void the_pages_of_queues_have_each_queue_once() {
+    void paging_through_the_queue_list_returns_each_queue_once() {
         define("listed%C3%A4", "{}");
         define("listed", "{}");
         List<String> names = new ArrayList<>();
@@ -743,7 +743,7 @@ class HttpApiIT {
     }
 
     @Test
-    void an_error_names_the_entry_that_has_caused_it() {
+    void a_commit_error_identifies_the_entry_that_caused_it() {
         define("named", "{'messagesMax': 2}");
         db.queues().send(Message.to("named"));
         String receipt = receive(api, "named", "{}").at("/messages/0/receipt");
@@ -877,7 +877,7 @@ class HttpApiIT {
     }
 
     @Test
-    void a_receipt_cannot_name_the_delivery_of_a_registered_consumer() {
+    void a_receipt_for_the_delivery_of_a_registered_consumer_is_rejected() {
         assertThat(api.call("POST /v1/receipts/0000000000000001/done", "").problem())
                 .isEqualTo("400 invalid-request receipt");
     }
@@ -966,7 +966,7 @@ class HttpApiIT {
     }
 
     @Test
-    void what_a_web_page_can_send_is_refused() {
+    void a_request_with_an_origin_header_or_a_text_content_type_is_rejected_and_cors_is_not_enabled() {
         String commit = "{'puts': [{'key': 'web', 'value': ''}]}";
 
         assertThat(api.call(COMMIT, commit, "Content-Type", "text/plain; application/json")

@@ -130,7 +130,7 @@ class JetcdIT {
     }
 
     @Test
-    void an_idle_watch_that_asks_for_it_learns_the_current_revision() {
+    void an_idle_watch_with_progress_notifications_receives_the_current_revision() {
         List<WatchResponse> responses = new CopyOnWriteArrayList<>();
         WatchOption notifying = WatchOption.builder().withProgressNotify(true).build();
         try (Watch.Watcher idle = client.getWatchClient().watch(bytes("idle"), notifying, responses::add)) {
@@ -165,7 +165,7 @@ class JetcdIT {
     }
 
     @Test
-    void a_waiter_that_goes_away_leaves_the_queue_unless_it_has_asked_again() {
+    void a_cancelled_lock_request_leaves_the_wait_queue_unless_it_was_retried_with_the_same_lease() {
         LockResponse held = get(client.getLockClient().lock(bytes("retried"), lease()));
         LockWire.LockRequest.Builder request = LockWire.LockRequest.newBuilder().setName(Stubs.bytes("retried"));
         try (Stubs stubs = new Stubs(gateway.port())) {
@@ -191,7 +191,7 @@ class JetcdIT {
     }
 
     @Test
-    void an_observer_sees_each_leader_and_what_it_proclaims() {
+    void an_election_observer_receives_each_leader_and_each_proclaimed_value() {
         Election elections = client.getElectionClient();
         assertThatThrownBy(() -> get(elections.leader(bytes("vote")))).hasCauseInstanceOf(NoLeaderException.class);
         CampaignResponse first = get(elections.campaign(bytes("vote"), lease(), bytes("a")));
@@ -241,7 +241,7 @@ class JetcdIT {
     }
 
     @Test
-    void without_a_leader_reads_say_so_and_only_the_streams_that_require_one_end() {
+    void without_a_leader_reads_fail_with_no_leader_and_only_streams_that_require_a_leader_end() {
         Member member = cluster.members().get(0);
         Metadata requiresLeader = new Metadata();
         requiresLeader.put(Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER), "true");

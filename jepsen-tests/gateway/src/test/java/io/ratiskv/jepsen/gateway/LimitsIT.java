@@ -62,7 +62,7 @@ class LimitsIT {
     }
 
     @Test
-    void a_full_lease_does_not_ask_for_a_retry() {
+    void a_put_to_a_full_lease_fails_with_failed_precondition() {
         try (Stubs stubs = new Stubs(gateway.port())) {
             long lease = stubs.call(
                             Rpcs.LEASE_GRANT,

@@ -70,7 +70,7 @@ class MixedLocksIT {
 
     @Test
     @Tag("soak")
-    void the_same_holds_over_many_rounds_on_three_members() throws Exception {
+    void a_name_has_one_holder_over_many_rounds_of_kills_on_three_members() throws Exception {
         start(3);
         run(Integer.getInteger("locks.rounds", 10));
     }

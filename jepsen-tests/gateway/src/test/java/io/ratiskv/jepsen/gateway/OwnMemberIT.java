@@ -42,7 +42,7 @@ class OwnMemberIT {
     }
 
     @Test
-    void a_gateway_exits_when_its_cluster_has_started_again_from_nothing() {
+    void a_gateway_exits_when_the_revision_of_a_wiped_cluster_goes_backward() {
         try (LocalCluster cluster =
                         LocalCluster.start(ClusterSpec.named("gateway-replaced").members(1));
                 GatewayProcess gateway = GatewayProcess.start(cluster.members().get(0));

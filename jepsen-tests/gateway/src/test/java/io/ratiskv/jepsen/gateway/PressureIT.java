@@ -71,7 +71,7 @@ class PressureIT {
     }
 
     @AfterEach
-    void everything_is_released() {
+    void the_gateway_releases_all_memory_and_watches_and_logs_no_error() {
         await().atMost(TIMEOUT).untilAsserted(() -> {
             assertThat(Metrics.value(gateway, USED)).isZero();
             assertThat(Metrics.value(gateway, "ratiskv_gateway_watches")).isZero();
@@ -202,7 +202,7 @@ class PressureIT {
     }
 
     @Test
-    void watches_that_are_not_read_take_no_memory_block_no_others_and_miss_nothing() {
+    void unread_watches_stay_within_the_memory_budget_block_no_other_watch_and_miss_no_event() {
         int stuck = 1000;
         int writes = 20;
         ByteString value = ByteString.copyFrom(new byte[4096]);

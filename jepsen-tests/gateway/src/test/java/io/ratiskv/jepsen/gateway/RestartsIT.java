@@ -89,13 +89,13 @@ class RestartsIT {
     }
 
     @Test
-    void clients_get_no_wrong_answer_lose_no_write_and_watch_every_revision_once() throws Exception {
+    void restarts_cause_no_wrong_response_no_lost_write_and_no_missed_or_repeated_watch_event() throws Exception {
         run(1);
     }
 
     @Test
     @Tag("soak")
-    void the_same_holds_over_many_rounds() throws Exception {
+    void many_rounds_of_restarts_cause_no_wrong_response_no_lost_write_and_no_missed_or_repeated_watch_event() throws Exception {
         run(Integer.getInteger("restarts.rounds", 10));
     }
 

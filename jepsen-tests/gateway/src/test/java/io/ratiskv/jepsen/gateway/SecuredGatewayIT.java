@@ -160,7 +160,7 @@ class SecuredGatewayIT {
 
     @ParameterizedTest
     @EnumSource
-    void a_watch_or_a_read_from_a_key_on_needs_every_later_key(Transport transport) {
+    void an_open_ended_watch_or_read_requires_permission_for_all_later_keys(Transport transport) {
         assertThat(ann.call(transport, WATCH, "create_request { key: 'team/' range_end: 'team0' }"))
                 .contains("created")
                 .doesNotContain("canceled");
@@ -231,7 +231,7 @@ class SecuredGatewayIT {
 
     @ParameterizedTest
     @EnumSource
-    void no_caller_gets_the_rights_of_the_gateway(Transport transport) throws IOException {
+    void no_caller_inherits_the_permissions_of_the_gateway(Transport transport) throws IOException {
         TlsCaller withMembersCertificate = opened(new TlsCaller(gateway.endpoint(), memberFiles));
         USERS_CA.user(member.id()).writeOwn(files("namesake"));
         TlsCaller namesake = opened(new TlsCaller(gateway.endpoint(), files("namesake")));
@@ -275,7 +275,7 @@ class SecuredGatewayIT {
     }
 
     @Test
-    void a_request_that_arrives_after_the_token_of_its_headers_has_ended_writes_nothing() {
+    void a_request_whose_token_is_invalidated_between_its_headers_and_its_body_writes_nothing() {
         addUser("slow");
         String token = token("slow");
 
@@ -292,7 +292,7 @@ class SecuredGatewayIT {
     }
 
     @Test
-    void a_stream_whose_token_has_ended_keeps_its_lease_and_watch_but_gets_no_others() {
+    void a_stream_with_an_invalidated_token_keeps_renewing_its_lease_but_cannot_add_leases_or_watches() {
         addUser("rotated");
         String[] token = {"token", token("rotated")};
         assertThat(anonymous.call(GRPC, GRANT, "TTL: 600 ID: 20", token)).contains(SUCCESS);
@@ -330,7 +330,7 @@ class SecuredGatewayIT {
     }
 
     @Test
-    void long_chains_are_identified_within_the_lowest_limit_for_a_request() {
+    void long_certificate_chains_are_identified_within_the_smallest_request_limit_unless_oversized() {
         X509Certificate leaf = USERS_CA.user("ann").certificate();
         X509Certificate padding =
                 USERS_CA.member("padding", "test://" + "x".repeat(30_000)).certificate();
@@ -493,7 +493,7 @@ class SecuredGatewayIT {
     }
 
     @Test
-    void basic_credentials_stand_for_a_token_and_outlast_it() {
+    void basic_authentication_checks_the_password_and_survives_the_invalidation_of_tokens() {
         addUser("script");
         assertThat(anonymous.call(JSON, RANGE, "key: 'top-secret'", basic("script:" + PASSWORD)))
                 .contains(DENIED);
@@ -508,7 +508,7 @@ class SecuredGatewayIT {
     }
 
     @Test
-    void while_roles_are_not_required_the_member_judges_anonymous_callers_and_passwords_work() {
+    void while_roles_are_not_required_the_member_authorizes_anonymous_callers_and_tokens_stay_valid() {
         String token = token("ann");
         access.permit();
         try {

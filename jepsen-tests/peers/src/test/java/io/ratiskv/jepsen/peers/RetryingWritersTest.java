@@ -44,7 +44,7 @@ class RetryingWritersTest {
     }
 
     @Test
-    void the_longest_gap_is_the_one_without_any_response() {
+    void the_longest_gap_measures_the_time_without_any_response_and_can_be_reset() {
         try (RetryingWriters writers = new RetryingWriters(target(), 10, Duration.ofMillis(20))) {
             writers.start();
             writers.awaitMore(500);

@@ -111,7 +111,7 @@ class RabbitBridgeIT {
     }
 
     @Test
-    void a_message_and_its_reply_cross_with_their_headers() throws Exception {
+    void a_request_and_its_reply_cross_the_bridge_with_their_headers() throws Exception {
         queue("requests", Map.of());
         queue("answers", Map.of());
         try (RabbitBridge bridge = bridge(OutboundRoute.from("requests"), InboundRoute.from("answers"));
@@ -147,7 +147,7 @@ class RabbitBridgeIT {
     }
 
     @Test
-    void nothing_is_lost_on_its_way_out_when_broker_and_bridge_are_killed() throws Exception {
+    void no_outbound_message_is_lost_when_the_broker_is_killed_and_the_bridge_is_restarted() throws Exception {
         queue("out", Map.of());
         int messages = 3_000;
         List<Message> all = new ArrayList<>();
@@ -183,7 +183,7 @@ class RabbitBridgeIT {
     }
 
     @Test
-    void each_message_comes_in_once_although_the_bridge_is_restarted() throws Exception {
+    void each_inbound_message_arrives_once_although_the_bridge_is_restarted() throws Exception {
         queue("in", Map.of());
         int messages = 3_000;
         try (Connection connection = broker().newConnection()) {
@@ -284,7 +284,7 @@ class RabbitBridgeIT {
     }
 
     @Test
-    void a_message_that_went_out_comes_back_to_its_queue_although_its_id_is_known_there() throws Exception {
+    void an_outbound_message_that_returns_to_its_source_queue_is_not_dropped_as_a_duplicate() throws Exception {
         queue("undone", Map.of());
         db.queues()
                 .send(Message.to("undone")
@@ -301,7 +301,7 @@ class RabbitBridgeIT {
     }
 
     @Test
-    void routing_keys_cross_an_exchange_and_a_full_target_holds_up_no_other() throws Exception {
+    void routing_keys_are_preserved_through_an_exchange_and_a_full_target_queue_blocks_no_other_queue() throws Exception {
         db.queues().define(QueueSpec.of("events").failuresMax(1));
         queue("events.users", Map.of());
         queue("events.orders", Map.of("x-max-length", 1, "x-overflow", "reject-publish"));
@@ -332,7 +332,7 @@ class RabbitBridgeIT {
     }
 
     @Test
-    void a_message_that_closes_the_channel_fails_alone() throws Exception {
+    void a_message_that_closes_the_channel_is_dead_lettered_and_the_other_messages_are_delivered() throws Exception {
         queue("mails", Map.of());
         db.queues().define(QueueSpec.of("mails").failuresMax(1));
         db.txn(Txn.of(Message.to("mails"), Message.to("mails").header("BCC", "not a list"), Message.to("mails")));
@@ -346,7 +346,7 @@ class RabbitBridgeIT {
     }
 
     @Test
-    void what_the_cluster_cannot_take_stays_in_its_queue_or_goes_to_the_dead_letter_exchange() throws Exception {
+    void an_oversized_inbound_message_stays_in_rabbitmq_or_goes_to_the_dead_letter_exchange() throws Exception {
         queue("large.dead", Map.of());
         queue("large", Map.of("x-dead-letter-exchange", "", "x-dead-letter-routing-key", "large.dead"));
         db.queues().define(QueueSpec.of("large").bytesMax(10_000));
@@ -417,7 +417,7 @@ class RabbitBridgeIT {
     }
 
     @Test
-    void a_full_queue_stops_the_flow_and_nothing_is_lost() throws Exception {
+    void a_full_target_queue_blocks_the_inbound_route_and_no_message_is_lost() throws Exception {
         queue("narrow", Map.of());
         db.queues().define(QueueSpec.of("narrow").messagesMax(10));
         try (Connection connection = broker().newConnection();
@@ -442,7 +442,7 @@ class RabbitBridgeIT {
     }
 
     @Test
-    void a_broker_without_memory_stops_the_flow_until_it_has_some() throws Exception {
+    void a_broker_memory_alarm_blocks_the_outbound_route_until_the_alarm_clears() throws Exception {
         queue("blocked", Map.of());
         try (RabbitBridge bridge = bridge(OutboundRoute.from("blocked"))) {
             await().atMost(TIMEOUT).until(() -> status(bridge).state() == RouteStatus.State.RUNNING);
@@ -461,7 +461,7 @@ class RabbitBridgeIT {
     }
 
     @Test
-    void a_message_that_no_queue_wants_becomes_a_dead_letter_with_the_reason() throws Exception {
+    void an_unroutable_message_is_dead_lettered_and_the_route_status_shows_the_reason() throws Exception {
         db.queues().define(QueueSpec.of("unbound").failuresMax(1));
         try (Connection connection = broker().newConnection()) {
             connection.createChannel().exchangeDeclare("nobody", "topic");
@@ -476,7 +476,7 @@ class RabbitBridgeIT {
     }
 
     @Test
-    void what_is_missing_is_named_and_waited_for() throws Exception {
+    void a_route_waits_for_a_missing_queue_and_the_check_reports_missing_queues_and_connection_failures() throws Exception {
         db.queues().define(QueueSpec.of("late"));
         OutboundRoute route = OutboundRoute.from("late");
         try (RabbitBridge bridge = bridge(route)) {

@@ -56,7 +56,7 @@ class PlanComparisonTest {
     }
 
     @Test
-    void members_that_took_more_processor_time_explain_fewer_operations() {
+    void higher_cpu_time_of_the_members_explains_lower_throughput() {
         double cold = plan(Costs.times(3)).writesOf(64).perSecond();
         assertThat(measured(3 * CPU, 0, cold).explanation())
                 .get()

@@ -15,7 +15,7 @@ class SettingsTest {
     Path directory;
 
     @Test
-    void etcd_runs_with_its_defaults_but_for_space_and_a_quiet_log() {
+    void etcd_runs_with_default_settings_except_for_the_backend_quota_and_the_log_level() {
         List<String> line = EtcdCluster.commandLine(
                 Path.of("/opt/etcd"), Path.of("/data"), 1, List.of(11, 12, 13), List.of(21, 22, 23));
         assertThat(line)
@@ -35,7 +35,7 @@ class SettingsTest {
     }
 
     @Test
-    void zookeeper_runs_as_its_sample_configuration_says_with_no_admin_server() {
+    void zookeeper_runs_with_its_sample_configuration_and_without_the_admin_server() {
         String text = ZooKeeperCluster.configuration(Path.of("/data"), 11, List.of(21, 22), List.of(31, 32));
         assertThat(text.lines())
                 .contains(
@@ -51,7 +51,7 @@ class SettingsTest {
     }
 
     @Test
-    void a_binary_that_is_not_etcd_is_refused_with_what_to_do() throws Exception {
+    void a_missing_etcd_binary_is_rejected_with_installation_advice_and_another_program_with_its_output() throws Exception {
         assertThatThrownBy(() -> new EtcdStore(directory.resolve("none")))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("apt-get install etcd-server")
@@ -62,7 +62,7 @@ class SettingsTest {
     }
 
     @Test
-    void the_version_is_what_the_binary_says() throws Exception {
+    void the_etcd_version_is_parsed_from_the_output_of_the_binary() throws Exception {
         Path etcd = Files.writeString(
                 directory.resolve("etcd"), "#!/bin/sh\necho 'etcd Version: 3.5.99'\necho 'Git SHA: none'\n");
         Files.setPosixFilePermissions(etcd, PosixFilePermissions.fromString("rwx------"));

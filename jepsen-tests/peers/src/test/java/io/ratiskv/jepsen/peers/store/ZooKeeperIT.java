@@ -22,7 +22,7 @@ class ZooKeeperIT {
     Path directory;
 
     @Test
-    void keys_are_written_read_swapped_and_watched() throws Exception {
+    void the_zookeeper_target_supports_writes_reads_compare_and_set_and_watches() throws Exception {
         try (StoreCluster cluster = ClusterStarter.started(new ZooKeeperCluster(directory, 1, "128m"));
                 Target target = cluster.connect(DATA, StoreCluster.Access.LEADER)) {
             target.prepare();
