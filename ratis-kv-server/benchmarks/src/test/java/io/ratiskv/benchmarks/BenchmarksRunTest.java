@@ -14,7 +14,7 @@ import org.openjdk.jmh.runner.options.VerboseMode;
 /** Each benchmark runs once, to see that it works; its time does not matter here. */
 class BenchmarksRunTest {
     @Test
-    void every_benchmark_does_what_it_measures() throws RunnerException {
+    void every_benchmark_runs_once_without_an_error() throws RunnerException {
         Collection<RunResult> results = new Runner(new OptionsBuilder()
                         .include("io.ratiskv.benchmarks.*")
                         .param("keys", "2000")

@@ -25,14 +25,14 @@ class GrantsPropertyTest {
     private static final Caller ANN = Caller.certificate(RandomGrants.USER);
 
     @Property(tries = 500)
-    void what_is_allowed_is_what_a_look_at_every_key_allows(@ForAll long seed) {
+    void permission_checks_agree_with_a_model_that_checks_every_key(@ForAll long seed) {
         compare(seed);
     }
 
     @Test
     @Tag("soak")
     @Timeout(value = 10, unit = TimeUnit.MINUTES)
-    void the_same_a_million_times() {
+    void permission_checks_agree_with_the_model_for_a_million_requests() {
         int denied = 0;
         for (int seed = 0; seed < 1_000_000 / REQUESTS_PER_USER; seed++) {
             denied += compare(seed);

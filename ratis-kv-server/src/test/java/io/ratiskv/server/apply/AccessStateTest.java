@@ -49,7 +49,7 @@ class AccessStateTest {
     }
 
     @Test
-    void a_retry_gets_its_first_answer_though_its_user_may_not_write_any_more() {
+    void a_retry_returns_the_first_response_after_its_user_lost_the_write_permission() {
         long ann = id("ann");
         apply(as(ann, Requests.open("client", 1)));
         Command write = as(ann, Requests.as(1, 1, 1, 1, put("a/1", "x")));
@@ -69,7 +69,7 @@ class AccessStateTest {
     }
 
     @Test
-    void a_denial_is_the_first_answer_too() {
+    void a_retry_of_a_denied_write_is_denied_again_after_the_permission_is_granted() {
         long ann = id("ann");
         apply(as(ann, Requests.open("client", 1)));
         Command write = as(ann, Requests.as(1, 1, 1, 1, put("b", "x")));
@@ -105,7 +105,7 @@ class AccessStateTest {
     }
 
     @Test
-    void what_follows_a_revocation_in_the_same_entry_is_denied() {
+    void a_role_change_takes_effect_for_the_next_command_of_the_same_entry() {
         long ann = id("ann");
         List<Response> answers = state
                 .apply(
@@ -125,7 +125,7 @@ class AccessStateTest {
     }
 
     @Test
-    void the_last_administrator_can_neither_go_nor_lose_what_makes_one() {
+    void the_last_administrator_cannot_be_removed_disabled_or_demoted() {
         for (String change : List.of(
                 "remove_user: 'admin'",
                 "disable_user: 'admin'",
@@ -155,7 +155,7 @@ class AccessStateTest {
     }
 
     @Test
-    void leases_of_others_do_not_exist() {
+    void only_the_owner_or_an_administrator_can_use_a_lease() {
         administer("add_user { name: 'bob' roles: 'a' }");
         apply(command(id("ann"), "lease_grant { id: 5 ttl_ms: 1000 }"));
         long bob = id("bob");
@@ -201,7 +201,7 @@ class AccessStateTest {
     }
 
     @Test
-    void what_has_no_owner_when_permissions_become_required_is_for_administrators() {
+    void users_cannot_use_ownerless_sessions_and_leases_once_permissions_are_required() {
         administer("mode: PERMISSIVE");
         apply(Requests.open("client", 1));
         Command write = Requests.as(1, 1, 1, 1, put("secret", "x"));
@@ -221,7 +221,7 @@ class AccessStateTest {
     }
 
     @Test
-    void a_refusal_names_nothing_of_others() {
+    void a_time_to_live_request_reports_a_lease_of_another_user_as_not_found() {
         apply(command(Permissions.MEMBER, "lease_grant { id: 5 ttl_ms: 1000 }"));
         apply(command(Permissions.MEMBER, "put { key: 'salaries/eve' lease: 5 }"));
 
@@ -231,7 +231,7 @@ class AccessStateTest {
     }
 
     @Test
-    void a_put_that_keeps_the_lease_may_keep_that_of_another_user() {
+    void a_put_with_ignore_lease_keeps_the_key_attached_to_a_lease_of_another_user() {
         apply(command(Permissions.MEMBER, "lease_grant { id: 5 ttl_ms: 1000 }"));
         apply(command(Permissions.MEMBER, "put { key: 'a/1' lease: 5 }"));
 
@@ -245,7 +245,7 @@ class AccessStateTest {
     }
 
     @Test
-    void a_state_with_a_session_is_not_empty_though_it_has_no_key() {
+    void a_state_with_a_session_and_no_keys_is_not_empty() {
         try (ReplicatedState other = ReplicatedState.open(parent.resolve("other"), Requests.SMALL)) {
             assertThat(other.isEmpty()).isTrue();
             other.apply(1, 0, entry(Requests.open("worker", 1)));
@@ -297,7 +297,7 @@ class AccessStateTest {
     }
 
     @Test
-    void while_the_mode_is_permissive_everybody_may_do_everything_but_administer_access() {
+    void permissive_mode_allows_any_write_but_only_administrators_can_change_the_mode() {
         administer("mode: PERMISSIVE");
 
         assertThat(apply(put("b", "x")).hasPut()).isTrue();
@@ -378,7 +378,7 @@ class AccessStateTest {
     }
 
     @Test
-    void bounds_refuse_by_name() {
+    void a_user_with_more_than_32_roles_is_refused_with_the_limit() {
         for (int i = 0; i < 33; i++) {
             administer("grant { role: 'r" + i + "' grants { verb: OBSERVE } }");
         }

@@ -25,13 +25,13 @@ class BacklogPropertiesTest {
     private static final long WEEK_MILLIS = 7 * 24 * 3_600_000L;
 
     @Property(tries = 2, seed = "1", edgeCases = EdgeCasesMode.NONE, shrinking = ShrinkingMode.OFF)
-    void answers_and_hashes_do_not_depend_on_which_messages_are_on_disk(@ForAll long seed) {
+    void responses_and_hashes_do_not_depend_on_which_messages_are_on_disk(@ForAll long seed) {
         HEADS.forEach(head -> compare(seed + head, head, 500));
     }
 
     @Tag("soak")
     @Property(tries = 10, seed = "2", edgeCases = EdgeCasesMode.NONE, shrinking = ShrinkingMode.OFF)
-    void they_do_not_in_many_long_runs(@ForAll long seed) {
+    void responses_and_hashes_do_not_depend_on_which_messages_are_on_disk_in_long_runs(@ForAll long seed) {
         HEADS.forEach(head -> compare(seed + head, head, 1_500));
     }
 

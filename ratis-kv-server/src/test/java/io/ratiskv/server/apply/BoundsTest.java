@@ -169,7 +169,7 @@ class BoundsTest {
     }
 
     @Test
-    void small_and_large_old_and_recent_reads_are_validated_with_one_outcome() {
+    void read_validation_finds_the_same_conflicts_for_any_range_size_and_read_revision() {
         // A small range m, and a large one w of more keys than are looked through one by one.
         List<Command> commands = new ArrayList<>();
         for (int i = 0; i < 1_000; i++) {

@@ -45,7 +45,7 @@ class ChangeHistoryTest {
     }
 
     @Test
-    void events_are_read_in_order_with_what_was_before() {
+    void events_are_read_in_revision_order_with_their_previous_values() {
         apply(put("a", "1"), put("b", "1"), put("a", "2"), delete("a"), put("a", "3"));
 
         assertThat(words(read(EVERYTHING, 2)))
@@ -62,7 +62,7 @@ class ChangeHistoryTest {
     }
 
     @Test
-    void a_key_that_rests_is_passed_over_without_looking_at_what_others_did() {
+    void a_history_read_of_an_unchanged_key_returns_no_events_and_advances_to_the_last_revision() {
         apply(put("a", "1"));
         for (int i = 0; i < 20; i++) {
             apply(put("b", "" + i));
@@ -74,7 +74,7 @@ class ChangeHistoryTest {
     }
 
     @Test
-    void what_is_compacted_cannot_be_read_and_what_follows_it_can() {
+    void compacted_revisions_are_refused_and_later_revisions_are_readable() {
         apply(put("a", "1"), put("a", "2"), put("a", "3"));
         apply(compact(3));
         state.scrub(100);

@@ -71,7 +71,7 @@ class ClientTextTest extends QueueScenario {
     }
 
     @Test
-    void a_long_id_of_format_4_counts_several_times_and_is_still_known_in_format_5() {
+    void a_long_message_id_of_format_4_counts_several_times_and_is_still_deduplicated_in_format_5() {
         format = 4;
         run(define(spec("jobs").setDedupeMs(2_000)), withId(ID));
         assertThat(state.knownMessageIds()).isEqualTo(3);

@@ -47,7 +47,7 @@ class CommitBudgetTest {
 
     @Test
     @Tag("extended")
-    void a_commit_near_the_bound_ends_alike_with_the_changes_in_memory_and_after_a_restart() {
+    void the_limit_on_keys_visited_by_a_commit_is_the_same_before_and_after_a_restart() {
         // The most that writes can visit: all keys that may be deleted, and again those that were put in between.
         int putAgain = WRITES_MAX - 3;
         long others = (long) CHANGES + WriteTxn.EVENTS_MAX + putAgain;

@@ -161,7 +161,7 @@ class ComparableRowsTest {
     }
 
     @Example
-    void rows_and_marks_are_those_of_a_complete_entry() throws InterruptedException {
+    void captured_rows_and_hash_marks_reflect_only_completely_applied_entries() throws InterruptedException {
         try (StateReplica replica = new StateReplica(StateReplica.STEPWISE, queues -> {});
                 StateReplica stopped = replica()) {
             for (StateReplica each : List.of(replica, stopped)) {

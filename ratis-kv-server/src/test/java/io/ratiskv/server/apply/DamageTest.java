@@ -62,7 +62,7 @@ class DamageTest {
     }
 
     @Test
-    void a_store_in_which_only_a_read_met_damage_opens_again() throws IOException {
+    void a_store_reopens_after_a_read_reported_corruption() throws IOException {
         Path path = damagedStore();
 
         StoreException first = faultOf(path);
@@ -72,7 +72,7 @@ class DamageTest {
     }
 
     @Test
-    void a_store_in_which_an_entry_met_damage_opens_again_and_remembers_it() throws IOException {
+    void a_store_reopens_after_corruption_failed_an_entry_and_still_reports_the_damage() throws IOException {
         Path path = damagedStore();
 
         try (ReplicatedState state = ReplicatedState.open(path, Requests.SMALL)) {

@@ -87,7 +87,7 @@ class EtcdRulesTest {
     }
 
     @Test
-    void the_flag_is_refused_on_a_nested_transaction_alone() {
+    void etcd_compares_is_refused_if_only_a_nested_transaction_sets_it() {
         TxnRequest.Builder outer = TxnRequest.newBuilder()
                 .addFailure(nested(TxnRequest.newBuilder().setEtcdCompares(true)));
 
@@ -95,7 +95,7 @@ class EtcdRulesTest {
     }
 
     @Test
-    void the_new_fields_need_the_new_format() {
+    void etcd_compares_and_detached_leases_need_the_gateway_log_format() {
         assertThat(LogFormat.neededBy(command(TxnRequest.newBuilder().setEtcdCompares(true))))
                 .isEqualTo(LogFormat.GATEWAY);
         assertThat(LogFormat.neededBy(detached(1_000))).isEqualTo(LogFormat.GATEWAY);

@@ -75,7 +75,7 @@ class FreshNumbersTest {
     }
 
     @Test
-    void the_numbers_move_only_once() {
+    void message_ids_continue_without_a_second_jump_when_the_store_is_reopened_later() {
         Path store = newDirectory();
         Numbers first = issue(store, NOW);
 
@@ -98,7 +98,7 @@ class FreshNumbersTest {
     }
 
     @Test
-    void a_clock_that_is_behind_still_moves_beyond_the_restored_history() {
+    void a_restore_issues_higher_numbers_than_the_lost_history_even_if_the_clock_is_behind() {
         Path original = newDirectory();
         issue(original, NOW);
         Path ahead = restore(original);

@@ -59,7 +59,7 @@ class IdempotencyKeysTest extends QueueScenario {
     }
 
     @Test
-    void each_step_of_a_purge_has_its_own_response_but_one_message_is_another_request() {
+    void purge_steps_are_deduplicated_separately_and_their_key_cannot_be_reused_to_purge_one_message() {
         QueueRequest.Builder purge = QueueRequest.newBuilder().setPurge("jobs");
         Command first = keyed("a", purge);
         Command next = keyed("a", purge.setFirstId(1));
@@ -70,7 +70,7 @@ class IdempotencyKeysTest extends QueueScenario {
     }
 
     @Test
-    void a_change_of_a_queue_whose_response_cannot_be_stored_is_not_made() {
+    void a_purge_is_refused_and_not_applied_if_its_response_cannot_be_stored() {
         run(define(spec("jobs")), txn("", send(to("jobs"))));
         state.tables().idempotencyKeys().userBytesMax = 1;
 

@@ -106,7 +106,7 @@ class LeaseStateTest {
     }
 
     @Test
-    void entries_of_the_format_before_number_no_grants() {
+    void leases_granted_in_an_older_format_have_no_grant_number_and_are_renewed_by_id() {
         try (ReplicatedState state = open("db")) {
             CommandBatch older = entry(grant(5, 1_000), grant(0, 1_000)).toBuilder()
                     .setFormat(LeaseCommands.NUMBERED_SINCE - 1)
@@ -127,7 +127,7 @@ class LeaseStateTest {
     }
 
     @Test
-    void leases_that_an_entry_written_in_part_has_ended_are_not_counted_again() {
+    void replaying_a_partly_written_entry_does_not_expire_additional_leases() {
         List<Command> grants = new ArrayList<>();
         for (int id = 1; id <= 2 * LeaseTable.ENDED_PER_ENTRY_MAX; id++) {
             grants.add(grant(id, 1_000));
@@ -263,7 +263,7 @@ class LeaseStateTest {
     }
 
     @Test
-    void what_a_lease_has_left_is_answered_by_the_later_of_the_clock_and_the_log() {
+    void the_remaining_time_to_live_is_computed_from_the_later_of_the_clock_and_the_log_time() {
         try (ReplicatedState state = open("db")) {
             state.apply(1, 0, entry(100, List.of(grant(1, 1_000))));
             assertThat(remaining(state, 0)).isEqualTo(1_000);

@@ -81,7 +81,7 @@ class QueueRetentionTest extends QueueScenario {
     }
 
     @Test
-    void a_dead_letter_queue_deletes_its_oldest_letters_if_it_is_defined_so() {
+    void a_full_dead_letter_queue_evicts_its_oldest_messages_if_its_overflow_policy_says_so() {
         run(unattended(), define(spec("jobs.dead").setMessagesMax(2).setOverflow(Overflow.OLDEST_DELETED)));
 
         sendOneByOne(6);
@@ -107,7 +107,7 @@ class QueueRetentionTest extends QueueScenario {
     }
 
     @Test
-    void in_format_4_the_state_takes_every_send_and_tells_the_leader_that_the_bound_is_reached() {
+    void format_4_accepts_sends_to_a_queue_with_a_full_dead_letter_queue_and_reports_it_as_closed() {
         format = 4;
         run(unattended(), define(spec("jobs.dead").setMessagesMax(2)));
         sendOneByOne(2);

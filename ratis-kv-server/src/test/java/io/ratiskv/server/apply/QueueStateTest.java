@@ -44,7 +44,7 @@ class QueueStateTest {
     private long index;
 
     @Test
-    void data_message_and_acknowledgement_stand_together() {
+    void a_commit_combines_a_put_with_a_send_or_an_acknowledgement() {
         try (ReplicatedState state = open("db")) {
             run(state, define("orders", 10), lease(), consumer("orders", 1));
             Response sent = run(state, commit(putOperation("user", "Ann"), send("orders", "changed")));
@@ -65,7 +65,7 @@ class QueueStateTest {
     }
 
     @Test
-    void a_member_that_is_behind_does_not_take_back_what_it_does_not_know_yet() {
+    void a_lagging_member_does_not_report_a_token_that_it_has_not_yet_issued_as_gone() {
         try (ReplicatedState state = open("db")) {
             run(state, define("orders", 10), lease(), consumer("orders", 1));
             run(state, commit(send("orders", "one")));
@@ -124,7 +124,7 @@ class QueueStateTest {
     }
 
     @Test
-    void members_that_write_entries_in_other_steps_or_were_restarted_hand_out_alike() {
+    void members_deliver_the_same_messages_regardless_of_write_batch_size_and_restarts() {
         StateLimits stepwise = new StateLimits(Requests.SMALL.store(), 1 << 20, 1 << 10, 5_000);
         Random random = new Random(1);
         ReplicatedState restarted = open("restarted");

@@ -64,7 +64,7 @@ class QueueStoriesTest {
 
     /** Its consumers get a hundred messages at a time, and one of these kills them. */
     @Test
-    void a_message_that_kills_its_consumers_is_dead_after_ten_failures_and_no_other() {
+    void only_the_message_that_crashes_its_consumers_becomes_a_dead_letter_after_ten_failures() {
         for (int i = 0; i < 100; i++) {
             run(commit(send(i == 40 ? "poison" : "good", "")));
         }
@@ -107,7 +107,7 @@ class QueueStoriesTest {
 
     /** Deliverable messages are found immediately, because the others are not in the ready queue. */
     @Test
-    void a_hundred_thousand_messages_behind_one_that_fails_are_not_looked_at() {
+    void a_hundred_thousand_messages_blocked_behind_a_failed_message_do_not_block_other_messages() {
         run(lease(1), consumer(1, 1), commit(send("first", "failing")));
         run(commit(settle(take(1).get(0).getToken(), SettleRequest.Kind.RETRY)));
         int behind = 100_000;
@@ -183,7 +183,7 @@ class QueueStoriesTest {
     }
 
     @Test
-    void too_many_queues_of_a_topic_are_refused_by_its_name() {
+    void binding_more_than_64_queues_to_a_topic_is_refused_with_the_topic_name() {
         for (int i = 0; i < 64; i++) {
             run(define(QueueSpec.newBuilder().setName("copy" + i)), bind("news", "copy" + i));
         }
@@ -194,7 +194,7 @@ class QueueStoriesTest {
     }
 
     @Test
-    void a_group_waits_for_its_dead_letter_if_the_queue_says_so() {
+    void with_dead_holds_group_a_dead_letter_blocks_its_group_until_it_is_redriven() {
         run(
                 define(QueueSpec.newBuilder().setName(QUEUE).setDeadHoldsGroup(true)),
                 lease(1),
@@ -226,7 +226,7 @@ class QueueStoriesTest {
     }
 
     @Test
-    void the_time_before_a_delivery_is_counted() {
+    void queue_status_reports_how_long_a_message_waited_for_delivery() {
         run(commit(send("patient", "")));
         pass(3_000);
         assertThat(status(QUEUE).getStatus().getOldestReadyMs()).isEqualTo(3_000);

@@ -87,7 +87,7 @@ class ReadBoundTest {
     }
 
     @Test
-    void a_probe_admits_what_stops_early_in_a_large_range() {
+    void a_probe_admits_reads_of_a_large_range_that_stop_early() {
         open(UNBOUNDED);
         write("k", TOO_MANY);
         Compare isEmpty = exists(0, TOO_MANY).setResult(Compare.Result.EQUAL).build();
@@ -188,7 +188,7 @@ class ReadBoundTest {
     }
 
     @Test
-    void a_conflict_behind_more_than_may_be_scanned_is_found_among_the_changes() {
+    void a_conflict_in_a_range_too_large_to_scan_is_found_in_the_change_history() {
         open(BOUNDED);
         write("k", TOO_MANY);
         long read = state.revision();

@@ -38,7 +38,7 @@ class ReadersBesideTheWriterTest {
     Path parent;
 
     @Test
-    void a_reader_sees_the_key_as_it_was_at_the_very_revision_that_it_reads_at() {
+    void concurrent_readers_see_the_state_of_a_key_at_exactly_their_read_revision() {
         try (ReplicatedState state = ReplicatedState.open(parent.resolve("db"), Requests.SMALL)) {
             AtomicBoolean over = new AtomicBoolean();
             List<CompletableFuture<Long>> readers = Stream.generate(

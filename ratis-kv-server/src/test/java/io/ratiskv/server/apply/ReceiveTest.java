@@ -112,7 +112,7 @@ class ReceiveTest extends QueueScenario {
     }
 
     @Test
-    void one_command_receives_what_one_commit_can_carry() {
+    void a_receive_returns_no_more_message_bytes_than_fit_into_one_commit() {
         run(define(spec("jobs")));
         run(commit(Collections.nCopies(3, send(to("jobs").setBody(ByteString.copyFrom(new byte[400_000]))))));
 

@@ -89,7 +89,7 @@ class RecoveredStateTest {
     }
 
     @Test
-    void sessions_that_an_entry_written_in_part_has_ended_are_not_counted_again() {
+    void replaying_a_partly_written_entry_does_not_expire_additional_sessions() {
         List<Command> opens = new ArrayList<>();
         for (int i = 0; i < 3 * SessionTable.EXPIRED_PER_ENTRY_MAX; i++) {
             opens.add(Requests.open("client" + i, 1));
@@ -164,7 +164,7 @@ class RecoveredStateTest {
     }
 
     @Test
-    void large_kept_answers_survive_a_restart_and_go_when_they_are_confirmed() {
+    void large_stored_responses_survive_a_restart_and_are_deleted_when_confirmed() {
         Command large = Command.newBuilder()
                 .setPut(Requests.putRequest("big", "x".repeat(3_000)).toBuilder()
                         .setPrevKv(true))
@@ -201,7 +201,7 @@ class RecoveredStateTest {
     }
 
     @Test
-    void answers_that_were_confirmed_do_not_come_back_in_whatever_order_they_were_given() {
+    void confirmed_responses_of_out_of_order_writes_do_not_reappear_after_a_restart() {
         int writes = 200;
         int confirmed = 197;
         try (ReplicatedState state = open("db")) {

@@ -68,7 +68,7 @@ class ReplicatedStateTest {
     }
 
     @Test
-    void a_store_is_of_the_format_of_the_newest_entry_in_it_and_an_older_build_does_not_open_it() {
+    void a_store_takes_the_highest_format_of_its_entries_and_an_older_build_refuses_to_open_it() {
         StateLimits older = Requests.SMALL.reading(new LogFormats(2, 2, command -> 2));
         try (ReplicatedState state = open("db")) {
             state.apply(1, 0, inFormat(2, put("a", "1")));
@@ -90,7 +90,7 @@ class ReplicatedStateTest {
     }
 
     @Test
-    void a_state_in_which_nothing_was_written_yet_begins_with_the_build_that_leads() {
+    void the_initial_format_follows_the_build_of_the_leader_only_until_the_first_write() {
         try (ReplicatedState state = open("db")) {
             state.apply(1, 0, inFormat(2));
             assertThat(state.beganWith()).isEqualTo(2);
@@ -107,7 +107,7 @@ class ReplicatedStateTest {
     }
 
     @Test
-    void a_state_that_an_older_build_began_does_not_count_as_new_once_a_session_was_opened() {
+    void opening_a_session_fixes_the_initial_format_of_the_state() {
         try (ReplicatedState state = open("db")) {
             state.apply(1, 0, inFormat(2, Requests.open("A", 1)));
             state.apply(
@@ -123,7 +123,7 @@ class ReplicatedStateTest {
     }
 
     @Test
-    void nothing_moves_the_position_alone() {
+    void applying_a_no_op_entry_advances_only_the_log_position() {
         try (ReplicatedState state = open("db")) {
             state.apply(1, 0, entry(put("a", "1")));
             long hash = state.stateHash();
@@ -193,7 +193,7 @@ class ReplicatedStateTest {
     }
 
     @Test
-    void closing_while_others_read_gives_them_a_clear_word() throws Exception {
+    void closing_the_state_fails_concurrent_readers_with_store_closed_exception() throws Exception {
         ReplicatedState state = open("db");
         state.apply(1, 0, entry(EqualValues.putAll("v")));
         List<CompletableFuture<Boolean>> readers = new ArrayList<>();

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 class ResponseBytesTest {
     @Test
-    void an_answer_is_what_protobuf_makes_of_a_response_with_that_field() {
+    void the_encoded_response_equals_the_protobuf_serialization() {
         PutResponse put = PutResponse.newBuilder()
                 .setRevision(Long.MAX_VALUE)
                 .setPrevKv(KeyValue.newBuilder().setKey(ByteString.copyFrom(new byte[300])))
@@ -21,7 +21,7 @@ class ResponseBytesTest {
     }
 
     @Test
-    void an_answer_that_says_nothing_still_says_what_it_answers() {
+    void an_empty_response_body_is_still_encoded_with_its_field_number() {
         PutResponse nothing = PutResponse.getDefaultInstance();
 
         assertThat(ResponseBytes.of(Response.PUT_FIELD_NUMBER, nothing))

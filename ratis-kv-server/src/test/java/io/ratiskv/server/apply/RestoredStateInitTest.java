@@ -40,7 +40,7 @@ class RestoredStateInitTest {
     Path parent;
 
     @Test
-    void keys_are_as_they_were_and_revisions_continue_far_above() {
+    void a_restore_keeps_the_keys_and_moves_the_revision_forward() {
         long old = oldCluster();
         StateCopy made = RestoredStateInit.make(parent.resolve("old"), parent.resolve("new"), Requests.SMALL, FORWARD);
 
@@ -55,7 +55,7 @@ class RestoredStateInitTest {
     }
 
     @Test
-    void everything_before_counts_as_compacted_so_that_an_old_watch_notices() {
+    void revisions_before_the_restore_are_reported_as_compacted_to_reads_and_watches() {
         long old = oldCluster();
         RestoredStateInit.make(parent.resolve("old"), parent.resolve("new"), Requests.SMALL, FORWARD);
         try (ReplicatedState state = ReplicatedState.open(parent.resolve("new"), Requests.SMALL)) {
@@ -128,7 +128,7 @@ class RestoredStateInitTest {
     }
 
     @Test
-    void no_token_of_the_old_cluster_is_good_for_a_protected_range() {
+    void a_protected_range_rejects_fencing_tokens_of_the_old_cluster() {
         long old = oldCluster();
         RestoredStateInit.make(parent.resolve("old"), parent.resolve("new"), Requests.SMALL, FORWARD);
         try (ReplicatedState state = ReplicatedState.open(parent.resolve("new"), Requests.SMALL)) {
@@ -143,7 +143,7 @@ class RestoredStateInitTest {
     }
 
     @Test
-    void the_same_store_begins_the_same_wherever_that_is_done() {
+    void restoring_two_copies_of_a_store_produces_identical_rows() {
         oldCluster();
         try (ReplicatedState state = ReplicatedState.open(parent.resolve("old"), Requests.SMALL)) {
             state.checkpoint(parent.resolve("other"));
@@ -157,7 +157,7 @@ class RestoredStateInitTest {
     }
 
     @Test
-    void what_a_store_holds_is_counted_by_reading_it() {
+    void inspect_reports_the_summary_and_the_key_count_of_a_store() {
         oldCluster();
         StateCopy found = RestoredStateInit.inspect(parent.resolve("old"), Requests.SMALL);
         try (ReplicatedState state = ReplicatedState.open(parent.resolve("old"), Requests.SMALL)) {

@@ -26,7 +26,7 @@ class ScriptsTest {
 
     @ParameterizedTest(name = "{0} {1}")
     @MethodSource("scripts")
-    void every_line_is_answered_as_written(String name, Script.Upkeep upkeep) throws IOException {
+    void replaying_a_script_produces_its_recorded_responses(String name, Script.Upkeep upkeep) throws IOException {
         List<String> written = Files.readAllLines(root().resolve(name));
         try (Script script = new Script(directory, upkeep)) {
             List<String> replayed = script.replay(written);

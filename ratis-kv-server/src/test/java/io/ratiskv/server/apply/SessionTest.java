@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Test;
 
 class SessionTest {
     @Test
-    void what_an_incarnation_left_out_is_noted_once_however_often_the_session_is_taken_over() {
+    void skipped_sequence_numbers_are_recorded_once_across_repeated_takeovers() {
         Session session = new Session(1, "A");
         session.begin(1);
         execute(session, 2);

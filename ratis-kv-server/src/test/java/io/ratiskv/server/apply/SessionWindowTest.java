@@ -21,7 +21,7 @@ class SessionWindowTest {
     private long index = 1;
 
     @Test
-    void as_many_answers_are_kept_as_the_window_has_space_for_however_far_apart() {
+    void the_window_limits_the_number_of_stored_responses_regardless_of_sequence_gaps() {
         try (ReplicatedState state = ReplicatedState.open(parent.resolve("state"), StateLimits.defaults())) {
             apply(state, List.of(Requests.open("A", 1)));
             List<Command> writes = new ArrayList<>();

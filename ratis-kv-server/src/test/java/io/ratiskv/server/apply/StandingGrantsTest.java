@@ -145,7 +145,7 @@ class StandingGrantsTest {
     }
 
     @Test
-    void a_writer_lifts_a_writers_protection_but_not_an_administrators() {
+    void a_writer_can_lift_a_protection_set_by_a_writer_but_not_by_an_administrator() {
         start(LogFormat.VERSION);
         succeed("ann", PROTECT);
         restart();

@@ -48,7 +48,7 @@ class StatePropertiesTest {
     record Step(List<Command> commands, long millis, List<Upkeep> upkeep) {}
 
     @Property(tries = 80, edgeCases = EdgeCasesMode.NONE, shrinking = ShrinkingMode.BOUNDED)
-    void answers_and_reads_are_those_of_a_plain_model(
+    void responses_and_range_reads_match_a_reference_model(
             @ForAll("steps") List<Step> steps,
             @ForAll("ranges") List<RangeRequest> ranges,
             @ForAll @IntRange(max = 12) int older) {

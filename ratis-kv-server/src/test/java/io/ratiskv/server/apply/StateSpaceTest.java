@@ -23,7 +23,7 @@ class StateSpaceTest {
     private long index;
 
     @Test
-    void what_compacted_history_takes_is_known_and_given_back_by_rewriting_it() {
+    void the_size_of_compacted_history_is_reported_and_reclaimed_by_a_rewrite() {
         Random random = new Random(1);
         try (ReplicatedState state = ReplicatedState.open(directory, Requests.SMALL)) {
             for (int i = 0; i < STATES; i++) {

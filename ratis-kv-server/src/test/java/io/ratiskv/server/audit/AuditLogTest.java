@@ -46,7 +46,7 @@ final class AuditLogTest {
     }
 
     @Test
-    void names_that_came_with_equal_events_are_on_their_line_as_far_as_they_fit() throws Exception {
+    void merged_events_list_unknown_user_names_up_to_a_size_limit() throws Exception {
         AuditEvent login = new AuditEvent(new AuditEvent.Actor(false, "", "10.0.0.7"), on("login", "", ""), "no");
         AuditLog log = new AuditLog(AuditLevel.CHANGES, new AuditFiles(directory, 1 << 20), () -> NOON);
         for (int i = 0; i < 1_000; i++) {
@@ -62,7 +62,7 @@ final class AuditLogTest {
     }
 
     @Test
-    void however_much_is_refused_what_was_done_stays() throws Exception {
+    void a_flood_of_refusals_does_not_rotate_successful_changes_out_of_the_log() throws Exception {
         AuditLog log = AuditLog.open(AuditLevel.CHANGES, new AuditFiles(directory, 20_000), () -> NOON);
         log.record(new AuditEvent(ANN, on("add_user", "", ""), "ok"), 0);
         for (int i = 0; i < AuditLog.REFUSED_MAX; i++) {
@@ -96,7 +96,7 @@ final class AuditLogTest {
     }
 
     @Test
-    void long_names_are_cut_off_before_they_wait() {
+    void long_names_are_truncated_when_the_event_is_created() {
         String name = "n".repeat(1_000_000);
         AuditEvent event = new AuditEvent(
                 new AuditEvent.Actor(false, name, ""),
@@ -140,7 +140,7 @@ final class AuditLogTest {
     }
 
     @Test
-    void what_a_failing_disk_loses_is_counted_and_said() throws Exception {
+    void events_lost_to_a_disk_failure_are_counted_and_reported_in_the_log() throws Exception {
         Path disk = directory.resolve("disk");
         Files.writeString(disk, "a file where the directory should be");
         AuditLog log = AuditLog.open(AuditLevel.CHANGES, new AuditFiles(disk, 1 << 20), () -> NOON);
@@ -176,7 +176,7 @@ final class AuditLogTest {
     }
 
     @Test
-    void off_means_that_there_is_not_even_a_directory() throws Exception {
+    void level_off_creates_no_audit_directory() throws Exception {
         AuditLog log = AuditLog.open(AuditLevel.OFF, directory.resolve("audit"));
         log.record(new AuditEvent(ANN, on("login", "", ""), "ok"), 0);
         log.close();
@@ -184,7 +184,7 @@ final class AuditLogTest {
     }
 
     @Test
-    void each_level_has_what_the_one_before_has() {
+    void a_higher_audit_level_covers_a_lower_level_but_not_the_reverse() {
         assertThat(AuditLevel.WRITES.covers(AuditLevel.CHANGES)).isTrue();
         assertThat(AuditLevel.CHANGES.covers(AuditLevel.WRITES)).isFalse();
         assertThat(AuditLevel.OFF.covers(AuditLevel.CHANGES)).isFalse();

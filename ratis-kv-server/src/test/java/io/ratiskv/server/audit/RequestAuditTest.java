@@ -39,7 +39,7 @@ final class RequestAuditTest {
     Path directory;
 
     @Test
-    void of_a_transaction_the_writes_of_the_branch_that_ran_are_recorded_and_no_value() throws Exception {
+    void a_transaction_is_recorded_with_the_writes_of_its_executed_branch_and_without_values() throws Exception {
         Request txn = Request.newBuilder()
                 .setTxn(TxnRequest.newBuilder()
                         .addSuccess(put("not/run"))
@@ -72,7 +72,7 @@ final class RequestAuditTest {
     }
 
     @Test
-    void a_refused_read_says_what_was_not_allowed_and_an_allowed_one_is_no_event() throws Exception {
+    void a_read_is_recorded_only_if_permission_is_denied_and_names_the_verb_and_key() throws Exception {
         Request range = Request.newBuilder()
                 .setRange(RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("a")))
                 .build();
@@ -101,7 +101,7 @@ final class RequestAuditTest {
     }
 
     @Test
-    void a_new_user_is_recorded_with_roles_and_without_what_proves_the_password() throws Exception {
+    void a_new_user_is_recorded_with_roles_and_without_the_password_verifier() throws Exception {
         PasswordVerifier verifier = PasswordVerifier.newBuilder()
                 .setStoredKey(ByteString.copyFromUtf8(SECRET))
                 .build();
@@ -138,7 +138,7 @@ final class RequestAuditTest {
     }
 
     @Test
-    void writes_are_events_only_where_they_are_wanted() throws Exception {
+    void successful_writes_are_recorded_only_at_level_writes() throws Exception {
         Request put = Request.newBuilder().setPut(put("a").getPut()).build();
         Response done = Response.newBuilder()
                 .setPut(PutResponse.newBuilder().setRevision(3))
@@ -149,7 +149,7 @@ final class RequestAuditTest {
     }
 
     @Test
-    void no_answer_is_read_again_to_find_out_that_nothing_was_refused() throws Exception {
+    void a_response_with_an_unaudited_error_is_neither_fully_parsed_nor_recorded() throws Exception {
         // Parsing this completely would fail.
         byte[] conflict = Response.newBuilder()
                 .setError(Error.newBuilder().setCode(ErrorCode.CONFLICT).setMessage("x"))

@@ -154,7 +154,7 @@ class BackupServiceTest {
     }
 
     @Test
-    void a_copy_is_read_piece_by_piece_and_any_piece_again() throws IOException {
+    void a_backup_lists_its_files_and_serves_them_in_bounded_pieces() throws IOException {
         BackupService service = service();
         BackupManifest manifest = opened(service, "one").getManifest();
 
@@ -173,7 +173,7 @@ class BackupServiceTest {
     }
 
     @Test
-    void asked_again_under_the_same_id_it_is_the_same_copy() {
+    void opening_a_backup_again_with_the_same_id_returns_the_same_copy() {
         BackupService service = service();
         CompletableFuture<BackupResponse> first = open(service, "one");
         CompletableFuture<BackupResponse> again = open(service, "one");
@@ -185,7 +185,7 @@ class BackupServiceTest {
     }
 
     @Test
-    void more_than_a_few_at_a_time_are_refused_until_one_is_closed() {
+    void backups_beyond_the_concurrency_limit_are_refused_until_one_is_closed() {
         BackupService service = service();
         opened(service, "one");
         opened(service, "two");
@@ -200,7 +200,7 @@ class BackupServiceTest {
     }
 
     @Test
-    void one_that_is_never_requested_is_dropped_and_one_that_is_read_stays() {
+    void an_idle_backup_expires_and_a_read_postpones_the_expiry() {
         BackupService service = service();
         opened(service, "idle");
         opened(service, "read");
@@ -216,7 +216,7 @@ class BackupServiceTest {
     }
 
     @Test
-    void a_disk_that_is_nearly_full_makes_no_copy_and_gets_the_space_of_those_there_are() {
+    void a_nearly_full_disk_refuses_new_backups_and_deletes_open_ones() {
         BackupService service = service();
         opened(service, "one");
         noSpace = Optional.of(Refusal.of(ErrorCode.OUT_OF_SPACE, "full"));
@@ -229,7 +229,7 @@ class BackupServiceTest {
     }
 
     @Test
-    void what_an_earlier_run_left_is_deleted() throws IOException {
+    void copies_left_by_an_earlier_run_are_deleted_at_startup() throws IOException {
         Files.createDirectories(directory.resolve("old"));
         Files.writeString(directory.resolve("old").resolve("CURRENT"), "left");
         service();
@@ -238,7 +238,7 @@ class BackupServiceTest {
     }
 
     @Test
-    void a_member_that_does_not_know_what_was_acknowledged_makes_no_copy_and_may_be_asked_again() {
+    void a_member_without_a_leader_refuses_a_backup_and_accepts_a_later_retry() {
         BackupService service = service();
         notFresh = Optional.of(Refusal.of(ErrorCode.NO_LEADER, "no member leads now"));
         assertThatThrownBy(() -> open(service, "one").join())
@@ -251,7 +251,7 @@ class BackupServiceTest {
     }
 
     @Test
-    void places_that_no_file_has_and_ids_that_are_paths_are_refused() {
+    void invalid_file_indexes_offsets_and_backup_ids_are_refused_as_malformed() {
         BackupService service = service();
         opened(service, "one");
         assertRefused("malformed", () -> read(service, "one", 2, 0).join());
@@ -263,7 +263,7 @@ class BackupServiceTest {
     }
 
     @Test
-    void what_backups_read_is_spread_over_time_and_a_flood_is_asked_to_come_back() {
+    void backup_reads_are_rate_limited_and_excess_requests_are_rejected() {
         limits = new BackupLimits(2, Duration.ofMinutes(10), 100, 100);
         BackupService service = service();
         opened(service, "one");
@@ -286,7 +286,7 @@ class BackupServiceTest {
     }
 
     @Test
-    void a_piece_that_is_asked_for_again_while_it_waits_is_read_and_counted_once() {
+    void a_repeated_request_for_a_throttled_piece_shares_the_pending_read() {
         limits = new BackupLimits(2, Duration.ofMinutes(10), 100, 100);
         BackupService service = service();
         opened(service, "one");
@@ -304,7 +304,7 @@ class BackupServiceTest {
     }
 
     @Test
-    void a_copy_in_progress_is_aborted_when_the_disk_fills_or_it_is_no_longer_wanted() {
+    void a_copy_in_progress_is_aborted_when_the_disk_fills_or_the_backup_is_closed() {
         BackupService service = service();
         duringPause = () -> noSpace = Optional.of(Refusal.of(ErrorCode.OUT_OF_SPACE, "full"));
         CompletableFuture<BackupResponse> one = open(service, "one");
@@ -326,7 +326,7 @@ class BackupServiceTest {
     }
 
     @Test
-    void a_backup_that_was_fetched_whole_is_remembered_over_a_restart_and_one_that_was_not_is_not() {
+    void the_time_of_the_last_backup_is_recorded_only_after_a_full_download_and_survives_a_restart() {
         BackupService service = service();
         opened(service, "cut-off");
         read(service, "cut-off", 0, 0).join();
@@ -378,7 +378,7 @@ class BackupServiceTest {
     }
 
     @Test
-    void copies_that_were_given_up_while_they_are_made_still_take_a_place() {
+    void a_backup_closed_during_its_copy_counts_against_the_limit_until_the_copy_ends() {
         BackupService service = service();
         for (String id : List.of("one", "two")) {
             open(service, id);
@@ -393,7 +393,7 @@ class BackupServiceTest {
     }
 
     @Test
-    void a_fault_of_any_kind_is_reported_and_leaves_no_place_taken() {
+    void an_error_during_the_copy_fails_the_request_and_releases_its_slot() {
         BackupService service = service();
         for (String id : List.of("one", "two", "three")) {
             fault = new InternalError("no memory for a buffer");

@@ -74,7 +74,7 @@ class CommandValidatorTest {
     }
 
     @Test
-    void a_nested_transaction_gets_what_the_longest_list_around_it_leaves() {
+    void the_operation_limit_of_a_nested_transaction_is_reduced_by_the_longest_enclosing_list() {
         TxnRequest inner = TxnRequest.newBuilder()
                 .addSuccess(Operation.newBuilder().setPut(put("x", "")))
                 .addSuccess(Operation.newBuilder().setPut(put("y", "")))
@@ -158,7 +158,7 @@ class CommandValidatorTest {
     }
 
     @Test
-    void questions_about_leases_must_make_sense() {
+    void lease_queries_with_a_missing_id_or_negative_paging_fields_are_refused() {
         assertThat(VALIDATOR.check(LeaseTimeToLiveRequest.getDefaultInstance()).map(Error::getField))
                 .contains("lease_time_to_live.id");
         LeaseListRequest.Builder list = LeaseListRequest.newBuilder();

@@ -25,7 +25,7 @@ class QueueValidatorTest {
     private static final long YEAR_MILLIS = 365L * 24 * 60 * 60 * 1_000;
 
     @Test
-    void what_is_too_large_in_a_message_is_named_with_its_limit() {
+    void an_oversized_message_field_is_refused_with_its_name_and_limit() {
         assertTooLarge(send().setBody(ByteString.copyFrom(new byte[(1 << 20) + 1])), "body", 1 << 20);
         assertTooLarge(
                 send().addHeaders(MessageHeader.newBuilder().setName("h").setValue("x".repeat(16 << 10))),
@@ -57,7 +57,7 @@ class QueueValidatorTest {
     }
 
     @Test
-    void a_settlement_needs_a_token_and_a_time_that_makes_sense() {
+    void a_settlement_with_a_missing_token_an_invalid_duration_or_an_unknown_kind_is_refused() {
         assertInvalid(check(SettleRequest.newBuilder()), "token");
         assertInvalid(check(SettleRequest.newBuilder().setToken(1).setKind(SettleRequest.Kind.EXTEND)), "millis");
         assertInvalid(check(SettleRequest.newBuilder().setToken(1).setMillis(-1)), "millis");
@@ -73,7 +73,7 @@ class QueueValidatorTest {
     }
 
     @Test
-    void definitions_and_bindings_name_what_is_wrong_in_them() {
+    void invalid_queue_requests_are_refused_with_the_name_of_the_field() {
         assertInvalid(
                 check(QueueRequest.newBuilder()
                         .setDefine(QueueSpec.newBuilder().setName("a").setDeadLetterQueue("a"))),
@@ -90,7 +90,7 @@ class QueueValidatorTest {
     }
 
     @Test
-    void questions_are_checked_too() {
+    void invalid_peek_and_take_requests_are_refused() {
         assertThat(VALIDATOR.check(PeekRequest.getDefaultInstance())).isPresent();
         assertThat(VALIDATOR.check(TakeRequest.getDefaultInstance())).isPresent();
         assertThat(VALIDATOR.check(TakeRequest.newBuilder()

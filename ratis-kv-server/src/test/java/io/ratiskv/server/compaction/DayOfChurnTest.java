@@ -72,7 +72,7 @@ class DayOfChurnTest {
     private long queued;
 
     @Test
-    void reads_take_as_long_in_the_evening_as_in_the_morning_and_the_disk_does_not_grow() {
+    void read_latency_and_disk_usage_stay_stable_over_a_day_of_churn() {
         try (ReplicatedState state = ReplicatedState.open(parent.resolve("db"), StateLimits.defaults())) {
             for (int hour = 1; hour <= HOURS; hour++) {
                 liveThrough(state, hour - 1, 0, SECONDS_OF_AN_HOUR / 2);

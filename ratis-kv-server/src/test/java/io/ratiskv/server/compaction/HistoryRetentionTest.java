@@ -23,12 +23,12 @@ class HistoryRetentionTest {
     Path parent;
 
     @Test
-    void a_cluster_that_begins_with_this_build_forgets_what_is_older_than_an_hour() {
+    void a_new_cluster_limits_history_retention_by_default() {
         assertThat(outlived(HistoryRetention.BOUNDED_SINCE_FORMAT, 0, UNSET)).isPositive();
     }
 
     @Test
-    void programs_beside_an_older_cluster_may_still_read_all_of_its_history() {
+    void an_upgraded_cluster_keeps_all_history_unless_a_retention_limit_is_set() {
         assertThat(outlived(HistoryRetention.BOUNDED_SINCE_FORMAT - 1, 0, UNSET))
                 .isZero();
         assertThat(outlived(HistoryRetention.BOUNDED_SINCE_FORMAT - 1, 0, Optional.of(Duration.ofHours(1))))
@@ -45,7 +45,7 @@ class HistoryRetentionTest {
     }
 
     @Test
-    void under_pressure_history_goes_as_far_as_needed_but_never_the_youngest() {
+    void space_pressure_compacts_as_far_as_needed_but_keeps_the_most_recent_history() {
         HistoryRetention retention = new HistoryRetention(new CompactionConfig(0, UNSET, Duration.ofSeconds(5)));
         try (ReplicatedState state = ReplicatedState.open(parent.resolve("pressed"), StateLimits.defaults())) {
             for (int i = 0; i < 20; i++) {

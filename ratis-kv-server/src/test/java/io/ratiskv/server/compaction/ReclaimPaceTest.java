@@ -16,7 +16,7 @@ class ReclaimPaceTest {
     private final ReclaimPace pace = new ReclaimPace(0);
 
     @Test
-    void rounds_that_give_nothing_back_become_rare_though_something_is_freed_all_the_time() {
+    void rounds_that_reclaim_little_back_off_exponentially_although_data_is_freed_continuously() {
         List<Long> pauses = new ArrayList<>();
         while (seconds < TimeUnit.HOURS.toSeconds(1)) {
             long ended = seconds;
@@ -28,7 +28,7 @@ class ReclaimPaceTest {
     }
 
     @Test
-    void what_is_worth_a_round_gets_one_immediately_however_useless_the_last_ones_were() {
+    void enough_reclaimable_bytes_start_a_round_despite_the_backoff() {
         for (int i = 0; i < 5; i++) {
             awaitRound(USED, 0, false);
             round(USED, USED, 0);
@@ -41,14 +41,14 @@ class ReclaimPaceTest {
     }
 
     @Test
-    void what_there_was_no_space_to_rewrite_is_no_reason_for_the_next_round() {
+    void bytes_that_the_last_round_could_not_rewrite_do_not_trigger_the_next_round() {
         round(USED, USED, 500);
         assertThat(due(USED, 599, true, TOOK_SECONDS)).isFalse();
         assertThat(due(USED, 600, true, TOOK_SECONDS)).isTrue();
     }
 
     @Test
-    void after_a_useful_round_whatever_is_freed_gets_the_next_one() {
+    void after_a_useful_round_any_freed_data_starts_the_next_round_without_backoff() {
         round(USED, USED - 100, 0);
         assertThat(due(USED, 0, true, TOOK_SECONDS - 1)).isFalse();
         assertThat(due(USED, 0, true, TOOK_SECONDS)).isTrue();
@@ -57,7 +57,7 @@ class ReclaimPaceTest {
     }
 
     @Test
-    void shorter_space_is_a_reason_by_itself() {
+    void a_worse_space_level_starts_a_round_even_if_nothing_is_reclaimable() {
         round(USED, USED, 0);
         seconds += TOOK_SECONDS;
         assertThat(pace.due(new ReclaimPace.Sample(USED, 0, true, true, false), now()))

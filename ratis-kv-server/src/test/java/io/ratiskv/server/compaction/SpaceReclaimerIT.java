@@ -51,7 +51,7 @@ class SpaceReclaimerIT {
     private final List<String> faults = new CopyOnWriteArrayList<>();
 
     @Test
-    void the_store_is_not_rewritten_again_and_again_for_nothing() throws Exception {
+    void small_amounts_of_freed_data_do_not_trigger_repeated_rewrites_on_a_full_disk() throws Exception {
         ExitUtils.disableSystemExit();
         try (DataDirectory directory = DataDirectory.open(root, "test", "n1");
                 RatisMember member = start(directory);
@@ -84,7 +84,7 @@ class SpaceReclaimerIT {
     }
 
     @Test
-    void a_large_delete_is_relieved_by_rewriting_and_history_goes_only_when_that_is_not_enough() throws Exception {
+    void space_of_a_large_delete_is_reclaimed_by_rewriting_before_history_is_compacted_early() throws Exception {
         ExitUtils.disableSystemExit();
         SpacePolicy policy = new SpacePolicy(new SpaceLimits(32 << 20, 0, 0), 0);
         try (DataDirectory directory = DataDirectory.open(root, "test", "n1");

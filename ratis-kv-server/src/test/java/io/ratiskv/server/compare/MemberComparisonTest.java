@@ -135,7 +135,7 @@ class MemberComparisonTest {
     }
 
     @Test
-    void the_objection_names_a_procedure_that_fills_a_third_member_that_cannot_decide() {
+    void the_procedure_in_a_snapshot_objection_lets_a_third_member_catch_up_and_break_the_tie() {
         n1.put("key", "right");
         n2.put("key", "wrong");
         members.elect(n2);

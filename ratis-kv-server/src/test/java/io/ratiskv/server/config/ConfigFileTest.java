@@ -32,7 +32,7 @@ final class ConfigFileTest {
     }
 
     @Test
-    void another_encoding_is_named_as_the_cause_and_nothing_else() throws IOException {
+    void a_file_that_is_not_utf_8_is_refused_with_its_encoding_as_the_only_problem() throws IOException {
         Path file = Files.write(directory.resolve("member.properties"), FILE.getBytes(Charset.forName("windows-1252")));
         assertThatThrownBy(() -> ServerConfig.parse(new String[] {"--config=" + file}, Map.of()))
                 .hasMessageStartingWith("The configuration has a problem:")

@@ -16,7 +16,7 @@ class ConfigReferenceTest {
                     + " -Dratiskv.regenerate=true";
 
     @Test
-    void the_page_has_what_the_declarations_contain() throws IOException {
+    void the_configuration_page_matches_the_declared_settings() throws IOException {
         String expected = ConfigReference.markdown(ServerConfig.SETTINGS);
         if (Boolean.getBoolean("ratiskv.regenerate")) {
             Files.writeString(PAGE, expected);

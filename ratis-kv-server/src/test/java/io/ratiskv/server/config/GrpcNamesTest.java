@@ -18,7 +18,7 @@ class GrpcNamesTest {
     }
 
     @Test
-    void grpc_keeps_no_names_of_its_own() {
+    void the_dns_cache_of_grpc_is_disabled_by_default() {
         System.clearProperty(GrpcNames.KEPT_SECONDS);
         GrpcNames.lookUpAtEachConnect();
         assertThat(System.getProperty(GrpcNames.KEPT_SECONDS)).isEqualTo("0");

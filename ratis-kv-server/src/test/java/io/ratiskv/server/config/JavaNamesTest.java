@@ -27,7 +27,7 @@ class JavaNamesTest {
     Path directory;
 
     @Test
-    void a_name_that_there_was_not_is_found_as_soon_as_there_is_one() throws Exception {
+    void a_failed_dns_lookup_is_not_cached() throws Exception {
         try (Asker asker = new Asker()) {
             assertThat(asker.ask()).isEqualTo("unknown");
             asker.point("127.0.0.7");
@@ -36,7 +36,7 @@ class JavaNamesTest {
     }
 
     @Test
-    void a_name_that_means_another_address_is_found_there_within_seconds() throws Exception {
+    void a_changed_dns_address_is_resolved_within_seconds() throws Exception {
         try (Asker asker = new Asker()) {
             asker.point("127.0.0.7");
             assertThat(asker.ask()).isEqualTo("127.0.0.7");

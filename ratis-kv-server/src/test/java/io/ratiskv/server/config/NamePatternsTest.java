@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 
 class NamePatternsTest {
     @Test
-    void a_star_stands_for_any_text_and_everything_else_for_itself() throws Exception {
+    void a_star_matches_any_text_and_other_characters_match_literally() throws Exception {
         NamePatterns patterns = NamePatterns.parse("*.kv.example.org, 10.0.*");
 
         assertThat(patterns.matchesAny(List.of("other", "N1.kv.example.org"))).isTrue();
@@ -20,7 +20,7 @@ class NamePatternsTest {
     }
 
     @Test
-    void what_is_no_name_is_refused() {
+    void an_empty_pattern_or_a_pattern_with_a_space_is_refused() {
         assertThatThrownBy(() -> NamePatterns.parse("n1,,n2")).isInstanceOf(InvalidValue.class);
         assertThatThrownBy(() -> NamePatterns.parse("n 1")).hasMessageContaining("not a host or member name");
     }

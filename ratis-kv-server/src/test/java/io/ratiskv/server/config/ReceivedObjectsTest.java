@@ -55,7 +55,7 @@ class ReceivedObjectsTest {
 
     @ParameterizedTest
     @MethodSource("exceptionsThatMembersSend")
-    void exceptions_that_members_send_each_other_come_in(Throwable sent) throws IOException, ClassNotFoundException {
+    void exceptions_that_members_send_each_other_are_deserialized(Throwable sent) throws IOException, ClassNotFoundException {
         Throwable received = (Throwable) read(bytes(sent));
         assertThat(received).hasSameClassAs(sent).hasMessage(sent.getMessage());
         assertThat(received.getStackTrace()).isEqualTo(sent.getStackTrace());
@@ -63,7 +63,7 @@ class ReceivedObjectsTest {
     }
 
     @Test
-    void a_status_of_grpc_comes_in_as_a_cause() throws IOException, ClassNotFoundException {
+    void a_grpc_status_code_is_deserialized() throws IOException, ClassNotFoundException {
         assertThat(Status.Code.valueOf(read(bytes(Status.Code.UNAVAILABLE)).toString()))
                 .isEqualTo(Status.Code.UNAVAILABLE);
     }
@@ -81,7 +81,7 @@ class ReceivedObjectsTest {
 
     @ParameterizedTest
     @MethodSource("whatNobodyHasToSend")
-    void everything_else_is_refused(Object sent) throws IOException {
+    void classes_outside_the_allowlist_are_rejected(Object sent) throws IOException {
         byte[] bytes = bytes(sent);
         assertThatThrownBy(() -> read(bytes))
                 .isInstanceOf(InvalidClassException.class)
@@ -89,13 +89,13 @@ class ReceivedObjectsTest {
     }
 
     @Test
-    void an_array_is_refused_as_its_elements_are() throws IOException {
+    void an_array_of_a_rejected_class_is_rejected() throws IOException {
         byte[] bytes = bytes(new BigInteger[1]);
         assertThatThrownBy(() -> read(bytes)).isInstanceOf(InvalidClassException.class);
     }
 
     @Test
-    void an_exception_brings_nothing_foreign_with_it() throws IOException {
+    void an_exception_whose_cause_carries_a_rejected_class_is_rejected() throws IOException {
         byte[] bytes = bytes(new IllegalStateException("innocent", new Carrier()));
         assertThatThrownBy(() -> read(bytes)).isInstanceOf(InvalidClassException.class);
     }
@@ -111,7 +111,7 @@ class ReceivedObjectsTest {
         "-Dnothing=chosen,in: StateMachineException,refused: BigInteger",
         "-Djdk.serialFilter=*,in: StateMachineException,in: BigInteger"
     })
-    void a_member_refuses_by_itself_unless_its_options_say_otherwise(String option, String exception, String foreign)
+    void a_member_installs_the_serial_filter_unless_a_jvm_option_sets_another(String option, String exception, String foreign)
             throws IOException {
         Process member = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),

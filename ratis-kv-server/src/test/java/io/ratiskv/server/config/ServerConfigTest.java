@@ -79,7 +79,7 @@ class ServerConfigTest {
     }
 
     @Test
-    void four_settings_are_enough() {
+    void the_four_required_settings_give_a_complete_configuration_with_defaults() {
         ServerConfig config = parse();
 
         assertThat(config.member().id()).isEqualTo("n1");
@@ -95,13 +95,13 @@ class ServerConfigTest {
     }
 
     @Test
-    void a_member_listens_where_its_peers_look_for_it() {
+    void listen_addresses_default_to_the_addresses_of_the_member_in_cluster_peers() {
         assertThat(parse().network())
                 .isEqualTo(new NetworkConfig(new Address("127.0.0.1", 7101), new Address("127.0.0.1", 7201)));
     }
 
     @Test
-    void a_member_may_listen_elsewhere_than_it_is_found() {
+    void a_listen_address_can_differ_from_the_advertised_address() {
         NetworkConfig network = parse("--client.listen=0.0.0.0:17101").network();
 
         assertThat(network.clientListen()).hasToString("0.0.0.0:17101");
@@ -166,14 +166,14 @@ class ServerConfigTest {
     }
 
     @Test
-    void an_unknown_flag_is_refused_with_a_guess() {
+    void a_misspelled_flag_is_refused_with_a_suggestion() {
         assertThat(problemsOf("--proposer.max-batch-comands=3"))
                 .containsExactly(
                         "proposer.max-batch-comands (flag) is unknown; did you mean" + " proposer.max-batch-commands?");
     }
 
     @Test
-    void an_unknown_name_far_from_all_others_gets_no_guess() {
+    void an_unknown_flag_unlike_any_setting_is_refused_without_a_suggestion() {
         assertThat(problemsOf("--colour=red")).containsExactly("colour (flag) is unknown");
     }
 
@@ -198,7 +198,7 @@ class ServerConfigTest {
     }
 
     @Test
-    void what_kubernetes_puts_into_the_environment_is_not_ours() {
+    void kubernetes_service_variables_in_the_environment_are_ignored() {
         Map<String, String> env = Map.of(
                 "RATISKV_SERVICE_HOST", "10.0.0.1",
                 "RATISKV_SERVICE_PORT", "7100",
@@ -212,7 +212,7 @@ class ServerConfigTest {
     }
 
     @Test
-    void what_a_library_would_refuse_later_is_refused_by_the_settings_name() {
+    void paths_and_addresses_that_libraries_reject_are_refused_with_the_setting_name() {
         assertThat(problemsOf(
                         Map.of(),
                         "--member.id=n1",
@@ -234,7 +234,7 @@ class ServerConfigTest {
     }
 
     @Test
-    void what_no_library_minds_is_left_as_it_is() {
+    void unusual_paths_and_host_names_that_libraries_accept_are_not_refused() {
         ServerConfig config = ServerConfig.parse(
                 new String[] {
                     "--member.id=n1",
@@ -259,7 +259,7 @@ class ServerConfigTest {
     }
 
     @Test
-    void a_member_that_joins_needs_no_peers_but_to_know_where_to_listen() {
+    void a_joining_member_needs_listen_addresses_but_no_peers() {
         String[] joining = {
             "--member.id=n4", "--cluster.id=demo", "--member.data-directory=n4", "--cluster.bootstrap=false"
         };
@@ -277,7 +277,7 @@ class ServerConfigTest {
     }
 
     @Test
-    void members_and_addresses_are_named_once() {
+    void duplicate_member_ids_and_addresses_in_cluster_peers_are_refused() {
         assertThat(problemsOf(
                         Map.of(),
                         "--member.id=n1",
@@ -297,7 +297,7 @@ class ServerConfigTest {
     }
 
     @Test
-    void limits_must_fit_each_other() {
+    void a_default_deadline_above_the_maximum_deadline_is_refused() {
         assertThat(problemsOf("--limits.default-deadline=2m"))
                 .containsExactly("limits.default-deadline must be at most limits.max-deadline");
     }
@@ -309,7 +309,7 @@ class ServerConfigTest {
     }
 
     @Test
-    void no_environment_name_could_be_taken_for_one_of_kubernetes() {
+    void no_environment_variable_name_collides_with_kubernetes_service_variables() {
         assertThat(ServerConfig.SETTINGS)
                 .allSatisfy(setting -> assertThat(setting.environmentName())
                         .doesNotEndWith("_SERVICE_HOST")

@@ -33,7 +33,7 @@ class SettingsTest {
     }
 
     @Test
-    void values_take_units() {
+    void sizes_and_durations_are_parsed_with_their_units() {
         Settings settings = resolve("--part.size=64KiB", "--part.time", "90s");
 
         assertThat(settings.get(SIZE)).isEqualTo(65_536);
@@ -41,14 +41,14 @@ class SettingsTest {
     }
 
     @Test
-    void bounds_are_part_of_the_range() {
+    void range_bounds_are_inclusive() {
         assertThat(resolve("--part.count=1").get(COUNT)).isEqualTo(1);
         assertThat(resolve("--part.count=10").get(COUNT)).isEqualTo(10);
         assertThat(refusalOf("--part.count=11")).isEqualTo("part.count = \"11\" (flag) must be between 1 and 10");
     }
 
     @Test
-    void just_below_the_bound_is_refused() {
+    void a_value_just_below_the_minimum_is_refused() {
         assertThat(refusalOf("--part.count=0")).endsWith("must be between 1 and 10");
     }
 
@@ -58,14 +58,14 @@ class SettingsTest {
     }
 
     @Test
-    void a_switch_needs_no_value() {
+    void a_boolean_flag_needs_no_value() {
         assertThat(resolve("--part.flag").get(FLAG)).isTrue();
         assertThat(resolve("--part.flag", "--part.count=2").get(FLAG)).isTrue();
         assertThat(resolve("--part.flag", "false").get(FLAG)).isFalse();
     }
 
     @Test
-    void everything_else_needs_one() {
+    void a_non_boolean_flag_without_a_value_is_refused() {
         assertThat(refusalOf("--part.count")).isEqualTo("--part.count needs a value: write --part.count=value");
     }
 
@@ -75,7 +75,7 @@ class SettingsTest {
     }
 
     @Test
-    void the_table_shows_values_as_they_may_be_written() {
+    void the_settings_table_shows_values_in_input_syntax_with_their_origin() {
         assertThat(resolve("--part.time=120s").table()).isEqualTo("""
                         setting     value  origin   description
                         part.count  3      default  So many.
@@ -86,7 +86,7 @@ class SettingsTest {
     }
 
     @Test
-    void addresses_know_ipv6() throws InvalidValue {
+    void an_ipv6_address_is_parsed_only_in_brackets() throws InvalidValue {
         assertThat(Address.parse("[::1]:7100"))
                 .isEqualTo(new Address("::1", 7100))
                 .hasToString("[::1]:7100");
@@ -95,7 +95,7 @@ class SettingsTest {
     }
 
     @Test
-    void a_port_is_a_port() {
+    void a_port_outside_0_to_65535_is_refused() {
         assertThat(catchThrowableOfType(InvalidValue.class, () -> Address.parse("h:65536")))
                 .hasMessage("has a port outside 0 to 65535");
         assertThat(catchThrowableOfType(InvalidValue.class, () -> Address.parse("h:-1")))

@@ -52,7 +52,7 @@ class StartupTest {
     }
 
     @Test
-    void a_heap_that_a_flood_of_writes_would_fill_is_refused_with_what_to_change() {
+    void a_heap_too_small_for_the_settings_is_refused_with_advice() {
         long needed = (316L << 20) + 350 * (100_000 + 512);
         assertThat(read(needed, ENOUGH).config()).isPresent();
         assertThatThrownBy(() -> read(needed - 1, ENOUGH))
@@ -66,7 +66,7 @@ class StartupTest {
     }
 
     @Test
-    void the_heap_has_space_for_what_waits_to_be_written_into_the_store() {
+    void the_heap_bounds_match_the_size_of_the_write_backlog_of_the_store() {
         StoreConfig store = StoreConfig.defaults();
         assertThat(store.backlogBytes()).isEqualTo(HeapBounds.BACKLOG_BYTES_MAX);
         StoreConfig small = new StoreConfig(1 << 20, 1 << 20, 64, 1, store.closeWait());
@@ -80,7 +80,7 @@ class StartupTest {
     }
 
     @Test
-    void a_check_in_a_small_java_prints_the_values_and_that_the_member_would_not_start() {
+    void check_config_with_a_small_heap_warns_that_the_member_would_not_start() {
         String[] check = {ENOUGH[0], ENOUGH[1], ENOUGH[2], ENOUGH[3], "--check-config"};
         assertThat(read(64L << 20, check).text())
                 .contains(
@@ -106,7 +106,7 @@ class StartupTest {
     }
 
     @Test
-    void everything_else_starts() {
+    void valid_settings_without_an_informational_flag_yield_a_configuration_to_start_with() {
         assertThat(read(ENOUGH).config()).isPresent();
     }
 }

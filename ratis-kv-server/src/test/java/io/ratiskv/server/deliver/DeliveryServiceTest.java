@@ -31,7 +31,7 @@ class DeliveryServiceTest {
             new DeliveryService(queues, (deadline, ready, refused) -> barriers.add(ready), pool, clock, alarm);
 
     @Test
-    void a_consumer_that_waits_is_answered_as_soon_as_it_has_something() {
+    void a_waiting_take_is_answered_as_soon_as_a_message_is_delivered() {
         Answer answer = take(0);
         assertThat(answer.parts).isEmpty();
         queues.handOut(3);
@@ -41,14 +41,14 @@ class DeliveryServiceTest {
     }
 
     @Test
-    void what_its_client_knows_is_not_sent_again() {
+    void deliveries_that_the_client_already_has_are_not_sent_again() {
         queues.handOut(3);
         assertThat(take(2).tokens()).containsExactly(3L);
         assertThat(take(3).parts).isEmpty();
     }
 
     @Test
-    void after_its_time_it_is_answered_with_nothing() {
+    void a_take_that_times_out_gets_an_empty_response() {
         Answer answer = take(0);
         assertThat(alarm.moments()).containsExactly(clock.in(WAIT));
         clock.advance(WAIT);
@@ -57,7 +57,7 @@ class DeliveryServiceTest {
     }
 
     @Test
-    void what_it_asks_again_takes_the_place_of_what_it_asked_before() {
+    void a_new_take_replaces_the_waiting_take_of_the_same_consumer() {
         Answer before = take(0);
         Answer now = take(0);
         assertThat(before.parts).containsExactly(TakeResponse.getDefaultInstance());
@@ -69,7 +69,7 @@ class DeliveryServiceTest {
     }
 
     @Test
-    void a_member_that_stops_or_is_cut_off_lets_its_consumers_go() {
+    void waiting_takes_are_refused_when_the_member_is_cut_off_or_shuts_down() {
         Refusal why = Refusal.of(ErrorCode.SHUTTING_DOWN, "this member is shutting down");
         Answer cutOff = take(0);
         service.endAll(why);
@@ -82,7 +82,7 @@ class DeliveryServiceTest {
     }
 
     @Test
-    void a_consumer_is_unknown_only_to_a_member_that_is_not_behind() {
+    void a_consumer_is_reported_as_unknown_only_after_a_read_barrier() {
         queues.forgetConsumers(true);
         Answer opened = take(0);
         assertThat(opened.parts).isEmpty();
@@ -100,7 +100,7 @@ class DeliveryServiceTest {
     }
 
     @Test
-    void its_time_counts_from_when_there_is_something_to_answer() {
+    void the_latency_of_a_take_is_measured_from_the_delivery_or_timeout_that_wakes_it() {
         Answer delivered = take(0);
         clock.advance(Duration.ofSeconds(20));
         queues.handOut(1);

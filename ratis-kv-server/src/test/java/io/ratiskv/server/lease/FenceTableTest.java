@@ -34,7 +34,7 @@ class FenceTableTest {
     }
 
     @Test
-    void newest_tokens_and_what_was_lifted_survive() {
+    void newest_tokens_and_lifted_protections_survive_a_reload() {
         fences.protect(bytes("a"), bytes("b"), ProtectedRange.NO_OWNER);
         fences.protect(bytes("a"), bytes(""), ProtectedRange.NO_OWNER);
         fences.protect(bytes("c"), bytes("\0"), ProtectedRange.NO_OWNER);
@@ -55,7 +55,7 @@ class FenceTableTest {
     }
 
     @Test
-    void a_token_that_was_checked_counts_only_when_the_write_stands() {
+    void checking_a_token_does_not_advance_the_fence() {
         fences.protect(bytes("a"), bytes("b"), ProtectedRange.NO_OWNER);
         assertThat(fences.check(List.of(new FenceToken(bytes("a"), 9)), List.of(bytes("a"))))
                 .hasSize(1);
@@ -64,7 +64,7 @@ class FenceTableTest {
     }
 
     @Test
-    void there_are_bounds_of_ranges_and_of_their_bytes() {
+    void the_number_and_total_bytes_of_protected_ranges_are_limited() {
         for (int i = 0; i < FenceTable.RANGES_MAX; i++) {
             assertThat(fences.protect(bytes("k" + i), bytes(""), ProtectedRange.NO_OWNER))
                     .isTrue();

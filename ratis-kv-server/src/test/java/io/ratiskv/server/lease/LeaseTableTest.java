@@ -38,7 +38,7 @@ class LeaseTableTest {
     }
 
     @Test
-    void leases_end_in_the_order_of_their_deadlines_and_ids_and_never_before() {
+    void leases_expire_in_order_of_deadline_and_id_and_never_early() {
         leases.grant(3, 500, 0, false, 0);
         leases.grant(2, 500, 0, false, 0);
         leases.grant(1, 500, 0, false, 1);
@@ -66,7 +66,7 @@ class LeaseTableTest {
     }
 
     @Test
-    void one_that_is_kept_alive_has_its_whole_time_again() {
+    void a_keep_alive_restores_the_full_time_to_live() {
         leases.grant(1, 500, 0, false, 0);
         assertThat(leases.keepAlive(1, LeaseTable.ANY_GRANT, 300))
                 .map(LeaseFacts::deadlineMillis)
@@ -77,13 +77,13 @@ class LeaseTableTest {
     }
 
     @Test
-    void a_time_to_live_beyond_all_time_does_not_wrap() {
+    void a_deadline_near_the_maximum_time_does_not_overflow() {
         leases.grant(1, TTL, 0, false, Long.MAX_VALUE - 5);
         assertThat(leases.due(Long.MAX_VALUE - 1)).isEmpty();
     }
 
     @Test
-    void an_entry_ends_no_more_leases_than_it_may() {
+    void the_number_of_leases_that_expire_in_one_entry_is_limited() {
         for (int id = 1; id <= LeaseTable.ENDED_PER_ENTRY_MAX + 10; id++) {
             leases.grant(id, TTL, 0, false, 0);
         }
@@ -91,7 +91,7 @@ class LeaseTableTest {
     }
 
     @Test
-    void an_entry_takes_no_more_keys_and_bytes_than_it_may_but_at_least_one_lease() {
+    void expiry_in_one_entry_is_limited_by_keys_and_bytes_but_includes_at_least_one_lease() {
         for (int id = 1; id <= 3; id++) {
             leases.grant(id, TTL, 0, false, 0);
         }
@@ -120,7 +120,7 @@ class LeaseTableTest {
     }
 
     @Test
-    void a_session_has_its_share_and_gets_it_back() {
+    void leases_per_session_are_limited_and_an_ended_lease_frees_its_slot() {
         for (int id = 1; id <= LeaseTable.LEASES_PER_SESSION_MAX; id++) {
             leases.grant(id, TTL, 7, false, 0);
         }
@@ -135,7 +135,7 @@ class LeaseTableTest {
     }
 
     @Test
-    void all_sessions_together_have_a_bound() {
+    void the_total_number_of_leases_is_limited_across_sessions() {
         for (int i = 0; i < LeaseTable.LEASES_MAX; i++) {
             leases.grant(0, TTL, 1 + i / LeaseTable.LEASES_PER_SESSION_MAX, false, 0);
         }
@@ -143,7 +143,7 @@ class LeaseTableTest {
     }
 
     @Test
-    void a_lease_has_a_bound_of_keys_which_replacing_them_does_not_break() {
+    void keys_per_lease_are_limited_but_a_full_lease_can_replace_its_keys() {
         grant(1);
         grant(2);
         for (int i = 0; i < LeaseTable.KEYS_PER_LEASE_MAX; i++) {
@@ -162,7 +162,7 @@ class LeaseTableTest {
     }
 
     @Test
-    void a_lease_has_a_bound_of_bytes_below_which_it_may_always_come() {
+    void bytes_per_lease_are_limited_but_a_full_lease_can_shrink() {
         grant(1);
         attach(1, "a", (int) LeaseTable.BYTES_PER_LEASE_MAX);
         assertDenied(
@@ -215,7 +215,7 @@ class LeaseTableTest {
     }
 
     @Test
-    void what_was_saved_is_there_again_with_its_keys() {
+    void leases_and_their_keys_survive_a_reload() {
         leases.grant(1, 500, 3, false, 0);
         leases.grant(2, 600, 0, false, 0);
         leases.grant(5, 700, 0, false, 0);
@@ -244,7 +244,7 @@ class LeaseTableTest {
     }
 
     @Test
-    void what_ended_leaves_nothing_behind() {
+    void an_ended_lease_leaves_no_keys_or_rows_after_a_reload() {
         grant(1);
         attach(1, "a", 3);
         save();

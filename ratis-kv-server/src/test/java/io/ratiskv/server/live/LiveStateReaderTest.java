@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 
 class LiveStateReaderTest {
     @Test
-    void a_lease_with_more_keys_than_an_answer_holds_is_well_asked_for_but_its_result_is_too_large() {
+    void a_lease_with_more_keys_than_fit_into_a_response_is_refused_as_result_too_large() {
         LeaseTimeToLiveResponse answer = LeaseTimeToLiveResponse.newBuilder()
                 .addKeys(ByteString.copyFrom(new byte[(int) WriteTxn.ANSWER_BYTES_MAX]))
                 .build();

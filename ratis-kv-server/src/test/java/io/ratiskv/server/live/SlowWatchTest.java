@@ -56,7 +56,7 @@ class SlowWatchTest {
     }
 
     @Test
-    void results_without_waiters_are_not_kept() {
+    void recent_events_are_not_buffered_when_no_watch_is_behind() {
         ReceivedEvents watch = member.open(range("a", "z"));
         for (int i = 0; i < 100; i++) {
             member.apply(put("a", "value" + i));
@@ -68,7 +68,7 @@ class SlowWatchTest {
     }
 
     @Test
-    void a_little_slowness_is_made_up_for_without_reading_history() {
+    void a_slightly_slow_watch_catches_up_without_reading_history() {
         ReceivedEvents watch = member.open(range("a", "z").setWindowBytes(1));
         for (int i = 0; i < 50; i++) {
             member.apply(put("a", "value" + i));
@@ -83,7 +83,7 @@ class SlowWatchTest {
     }
 
     @Test
-    void a_connection_that_takes_nothing_is_sent_nothing_and_gets_all_of_it_later() {
+    void a_stalled_connection_is_sent_no_events_until_it_resumes_and_then_misses_none() {
         Client client = new Client();
         ReceivedEvents watch = member.open(range("a", "z"), client);
         client.stall();
@@ -106,7 +106,7 @@ class SlowWatchTest {
     }
 
     @Test
-    void leaving_out_in_between_never_leaves_out_the_last_progress() {
+    void a_coalescing_watch_that_filters_puts_still_gets_the_deletion_and_the_last_revision() {
         member.apply(put("a", "1"), delete("a", ""), put("a", "2"));
         ReceivedEvents watch = member.open(
                 range("a", "z").setStartRevision(2).setCoalesce(true).setNoPut(true));
@@ -115,7 +115,7 @@ class SlowWatchTest {
     }
 
     @Test
-    void events_for_which_there_is_no_space_on_their_way_are_read_from_history() {
+    void events_that_overflow_the_hand_over_buffer_are_read_from_history() {
         member = new WatchedState(SmallFrames.limits(500, LIMITS.recentBytesMax()));
         ReceivedEvents watch = member.open(range("a", "z"));
         for (int i = 0; i < 100; i++) {

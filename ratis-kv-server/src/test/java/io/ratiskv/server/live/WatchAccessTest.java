@@ -41,7 +41,7 @@ class WatchAccessTest {
     }
 
     @Test
-    void a_watch_is_sent_what_happened_before_its_user_lost_the_permission_and_nothing_after_it() {
+    void a_watch_gets_the_events_before_its_permission_is_revoked_and_none_after() {
         ReceivedEvents own = open(range("a", "b"), "ann");
         ReceivedEvents other = open(range("a", "b"), "admin");
 
@@ -57,7 +57,7 @@ class WatchAccessTest {
     }
 
     @Test
-    void a_watch_over_more_than_what_is_granted_does_not_begin() {
+    void a_watch_on_a_range_that_is_not_fully_granted_is_refused() {
         ReceivedEvents wide = open(range("a", "c"), "ann");
 
         assertThat(wide.words()).isEmpty();
@@ -82,7 +82,7 @@ class WatchAccessTest {
     }
 
     @Test
-    void after_another_state_was_installed_its_permissions_count() {
+    void a_watch_survives_a_store_reload_and_still_ends_when_its_permission_is_revoked() {
         ReceivedEvents own = open(key("a"), "ann");
         member.reopen(() -> {});
         assertThat(own.ended).isFalse();
@@ -93,7 +93,7 @@ class WatchAccessTest {
     }
 
     @Test
-    void permissive_mode_allows_all_watches_and_unauthorized_ones_end_with_it() {
+    void permissive_mode_allows_all_watches_and_requiring_permissions_ends_unauthorized_ones() {
         member.apply(access("mode: PERMISSIVE"));
         ReceivedEvents nobody = member.open(key("z"));
         ReceivedEvents ann = open(key("a"), "ann");

@@ -51,7 +51,7 @@ class WatchCompactionTest {
     }
 
     @Test
-    void the_first_revision_after_the_compacted_one_can_be_sent() {
+    void a_watch_can_start_at_the_first_revision_after_the_compact_revision() {
         member.apply(put("a", "1"), put("a", "2"), put("a", "3"));
         member.apply(compact(3));
         member.scrub();
@@ -85,7 +85,7 @@ class WatchCompactionTest {
     }
 
     @Test
-    void a_watch_gets_its_progress_when_what_it_got_last_is_compacted() {
+    void a_watch_gets_a_progress_notification_when_its_last_reported_revision_is_compacted() {
         ReceivedEvents watch = member.open(key("a"));
         member.apply(put("b", "1"), put("b", "2"));
         member.apply(compact(2));

@@ -46,7 +46,7 @@ class WatchEndingTest {
     // ---- as asked for ------------------------------------------------------------------------------------------
 
     @Test
-    void a_cancelled_watch_gets_a_last_word_and_nothing_after_it() {
+    void a_cancelled_watch_gets_a_canceled_response_and_no_further_events() {
         ReceivedEvents watch = member.open(key("a"));
         ReceivedEvents other = member.open(key("a"));
         assertThat(watch.control(WatchControlRequest.newBuilder().setCancel(true)))
@@ -63,7 +63,7 @@ class WatchEndingTest {
     }
 
     @Test
-    void watches_go_with_their_connection() {
+    void closing_a_connection_removes_only_its_watches() {
         Client client = new Client();
         member.open(key("a"), client);
         member.open(range("a", "z").setSnapshot(true), client);
@@ -78,7 +78,7 @@ class WatchEndingTest {
     }
 
     @Test
-    void a_member_that_stops_ends_its_watches_and_takes_no_more() {
+    void shutdown_ends_open_watches_and_refuses_new_ones() {
         ReceivedEvents watch = member.open(key("a"));
         member.watches.shutDown(Refusal.of(ErrorCode.SHUTTING_DOWN, "stopping"));
         member.run();
@@ -108,7 +108,7 @@ class WatchEndingTest {
     // ---- failures ---------------------------------------------------------------------------------------------
 
     @Test
-    void an_error_while_sending_ends_every_watch_with_an_answer_and_those_opened_later_miss_nothing() {
+    void an_error_while_sending_fails_all_watches_and_later_watches_miss_no_events() {
         ReceivedEvents bystander = member.open(range("a", "z"));
         ReceivedEvents opening = new ReceivedEvents(member, new Client(), 7);
         Failing failing = new Failing();
@@ -152,7 +152,7 @@ class WatchEndingTest {
     // ---- without a leader -------------------------------------------------------------------------------------
 
     @Test
-    void a_member_that_has_known_no_leader_for_long_ends_its_watches_so_that_they_continue_elsewhere() {
+    void a_member_that_stays_without_a_leader_ends_its_watches_as_unavailable() {
         List<LogStatus> status = new ArrayList<>(List.of(LED));
         LeaderlessWatches leaderless =
                 new LeaderlessWatches(() -> status.get(0), Duration.ofSeconds(5), member.watches::endAll, member.clock);

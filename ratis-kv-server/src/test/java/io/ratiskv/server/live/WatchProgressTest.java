@@ -23,7 +23,7 @@ class WatchProgressTest {
     }
 
     @Test
-    void a_watch_without_events_gets_its_progress_now_and_then() {
+    void an_idle_watch_gets_progress_notifications_at_its_interval() {
         ReceivedEvents watch = member.open(key("a").setProgressMs(1_000));
         member.apply(put("b", "1"));
         member.run();
@@ -36,7 +36,7 @@ class WatchProgressTest {
     }
 
     @Test
-    void time_is_looked_at_while_there_is_a_watch_and_only_then() {
+    void the_timer_runs_only_while_a_watch_is_open() {
         member.pass(Duration.ofSeconds(1));
         assertThat(member.alarm.moments()).isEmpty();
         member.open(key("a"));
@@ -46,7 +46,7 @@ class WatchProgressTest {
     }
 
     @Test
-    void a_client_may_ask_how_far_its_watch_is() {
+    void a_progress_request_is_answered_with_the_current_revision() {
         ReceivedEvents watch = member.open(key("a"));
         member.apply(put("b", "1"));
 
@@ -56,7 +56,7 @@ class WatchProgressTest {
     }
 
     @Test
-    void a_request_made_while_behind_completes_when_everything_before_it_was_sent() {
+    void a_progress_request_of_a_lagging_watch_is_answered_after_its_pending_events() {
         ReceivedEvents watch = member.open(range("a", "z").setWindowBytes(1));
         member.apply(put("a", "1"));
         member.run();

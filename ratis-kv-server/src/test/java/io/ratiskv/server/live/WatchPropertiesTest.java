@@ -31,7 +31,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Watches in whatever order things happen, against a plain model. */
 class WatchPropertiesTest {
     @Property(tries = 60, edgeCases = EdgeCasesMode.NONE, shrinking = ShrinkingMode.OFF)
-    void every_watch_gets_what_happened_and_nothing_else(@ForAll @LongRange(min = 0) long seed) {
+    void every_watch_receives_exactly_the_events_of_a_reference_model(@ForAll @LongRange(min = 0) long seed) {
         try (Story story = new Story(new Random(seed), WatchParts.STANDARD)) {
             story.run(120);
         }
@@ -40,7 +40,7 @@ class WatchPropertiesTest {
     /** Each mechanism is needed: without it the checker finds something wrong, and soon. */
     @ParameterizedTest
     @MethodSource("weakWatches")
-    void the_checker_notices_watches_that(String what, WatchParts weak) {
+    void the_model_check_detects_each_deliberately_broken_watch_implementation(String what, WatchParts weak) {
         assertThatThrownBy(() -> {
                     for (long seed = 0; seed < 300; seed++) {
                         try (Story story = new Story(new Random(seed), weak)) {

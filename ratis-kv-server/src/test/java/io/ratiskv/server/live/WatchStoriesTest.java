@@ -36,7 +36,7 @@ class WatchStoriesTest {
     // ---- sending ----------------------------------------------------------------------------------------------
 
     @Test
-    void a_watch_gets_what_comes_after_it_was_opened() {
+    void a_watch_receives_only_events_in_its_range_after_it_was_opened() {
         member.apply(put("a", "1"));
         ReceivedEvents watch = member.open(range("a", "b"));
         member.apply(put("a", "2"), put("z", "9"));
@@ -48,7 +48,7 @@ class WatchStoriesTest {
     }
 
     @Test
-    void a_deletion_contains_key_and_revision_alone() {
+    void a_delete_event_has_its_revision_but_no_version_or_previous_value() {
         member.apply(put("a", "1"));
         ReceivedEvents watch = member.open(key("a"));
         member.apply(delete("a", ""));
@@ -82,7 +82,7 @@ class WatchStoriesTest {
     }
 
     @Test
-    void what_one_command_did_is_sent_together() {
+    void the_events_of_one_transaction_are_sent_in_one_response() {
         ReceivedEvents watch = member.open(range("a", "z"));
         member.apply(put("b", "0"));
         member.apply(txn(List.of(putOperation("a", "1"), deleteOperation("b"), putOperation("c", "1"))));
@@ -124,7 +124,7 @@ class WatchStoriesTest {
     }
 
     @Test
-    void a_connection_is_flushed_once_for_all_its_watches_and_all_that_waited() {
+    void a_connection_is_flushed_once_for_all_its_watches_and_pending_events() {
         Client client = new Client();
         for (int i = 0; i < 5; i++) {
             member.open(range("a", "z"), client);
@@ -138,7 +138,7 @@ class WatchStoriesTest {
     }
 
     @Test
-    void nothing_is_handed_over_while_there_are_no_watches() {
+    void events_are_not_handed_over_while_there_are_no_watches() {
         member.apply(put("a", "1"));
         assertThat(member.watches.isWanted()).isFalse();
         ReceivedEvents watch = member.open(key("a"));
@@ -152,7 +152,7 @@ class WatchStoriesTest {
     // ---- beginning --------------------------------------------------------------------------------------------
 
     @Test
-    void a_watch_from_a_revision_gets_history_and_then_what_comes() {
+    void a_watch_with_a_start_revision_receives_history_and_then_live_events() {
         member.apply(put("a", "1"), put("b", "1"), put("a", "2"));
         ReceivedEvents watch = member.open(key("a").setStartRevision(2).setPrevKv(true));
         member.apply(put("a", "3"));
@@ -164,7 +164,7 @@ class WatchStoriesTest {
     }
 
     @Test
-    void what_is_applied_while_history_is_read_is_sent_once() {
+    void events_applied_during_a_history_read_are_sent_exactly_once() {
         member.apply(put("a", "1"));
         Client client = new Client();
         ReceivedEvents watch = new ReceivedEvents(member, client, 1);
@@ -190,7 +190,7 @@ class WatchStoriesTest {
     }
 
     @Test
-    void a_snapshot_is_sent_in_pages_at_one_revision_and_then_what_comes_after() {
+    void a_snapshot_is_sent_in_pages_at_one_revision_and_followed_by_later_events() {
         member = new WatchedState(SmallFrames.limits(LIMITS.handOverBytesMax(), LIMITS.recentBytesMax()));
         for (String key : List.of("a", "b", "c", "d", "e")) {
             member.apply(put(key, "x".repeat(40)));
@@ -218,7 +218,7 @@ class WatchStoriesTest {
     }
 
     @Test
-    void a_snapshot_of_nothing_is_one_empty_part() {
+    void a_snapshot_of_an_empty_range_is_one_empty_response() {
         assertThat(member.open(range("a", "z").setSnapshot(true)).words()).isEqualTo("CREATED 1 | SNAPSHOT 1");
     }
 
@@ -236,7 +236,7 @@ class WatchStoriesTest {
     // ---- another store ------------------------------------------------------------------------------------
 
     @Test
-    void another_store_is_read_where_the_old_one_ended() {
+    void watches_continue_without_gaps_or_duplicates_after_the_store_is_replaced() {
         ReceivedEvents watch = member.open(range("a", "z"));
         ReceivedEvents reading = member.open(range("a", "z").setWindowBytes(1));
         member.apply(put("a", "1"));

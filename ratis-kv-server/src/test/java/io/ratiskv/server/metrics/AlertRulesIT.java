@@ -21,7 +21,7 @@ class AlertRulesIT {
     Path directory;
 
     @Test
-    void alerts_fire_and_fall_silent_for_their_reason() throws Exception {
+    void alerts_fire_and_resolve_as_the_incident_scenarios_expect() throws Exception {
         assertPasses("incidents.yaml");
     }
 

@@ -31,7 +31,7 @@ class MonitoringTest {
     private static final Set<String> TARGET_LABELS = Set.of("job", "instance", "le", "quantile", "area");
 
     @Test
-    void every_alert_is_whole_and_leads_to_what_to_do() throws IOException {
+    void every_alert_has_a_duration_a_severity_a_summary_and_a_runbook_entry() throws IOException {
         String page = Files.readString(ALERTS);
         assertThat(Monitoring.alerts()).hasSizeGreaterThan(12).allSatisfy(alert -> {
             String name = text(alert, "alert");
@@ -50,7 +50,7 @@ class MonitoringTest {
 
     /** Whether it does so is tried by {@link AlertRulesIT}, where there is a promtool. */
     @Test
-    void every_alert_fires_in_one_of_the_incidents_that_are_written_down() throws IOException {
+    void every_alert_appears_in_an_incident_scenario() throws IOException {
         String incidents = Files.readString(AlertRulesIT.INCIDENTS.resolve("incidents.yaml"))
                 + Files.readString(AlertRulesIT.INCIDENTS.resolve("days.yaml"));
         assertThat(Monitoring.alerts())
@@ -92,7 +92,7 @@ class MonitoringTest {
     }
 
     @Test
-    void an_expression_with_a_mistake_is_noticed() {
+    void the_promql_parser_extracts_metrics_and_labels_and_detects_an_unclosed_parenthesis() {
         assertThat(new PromQl("rate(a_total[5m]) and on (job) (b").problems).isNotEmpty();
         PromQl query = new PromQl("histogram_quantile(0.99, sum by (job, le) (rate(a_bucket{kind=\"x y\"}[5m]))) > b");
         assertThat(query.metrics).containsExactly("a_bucket", "b");
@@ -101,7 +101,7 @@ class MonitoringTest {
     }
 
     @Test
-    void the_dashboard_has_a_title_a_place_and_a_query_for_each_panel() throws IOException {
+    void every_dashboard_panel_has_a_title_a_position_a_unique_id_and_a_query() throws IOException {
         Set<Object> ids = new TreeSet<>();
         assertThat(Monitoring.panels()).hasSizeGreaterThan(40).allSatisfy(panel -> {
             assertThat(text(panel, "title")).isNotBlank();

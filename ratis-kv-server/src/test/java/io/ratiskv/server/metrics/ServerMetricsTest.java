@@ -29,7 +29,7 @@ class ServerMetricsTest {
     }
 
     @Test
-    void every_metric_says_what_it_is_and_ends_with_its_unit() {
+    void every_metric_has_a_help_text_and_a_name_that_ends_with_its_unit() {
         Set<String> units = Arrays.stream(Unit.values()).map(Unit::word).collect(Collectors.toSet());
         assertThat(metrics.declared()).hasSizeGreaterThan(80).allSatisfy(metric -> {
             assertThat(metric.help()).as(metric.name()).hasSizeGreaterThan(15).endsWith(".");
@@ -68,7 +68,7 @@ class ServerMetricsTest {
     }
 
     @Test
-    void what_is_counted_is_exported_and_counters_never_go_back() {
+    void counters_are_exported_and_keep_their_last_value_if_their_source_fails() {
         metrics.transport.receivedBytes.add(300);
         metrics.transport.refusedRequests.increment("OVERLOADED");
         metrics.watch.sentEvents.from(() -> 7);
@@ -94,7 +94,7 @@ class ServerMetricsTest {
     }
 
     @Test
-    void a_level_that_cannot_be_looked_up_is_not_a_number() {
+    void a_gauge_whose_source_fails_is_exported_as_nan() {
         metrics.state.currentRevision.from(() -> {
             throw new IllegalStateException("a snapshot is being installed");
         });
@@ -118,7 +118,7 @@ class ServerMetricsTest {
     }
 
     @Test
-    void names_of_queues_are_text_of_users_and_break_nothing() {
+    void queue_names_are_escaped_in_label_values() {
         String name = "a \"b\" \\ {c=\"d\"} 1\u2028";
         metrics.queue.from(() -> List.of(
                 new QueueMetrics.Sample(QueueMetrics.Figure.STORED, name, "ready", 3),
@@ -130,7 +130,7 @@ class ServerMetricsTest {
     }
 
     @Test
-    void two_metrics_of_one_name_are_a_mistake() {
+    void a_duplicate_metric_name_is_refused() {
         Meters meters = new Meters();
         meters.count("read", "open", Unit.STREAMS, "Streams.");
         assertThatThrownBy(() -> meters.count("read", "open", Unit.STREAMS, "Streams."))
@@ -138,7 +138,7 @@ class ServerMetricsTest {
     }
 
     @Test
-    void the_page_has_what_the_declarations_contain() throws IOException {
+    void the_metrics_page_matches_the_declared_metrics() throws IOException {
         String expected = MetricsPage.markdown(metrics.declared());
         if (Boolean.getBoolean("ratiskv.regenerate")) {
             Files.writeString(PAGE, expected);

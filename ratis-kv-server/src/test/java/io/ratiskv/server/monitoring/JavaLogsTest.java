@@ -23,7 +23,7 @@ class JavaLogsTest {
     }
 
     @Test
-    void what_a_library_logs_past_us_comes_to_the_members_log_under_its_levels() {
+    void java_util_logging_records_reach_the_member_log_and_obey_its_levels() {
         JavaLogs.intoOurs();
         Logger library = Logger.getLogger(JavaLogsTest.class.getName());
         LogRecord warning = new LogRecord(Level.WARNING, "[{0}] Failed to resolve name");

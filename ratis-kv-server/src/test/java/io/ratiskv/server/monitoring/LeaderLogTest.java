@@ -36,7 +36,7 @@ class LeaderLogTest {
     }
 
     @Test
-    void each_leader_is_a_line_and_a_time_without_one_is_a_line_a_minute() {
+    void each_new_leader_is_logged_once_and_a_missing_leader_once_a_minute() {
         passes(Duration.ofSeconds(2));
         status = led("n2~be24", 1);
         passes(Duration.ofMinutes(5));

@@ -51,7 +51,7 @@ class MemberHealthTest {
     }
 
     @Test
-    void a_member_that_lacks_what_only_others_know_to_be_committed_is_not_ready() {
+    void a_member_that_lags_behind_the_commit_index_known_from_others_is_not_ready() {
         facts.log = stalled(Role.FOLLOWER, "n2", 5, 5);
         facts.knownCommit = 15;
         assertThat(failed(health.readiness())).isEmpty();
@@ -60,7 +60,7 @@ class MemberHealthTest {
     }
 
     @Test
-    void a_member_whose_applying_stands_still_while_entries_wait_is_wedged() {
+    void liveness_fails_while_committed_entries_stay_unapplied_for_many_checks() {
         facts.log = stalled(Role.FOLLOWER, "n2", 6, 5);
         health.check();
         for (int i = 1; i < MemberHealth.STUCK_CHECKS; i++) {
@@ -90,7 +90,7 @@ class MemberHealthTest {
     }
 
     @Test
-    void a_machine_that_slept_is_not_wedged_when_it_wakes_up() {
+    void liveness_counts_checks_so_that_a_suspended_machine_does_not_fail_it_on_resume() {
         facts.log = stalled(Role.FOLLOWER, "n2", 6, 5);
         health.check();
         // Hours have passed on every clock, but no check has run.
@@ -99,7 +99,7 @@ class MemberHealthTest {
     }
 
     @Test
-    void installing_a_snapshot_takes_as_long_as_it_takes() {
+    void a_member_that_installs_a_snapshot_stays_live_but_is_not_ready() {
         facts.log = stalled(Role.FOLLOWER, "n2", 600, 5);
         facts.state = false;
         for (int i = 0; i < 10 * MemberHealth.STUCK_CHECKS; i++) {
@@ -110,27 +110,27 @@ class MemberHealthTest {
     }
 
     @Test
-    void a_group_that_ended_here_needs_a_restart() {
+    void a_stopped_raft_group_fails_liveness() {
         facts.stopped = true;
         assertThat(failed(health.liveness())).containsExactly("raft-group");
     }
 
     @Test
-    void a_configuration_without_it_keeps_clients_away_but_restarts_nothing() {
+    void a_member_outside_the_raft_configuration_is_live_and_not_ready() {
         facts.member = false;
         assertThat(failed(health.liveness())).isEmpty();
         assertThat(failed(health.readiness())).containsExactly("configuration");
     }
 
     @Test
-    void a_member_without_space_is_ready_so_that_clients_can_delete_and_says_what_it_lacks() {
+    void a_member_that_is_short_of_space_stays_ready_and_reports_the_alarm() {
         facts.alarms = List.of("nearly full");
         assertThat(failed(health.readiness())).isEmpty();
         assertThat(health.readiness()).anyMatch(check -> check.detail().contains("nearly full"));
     }
 
     @Test
-    void a_disk_that_does_not_finish_a_write_keeps_clients_away_and_restarts_nothing() {
+    void a_stalled_log_write_fails_readiness_but_not_liveness() {
         facts.unfinishedLogWrite = MemberHealth.LOG_WRITE_MAX.minusSeconds(5);
         assertThat(failed(health.readiness())).isEmpty();
         assertThat(health.readiness())

@@ -26,7 +26,7 @@ class ObserversTest {
     }
 
     @Test
-    void an_entry_has_metrics_of_how_long_it_waited_was_committed_and_took_altogether() {
+    void a_settled_entry_records_its_size_and_its_queue_commit_and_total_times() {
         observers.writes().settled(SlowLogTest.entry(ms(1_000), ms(1_100), ms(1_400), ms(1_650), ms(1_660), ms(1_665)));
         assertThat(values("propose_entry_writes_sum")).containsExactly("3.0");
         assertThat(values("propose_entry_bytes_sum")).containsExactly("100.0");
@@ -37,7 +37,7 @@ class ObserversTest {
     }
 
     @Test
-    void an_entry_without_writes_is_no_small_batch_and_one_that_failed_took_no_time() {
+    void an_empty_entry_records_no_batch_size_and_a_failed_entry_records_no_latency() {
         observers
                 .writes()
                 .settled(new SettledEntry(0, 0, ms(1), ms(1), new EntryStages(), RequestOrigin.UNKNOWN, ms(3), true));
@@ -51,7 +51,7 @@ class ObserversTest {
     }
 
     @Test
-    void rounds_of_reads_are_counted_by_how_they_ended() {
+    void read_index_rounds_are_counted_as_confirmed_or_failed() {
         observers.reads().roundEnded(true, 5, ms(2), true);
         observers.reads().roundEnded(true, 7, ms(2), true);
         observers.reads().roundEnded(true, 1, ms(1), false);
@@ -62,7 +62,7 @@ class ObserversTest {
     }
 
     @Test
-    void raft_reports_what_it_applied_leaders_and_snapshots() {
+    void raft_metrics_record_applied_entries_leader_changes_and_snapshots() {
         observers.raft().applied(7, 12, ms(4));
         observers.raft().leaderChanged("n2~be24a0c7d1f3");
         observers.raft().loaded(7);
@@ -103,7 +103,7 @@ class ObserversTest {
     }
 
     @Test
-    void a_refused_write_is_no_fast_one() {
+    void the_latency_of_refused_writes_is_recorded_separately() {
         observers.frontEnd().answered(RequestKind.WRITE, ms(40), -1, SlowLogTest.origin(), false);
         observers.frontEnd().answered(RequestKind.WRITE, ms(1), -1, SlowLogTest.origin(), true);
         assertThat(values("transport_request_seconds_count{kind=\"write\"}")).containsExactly("1");

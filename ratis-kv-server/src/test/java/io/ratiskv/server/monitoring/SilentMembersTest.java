@@ -20,7 +20,7 @@ class SilentMembersTest {
     private final SilentMembers silent = new SilentMembers(() -> silences, Duration.ofSeconds(2), () -> now.toNanos());
 
     @Test
-    void a_member_that_is_away_costs_a_line_a_minute() {
+    void an_unresponsive_member_is_logged_once_a_minute_and_once_when_it_recovers() {
         passes(Duration.ofMinutes(1));
         assertThat(lines()).isEmpty();
         falls("n2~be24", Duration.ofSeconds(150));

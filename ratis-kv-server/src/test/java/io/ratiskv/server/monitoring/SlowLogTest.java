@@ -28,7 +28,7 @@ class SlowLogTest {
     private final SlowLog slow = log(Duration.ofMillis(500));
 
     @Test
-    void a_slow_write_says_where_the_time_went_and_whose_it_was() {
+    void a_slow_write_is_logged_with_its_stage_times_and_its_client() {
         slow.settled(entry(ms(1_000), ms(1_100), ms(1_400), ms(1_650), ms(1_660), ms(1_665)));
         assertThat(written())
                 .containsExactly(
@@ -40,7 +40,7 @@ class SlowLogTest {
     }
 
     @Test
-    void what_is_not_known_is_not_made_up() {
+    void stage_times_that_were_not_measured_are_logged_as_unknown() {
         slow.settled(entry(ms(1_000), ms(1_100), 0, 0, 0, ms(2_000)));
         assertThat(written().get(0))
                 .contains("log unknown (own fsync after unknown, then a majority unknown) + apply unknown + response"
@@ -49,21 +49,21 @@ class SlowLogTest {
     }
 
     @Test
-    void what_reads_no_keys_has_no_time_until_they_were_fresh() {
+    void a_slow_admin_request_is_logged_without_a_wait_for_fresh_state() {
         slow.answered("admin", ms(3_000), -1, origin());
         assertThat(written().get(0)).startsWith("slow admin: 3000 ms; request 7 of shop");
         assertThat(fields()).contains("total_ms=\"3000\"").noneMatch(field -> field.contains("-1"));
     }
 
     @Test
-    void a_slow_read_says_whether_it_waited_or_read() {
+    void a_slow_read_is_logged_with_separate_wait_and_read_times() {
         slow.answered("read", ms(800), ms(750), origin());
         assertThat(written().get(0)).startsWith("slow read: 800 ms = waiting for fresh state 750 + read 50; request 7");
         assertThat(fields()).contains("kind=\"read\"", "total_ms=\"800\"", "fresh_ms=\"750\"", "read_ms=\"50\"");
     }
 
     @Test
-    void quick_requests_say_nothing_and_zero_switches_it_off() {
+    void fast_requests_are_not_logged_and_a_zero_threshold_disables_the_log() {
         slow.settled(entry(ms(1_000), ms(1_100), ms(1_200), ms(1_210), ms(1_220), ms(1_499)));
         SlowLog off = log(Duration.ZERO);
         off.settled(entry(ms(1_000), ms(1_100), 0, 0, 0, ms(900_000)));
@@ -73,7 +73,7 @@ class SlowLogTest {
     }
 
     @Test
-    void many_slow_requests_are_counted_and_few_written() {
+    void all_slow_requests_are_counted_but_their_log_lines_are_rate_limited() {
         for (int i = 0; i < 1_000; i++) {
             slow.answered("read", ms(800), ms(750), origin());
         }
@@ -88,7 +88,7 @@ class SlowLogTest {
     }
 
     @Test
-    void what_was_not_applied_says_so_and_what_is_of_no_client_is_not_given_one() {
+    void a_failed_internal_write_is_logged_as_internal_and_not_applied() {
         slow.settled(new SettledEntry(
                 1, 100, ms(1_000), ms(1_100), new EntryStages(), RequestOrigin.UNKNOWN, ms(2_000), false));
         assertThat(written().get(0))
@@ -97,7 +97,7 @@ class SlowLogTest {
     }
 
     @Test
-    void an_entry_that_only_let_time_pass_delayed_no_request() {
+    void a_slow_entry_without_writes_is_neither_logged_nor_counted() {
         slow.settled(new SettledEntry(
                 0, 0, ms(1_000), ms(1_000), new EntryStages(), RequestOrigin.UNKNOWN, ms(9_000), true));
         assertThat(written()).isEmpty();
@@ -105,7 +105,7 @@ class SlowLogTest {
     }
 
     @Test
-    void answers_that_a_client_does_not_take_are_named_with_the_client_and_are_no_slow_request() {
+    void a_slow_flush_is_logged_with_its_client_and_not_counted_as_a_slow_request() {
         slow.flushed(ms(499), 1 << 20, () -> "shop at 10.0.0.1:5");
         assertThat(written()).isEmpty();
         slow.flushed(ms(700), 1 << 20, () -> "shop at 10.0.0.1:5");

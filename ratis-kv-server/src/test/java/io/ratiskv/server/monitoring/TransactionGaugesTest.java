@@ -29,7 +29,7 @@ final class TransactionGaugesTest {
     }
 
     @Test
-    void work_that_waits_for_an_operator_is_counted() {
+    void damaged_transactions_and_stuck_sagas_are_counted() {
         store.put("tx/x/tx/", List.of(7L));
         store.put("tx/x/saga/", List.of(8L, 9L));
         assertThat(metrics.transaction.damaged.now()).isEqualTo(1);
@@ -37,7 +37,7 @@ final class TransactionGaugesTest {
     }
 
     @Test
-    void what_databases_have_to_do_has_the_age_of_the_oldest_that_is_still_there() {
+    void the_pending_work_gauge_reports_the_age_of_the_oldest_remaining_item() {
         assertThat(metrics.transaction.oldestToDo.now()).isZero();
         store.put("tx/b/", List.of(5L));
         assertThat(metrics.transaction.oldestToDo.now()).isZero();

@@ -42,7 +42,7 @@ class EmptyRangesTest {
     }
 
     @Test
-    void deleted_keys_are_passed_once() {
+    void only_the_first_read_scans_a_range_of_deleted_keys() {
         put(0, MANY + 1);
         delete(0, MANY);
 
@@ -51,7 +51,7 @@ class EmptyRangesTest {
     }
 
     @Test
-    void the_first_of_a_queue_is_found_in_a_few_steps_however_long_it_runs() {
+    void the_first_key_of_a_queue_is_found_in_a_few_steps_regardless_of_past_deletes() {
         put(0, 100);
         for (int i = 0; i < MANY; i++) {
             assertThat(stepsToFirst(mvcc.revision())).isLessThanOrEqualTo(2 * EmptyRun.ROWS_MIN);
@@ -61,7 +61,7 @@ class EmptyRangesTest {
     }
 
     @Test
-    void a_read_of_a_moment_ago_passes_about_what_was_deleted_since() {
+    void the_cost_of_a_read_at_an_older_revision_is_proportional_to_the_deletes_since_then() {
         put(0, MANY);
         for (int i = 0; i < MANY - 1; i++) {
             delete(i, 1);
@@ -74,7 +74,7 @@ class EmptyRangesTest {
     }
 
     @Test
-    void a_part_that_was_deleted_last_is_still_found_at_the_revision_before() {
+    void the_keys_deleted_last_in_an_empty_range_are_still_found_at_the_previous_revision() {
         put(0, 300);
         delete(0, 150);
         delete(200, 100);
@@ -102,7 +102,7 @@ class EmptyRangesTest {
     }
 
     @Test
-    void a_key_that_was_written_since_a_walk_began_is_not_lost_with_what_the_walk_found() {
+    void a_key_written_during_a_scan_is_not_hidden_by_the_empty_range_that_the_scan_records() {
         put(0, MANY);
         delete(0, MANY);
         try (ReadView view = mvcc.viewAt(0);
@@ -117,7 +117,7 @@ class EmptyRangesTest {
     }
 
     @Test
-    void a_member_that_answers_no_reads_finds_out_where_keys_came_and_went() {
+    void scrubbing_finds_empty_ranges_on_a_member_that_serves_no_reads() {
         put(0, 100);
         for (int i = 0; i < 5 * EmptyRanges.HINT_EVERY; i += 10) {
             put(100 + i, 10);
@@ -131,7 +131,7 @@ class EmptyRangesTest {
     }
 
     @Test
-    void after_a_restart_all_keys_are_looked_at_a_little_at_a_time() {
+    void after_a_restart_scrubbing_finds_the_empty_ranges_again() {
         int keys = 3 * EmptyRangeFinder.STEPS_MAX;
         put(0, keys);
         delete(10, keys - 20);
@@ -147,7 +147,7 @@ class EmptyRangesTest {
     }
 
     @Test
-    void after_a_restart_large_values_are_read_a_few_at_a_time() {
+    void after_a_restart_the_search_for_empty_ranges_reads_a_limited_number_of_bytes_per_scrub() {
         WriteTxn txn = mvcc.begin(HistoryLayout.WITH_CHANGES);
         txn.beginCommand();
         for (int i = 0; i < 4; i++) {
@@ -181,7 +181,7 @@ class EmptyRangesTest {
     }
 
     @Test
-    void pages_end_after_so_many_steps_and_hold_the_same_together() {
+    void pages_limited_by_steps_together_return_the_complete_result() {
         put(0, 1_000);
         delete(100, 800);
 
@@ -211,7 +211,7 @@ class EmptyRangesTest {
      * read.
      */
     @Test
-    void whatever_was_written_and_deleted_reads_find_what_existed() {
+    void range_reads_match_a_reference_model_after_random_puts_deletes_and_compactions() {
         for (int seed = 0; seed < 2; seed++) {
             Random random = new Random(seed);
             List<NavigableSet<Integer>> past = new ArrayList<>(List.of(new TreeSet<>(), new TreeSet<>()));
@@ -249,7 +249,7 @@ class EmptyRangesTest {
     }
 
     @Test
-    void readers_beside_the_writer_find_the_first_key_of_their_revision() {
+    void concurrent_readers_find_the_first_key_of_their_revision() {
         int length = 50;
         put(0, length);
         long begun = mvcc.revision();

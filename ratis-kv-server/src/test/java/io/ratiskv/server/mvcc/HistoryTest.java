@@ -56,7 +56,7 @@ class HistoryTest {
     }
 
     @Test
-    void every_state_of_a_key_that_changes_all_the_time_is_found_in_a_few_steps() {
+    void every_revision_of_a_frequently_written_key_is_found_in_a_few_steps() {
         for (int i = 0; i < 1_000; i++) {
             put(HistoryLayout.WITH_CHANGES, "a");
         }
@@ -69,7 +69,7 @@ class HistoryTest {
     }
 
     @Test
-    void a_key_that_comes_and_goes_has_its_tombstones_as_signposts() {
+    void every_revision_of_a_repeatedly_deleted_and_recreated_key_is_found_in_a_few_steps() {
         for (int i = 0; i < 200; i++) {
             put(HistoryLayout.WITH_CHANGES, "a");
             delete("a");
@@ -97,7 +97,7 @@ class HistoryTest {
     }
 
     @Test
-    void a_command_that_writes_a_key_many_times_makes_one_state_and_passes_over_no_signpost() {
+    void every_revision_of_a_key_written_twice_per_command_is_found_in_a_few_steps() {
         put(HistoryLayout.WITH_CHANGES, "a");
         for (int i = 0; i < 100; i++) {
             put(HistoryLayout.WITH_CHANGES, "a", "a"); // Versions 3, 5, 7, ...
@@ -111,7 +111,7 @@ class HistoryTest {
     }
 
     @Test
-    void what_was_superseded_under_the_older_layout_is_found_from_states_of_the_newer_one() {
+    void history_written_in_the_older_layout_stays_readable_after_writes_in_the_newer_layout() {
         for (int i = 0; i < 30; i++) {
             put(HistoryLayout.MOVED, "b", "a");
         }
@@ -142,7 +142,7 @@ class HistoryTest {
     }
 
     @Test
-    void a_key_that_each_commit_deletes_and_writes_again_has_signposts() {
+    void every_revision_of_a_key_that_each_commit_deletes_and_rewrites_is_found_in_a_few_steps() {
         for (int i = 0; i < 500; i++) {
             replace("a");
         }
@@ -157,7 +157,7 @@ class HistoryTest {
     }
 
     @Test
-    void nothing_is_left_of_what_compaction_has_passed() {
+    void compaction_deletes_all_superseded_rows_of_both_layouts() {
         for (int i = 0; i < 30; i++) {
             put(HistoryLayout.MOVED, "b", "a");
         }
@@ -191,7 +191,7 @@ class HistoryTest {
     }
 
     @Test
-    void a_key_that_comes_back_while_its_tombstone_is_being_forgotten_stays() throws Exception {
+    void a_key_recreated_while_its_tombstone_is_being_scrubbed_is_kept() throws Exception {
         ReentrantLock writer = new ReentrantLock();
         put(HistoryLayout.WITH_CHANGES, "a");
         delete("a");

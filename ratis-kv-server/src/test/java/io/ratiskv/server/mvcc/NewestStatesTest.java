@@ -37,7 +37,7 @@ class NewestStatesTest {
     }
 
     @Test
-    void what_was_written_last_is_what_is_found() {
+    void a_lookup_returns_the_last_written_state_of_a_key() {
         write(alive("a", 2));
         write(alive("a", 3));
         assertThat(revisionOf("a")).isEqualTo(3);
@@ -45,7 +45,7 @@ class NewestStatesTest {
     }
 
     @Test
-    void a_deleted_key_is_known_until_that_is_in_the_store_which_may_forget_it_then() {
+    void a_tombstone_is_cached_only_until_it_is_written_to_the_store() {
         write(alive("a", 2));
         write(RowCodec.tombstone(key("a"), 3));
         assertThat(revisionOf("a")).isEqualTo(3);
@@ -59,7 +59,7 @@ class NewestStatesTest {
     }
 
     @Test
-    void what_a_reader_brings_from_the_store_is_known_from_then_on() {
+    void a_state_loaded_from_the_store_is_cached() {
         assertThat(newest.find(key("a"), k -> alive("a", 2))).isNotNull();
         assertThat(revisionOf("a")).isEqualTo(2);
         assertThat(newest.find(key("b"), absent -> null)).isNull();
@@ -74,7 +74,7 @@ class NewestStatesTest {
     }
 
     @Test
-    void no_more_is_kept_than_there_is_space_for() {
+    void eviction_keeps_the_cache_within_its_size_limit() {
         for (int i = 0; i < 100; i++) {
             write(alive("k" + i, i + 2));
             reachTheStore();
@@ -91,7 +91,7 @@ class NewestStatesTest {
     }
 
     @Test
-    void what_the_store_does_not_have_yet_stays_whatever_space_there_is() {
+    void states_not_yet_written_to_the_store_are_never_evicted() {
         for (int i = 0; i < 100; i++) {
             write(alive("k" + i, i + 2));
             newest.evictOldest();
@@ -106,7 +106,7 @@ class NewestStatesTest {
     }
 
     @Test
-    void a_key_that_is_used_stays_longer_than_others() {
+    void a_frequently_read_key_is_not_evicted() {
         write(alive("used", 2));
         for (int i = 0; i < 100; i++) {
             newest.find(key("used"));
@@ -118,7 +118,7 @@ class NewestStatesTest {
     }
 
     @Test
-    void a_key_that_was_dropped_between_looking_and_writing_is_known_again() {
+    void a_key_evicted_between_lookup_and_write_is_cached_again() {
         write(alive("a", 2));
         reachTheStore();
         KnownKey found = newest.peek(key("a"));
@@ -134,7 +134,7 @@ class NewestStatesTest {
     }
 
     @Test
-    void a_state_that_comes_while_an_older_one_is_being_written_waits_for_the_next_write() {
+    void a_state_cached_during_a_store_write_goes_into_the_next_write() {
         write(alive("a", 2));
         newest.addTo(store.newBatch());
         write(RowCodec.tombstone(key("a"), 3));
@@ -151,7 +151,7 @@ class NewestStatesTest {
     }
 
     @Test
-    void a_load_of_new_keys_takes_a_small_part_of_the_space_and_drives_out_nothing() {
+    void a_bulk_load_of_new_keys_uses_a_small_part_of_the_cache_and_evicts_no_older_key() {
         newest = new NewestStates(NewestStates.PROBATION_PART * ROOM_FOR_TWO);
         write(alive("old", 2));
 
@@ -163,7 +163,7 @@ class NewestStatesTest {
     }
 
     @Test
-    void a_new_key_that_is_read_or_written_again_stays() {
+    void a_new_key_that_is_read_or_written_again_survives_a_bulk_load() {
         newest = new NewestStates(NewestStates.PROBATION_PART * ROOM_FOR_TWO);
         write(created("read", 2));
         write(created("written", 3));
@@ -177,7 +177,7 @@ class NewestStatesTest {
     }
 
     @Test
-    void a_new_key_stays_until_the_store_has_it() {
+    void a_new_key_is_not_evicted_before_it_is_written_to_the_store() {
         write(created("a", 2));
         newest.addTo(store.newBatch());
         write(created("k0", 3));
@@ -189,7 +189,7 @@ class NewestStatesTest {
     }
 
     @Test
-    void new_keys_that_grow_take_no_more_than_there_is_space_for() {
+    void new_keys_whose_values_grow_stay_within_the_size_limit() {
         int bytesMax = 1 << 20;
         newest = new NewestStates(bytesMax);
         load(100);

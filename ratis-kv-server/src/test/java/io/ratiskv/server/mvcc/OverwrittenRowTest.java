@@ -20,7 +20,7 @@ class OverwrittenRowTest {
     private final OverwrittenRow row = new OverwrittenRow();
 
     @Test
-    void what_was_read_stays_as_it_was_whatever_is_written_after_it() {
+    void a_later_write_does_not_change_the_bytes_returned_by_a_read() {
         for (int length :
                 new int[] {10, 10, 11, OverwrittenRow.COPIED_BYTES_MAX, OverwrittenRow.COPIED_BYTES_MAX + 1}) {
             row.write(filled(length, 1));
@@ -32,7 +32,7 @@ class OverwrittenRowTest {
     }
 
     @Test
-    void what_is_written_is_not_kept_where_others_may_hold_it() {
+    void a_later_write_does_not_change_the_array_passed_to_an_earlier_write() {
         byte[] held = filled(10, 1);
         row.write(held);
         row.write(filled(10, 2));
@@ -40,7 +40,7 @@ class OverwrittenRowTest {
     }
 
     @Test
-    void a_reader_sees_whole_states_only_and_none_older_than_the_last()
+    void concurrent_readers_never_see_a_torn_or_older_row()
             throws InterruptedException, ExecutionException {
         row.write(filled(LONG, 0));
         AtomicBoolean done = new AtomicBoolean();

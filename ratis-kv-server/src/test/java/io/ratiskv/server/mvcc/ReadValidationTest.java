@@ -43,7 +43,7 @@ class ReadValidationTest {
     }
 
     @Test
-    void what_others_wrote_is_not_read_again_to_check_a_range() {
+    void a_range_is_validated_from_recent_changes_in_memory_without_reading_the_store() {
         long read = mvcc.revision();
         put("other", "1");
         put("other", "2");
@@ -55,7 +55,7 @@ class ReadValidationTest {
     }
 
     @Test
-    void what_others_wrote_is_not_read_again_to_find_the_changes_of_a_range() {
+    void a_history_read_of_a_range_does_not_read_stored_changes_of_other_keys() {
         long read = mvcc.revision();
         put("other", "1");
         long from = mvcc.revision();

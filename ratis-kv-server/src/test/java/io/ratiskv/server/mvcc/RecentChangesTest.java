@@ -14,7 +14,7 @@ class RecentChangesTest {
     private final RecentChanges recent = new RecentChanges(0);
 
     @Test
-    void places_are_named_from_inside_of_a_revision_on_and_up_to_the_one_asked_for() {
+    void a_slice_lists_matching_positions_from_within_a_revision_up_to_the_requested_revision() {
         change(1, "a", "b", "a");
         change(2, "b");
         change(3, "b", "a");
@@ -35,7 +35,7 @@ class RecentChangesTest {
     }
 
     @Test
-    void the_oldest_go_first_and_half_a_revision_counts_as_none() {
+    void the_oldest_changes_are_evicted_first_and_a_partly_evicted_revision_is_not_served() {
         change(1, "a");
         for (int i = 2; i < RecentChanges.CHANGES_MAX; i++) {
             change(i, "b");

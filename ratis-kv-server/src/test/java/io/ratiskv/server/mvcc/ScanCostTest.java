@@ -49,7 +49,7 @@ class ScanCostTest {
     }
 
     @Test
-    void a_count_pauses_after_the_bytes_that_it_may_pass_over() {
+    void a_count_pauses_each_time_it_reaches_its_byte_budget() {
         RangeQuery count =
                 new RangeQuery(keys(0, KEYS), 0, RangeQuery.SortBy.KEY, false, false, true, false, 0, 0, 0, 0);
         int pauses = 0;

@@ -54,7 +54,7 @@ class AlarmedWritesTest extends BatchedWrites {
     }
 
     @Test
-    void writes_end_at_their_deadlines_before_and_after_they_were_proposed() {
+    void queued_and_proposed_writes_time_out_at_their_deadlines() {
         submit("proposed");
         propose.runAll();
         submit("waits");
@@ -67,7 +67,7 @@ class AlarmedWritesTest extends BatchedWrites {
     }
 
     @Test
-    void what_waits_behind_an_entry_goes_when_that_is_old_enough() {
+    void a_write_queued_behind_an_entry_in_flight_is_proposed_after_the_pipelining_delay() {
         submit("first");
         propose.runAll();
         pass(Duration.ofMillis(10));
@@ -80,7 +80,7 @@ class AlarmedWritesTest extends BatchedWrites {
     }
 
     @Test
-    void a_leader_that_becomes_ready_is_found_out() {
+    void a_queued_write_is_proposed_soon_after_the_leader_becomes_ready() {
         log.become(new LogStatus(LogStatus.Role.LEADER, 2, false, "n1", "host1:7100", 0, 0));
         submit("a");
         pass(Duration.ofMillis(100));
@@ -100,7 +100,7 @@ class AlarmedWritesTest extends BatchedWrites {
 
     /** Whatever comes in whatever order: nothing waits longer than its deadline, or than the entry before it allows. */
     @RepeatedTest(50)
-    void nothing_waits_longer_than_it_may() {
+    void no_write_waits_beyond_the_pipelining_delay_or_its_deadline_in_random_schedules() {
         long seed = ThreadLocalRandom.current().nextLong();
         Random random = new Random(seed);
         int submitted = 0;

@@ -25,7 +25,7 @@ class FormatGateTest extends BatchedWrites {
     private final FormatGate gate = new FormatGate(NEXT, () -> applied, () -> wanted);
 
     @Test
-    void what_is_new_can_be_tried_again_until_the_members_were_asked() {
+    void a_command_of_a_new_format_gets_a_retryable_error_until_the_formats_of_the_members_are_known() {
         assertThat(gate.refusal(PROTECT)).hasValueSatisfying(refusal -> {
             assertThat(refusal.code()).isEqualTo(ErrorCode.UNAVAILABLE);
             assertThat(refusal.retryAfterMs()).isPositive();
@@ -37,7 +37,7 @@ class FormatGateTest extends BatchedWrites {
     }
 
     @Test
-    void a_new_cluster_grants_no_lease_until_the_members_were_asked_whether_its_ids_can_be_unique() {
+    void a_new_cluster_grants_no_lease_until_the_formats_of_the_members_are_known() {
         FormatGate newCluster = new FormatGate(LogFormats.OURS, () -> applied, LogFormats.OURS::newest);
         Command grant = Command.newBuilder()
                 .setLeaseGrant(LeaseGrantRequest.getDefaultInstance())
@@ -50,7 +50,7 @@ class FormatGateTest extends BatchedWrites {
     }
 
     @Test
-    void what_is_new_is_refused_by_name_until_every_member_is_known_to_read_it() {
+    void a_command_of_a_new_format_is_refused_as_unsupported_until_every_member_reads_that_format() {
         everybodyReads(2);
         assertThat(gate.refusal(PROTECT)).hasValueSatisfying(refusal -> {
             assertThat(refusal.code()).isEqualTo(ErrorCode.UNSUPPORTED_COMMAND);
@@ -64,7 +64,7 @@ class FormatGateTest extends BatchedWrites {
     }
 
     @Test
-    void it_is_refused_again_when_a_member_is_started_with_the_older_version_before_anything_new_was_written() {
+    void a_command_of_a_new_format_is_refused_again_after_a_member_is_downgraded() {
         everybodyReads(3);
         everybodyReads(2);
 
@@ -72,7 +72,7 @@ class FormatGateTest extends BatchedWrites {
     }
 
     @Test
-    void while_members_change_and_until_all_were_asked_after_that_a_format_may_go_out_of_use_and_not_come_into_it() {
+    void during_a_membership_change_the_usable_format_can_fall_but_not_rise() {
         int before = gate.changes();
         gate.membersChange();
         gate.everybodyReads(3, before);
@@ -91,7 +91,7 @@ class FormatGateTest extends BatchedWrites {
     }
 
     @Test
-    void what_was_applied_once_is_taken_from_then_on_also_while_a_member_is_silent() {
+    void a_format_that_was_already_applied_is_accepted_without_asking_the_members() {
         applied = 3;
 
         assertThat(gate.refusal(PROTECT)).isEmpty();
@@ -99,7 +99,7 @@ class FormatGateTest extends BatchedWrites {
     }
 
     @Test
-    void members_that_read_more_than_this_one_make_it_write_nothing_that_it_does_not_know() {
+    void the_usable_format_never_exceeds_the_newest_format_of_this_build() {
         everybodyReads(9);
 
         assertThat(gate.newest()).isEqualTo(3);
@@ -120,7 +120,7 @@ class FormatGateTest extends BatchedWrites {
     }
 
     @Test
-    void where_a_newer_format_is_wanted_every_entry_has_it_once_all_members_read_it() {
+    void entries_use_the_configured_format_once_all_members_read_it() {
         wanted = 3;
         batcher = nextBatcher();
         submit("a");
@@ -135,7 +135,7 @@ class FormatGateTest extends BatchedWrites {
     }
 
     @Test
-    void a_format_that_this_build_does_not_know_is_not_written_however_much_it_is_wanted() {
+    void a_configured_format_unknown_to_this_build_is_not_written() {
         wanted = 9;
         everybodyReads(9);
         batcher = nextBatcher();

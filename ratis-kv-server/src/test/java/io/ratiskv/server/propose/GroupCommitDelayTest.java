@@ -27,7 +27,7 @@ class GroupCommitDelayTest extends BatchedWrites {
     }
 
     @Test
-    void two_halves_become_one_whole() {
+    void two_alternating_groups_of_writers_merge_into_one_batch() {
         submit("a", "b");
         propose.runAll();
         submit("c", "d");
@@ -74,7 +74,7 @@ class GroupCommitDelayTest extends BatchedWrites {
     }
 
     @Test
-    void no_member_is_waited_for_after_a_failed_entry() {
+    void a_write_after_a_failed_entry_is_proposed_without_delay() {
         submit("a", "b", "c");
         propose.runAll();
         clock.advance(ENTRY);
@@ -84,7 +84,7 @@ class GroupCommitDelayTest extends BatchedWrites {
     }
 
     @Test
-    void where_callers_come_back_they_are_given_as_long_as_their_entry_took() {
+    void the_delay_grows_to_the_entry_latency_when_callers_return_in_time() {
         GroupCommitDelay gathering = new GroupCommitDelay(Duration.ofSeconds(1));
         for (int i = 0; i < 3; i++) {
             gathering.answered(10, 0, ENTRY.toNanos(), 0);
@@ -95,7 +95,7 @@ class GroupCommitDelayTest extends BatchedWrites {
     }
 
     @Test
-    void where_they_do_not_come_back_the_next_ones_hardly_wait() {
+    void the_delay_shrinks_to_its_minimum_when_callers_do_not_return_in_time() {
         GroupCommitDelay gathering = new GroupCommitDelay(Duration.ofSeconds(1));
         for (int i = 0; i < 5; i++) {
             gathering.answered(10, 0, ENTRY.toNanos(), 0);
@@ -106,7 +106,7 @@ class GroupCommitDelayTest extends BatchedWrites {
     }
 
     @Test
-    void a_slow_entry_does_not_make_for_more_than_the_bound() {
+    void the_delay_after_a_slow_entry_is_capped_at_the_configured_maximum() {
         submit("a", "b");
         propose.runAll();
         clock.advance(Duration.ofSeconds(1));

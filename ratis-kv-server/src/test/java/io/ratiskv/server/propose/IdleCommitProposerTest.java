@@ -18,7 +18,7 @@ class IdleCommitProposerTest {
     private final IdleCommitProposer nudge = nudge(true);
 
     @Test
-    void what_was_applied_is_owed_after_a_while_of_idleness() {
+    void an_empty_entry_is_due_after_the_idle_delay_that_follows_a_commit() {
         nudge.settled(true, now());
         nudge.setAlarm();
         assertThat(alarms).containsExactly(AFTER);
@@ -40,7 +40,7 @@ class IdleCommitProposerTest {
     }
 
     @Test
-    void nothing_is_owed_for_what_failed_nor_after_it_was_given() {
+    void no_empty_entry_is_due_after_a_failed_entry_or_after_one_was_proposed() {
         nudge.settled(true, now());
         nudge.settled(false, now());
         clock.advance(AFTER);
@@ -55,7 +55,7 @@ class IdleCommitProposerTest {
     }
 
     @Test
-    void repeated_requests_do_not_postpone_it() {
+    void repeated_requests_do_not_postpone_the_empty_entry() {
         nudge.ask(now());
         clock.advance(AFTER);
         nudge.ask(now());
@@ -64,7 +64,7 @@ class IdleCommitProposerTest {
     }
 
     @Test
-    void one_that_is_not_wanted_after_writes_is_provided_on_request() {
+    void an_empty_entry_is_due_on_request_even_if_it_is_disabled_after_writes() {
         IdleCommitProposer unwanted = nudge(false);
         unwanted.settled(true, now());
         clock.advance(AFTER);

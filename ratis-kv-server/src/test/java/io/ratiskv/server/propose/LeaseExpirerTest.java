@@ -50,7 +50,7 @@ class LeaseExpirerTest {
     }
 
     @Test
-    void one_is_in_flight_at_a_time_and_the_next_follows_immediately_while_more_are_due() {
+    void one_expiry_entry_is_in_flight_at_a_time_and_the_next_follows_immediately_if_more_are_due() {
         deadline = 1_010;
         passes(50);
         assertThat(log.batchSizes()).containsExactly(0);
@@ -66,7 +66,7 @@ class LeaseExpirerTest {
     }
 
     @Test
-    void followers_are_informed_of_the_last_end() {
+    void an_empty_entry_follows_the_last_expiry_so_that_followers_learn_of_its_commit() {
         deadline = 1_010;
         passes(10);
         deadline = Long.MAX_VALUE;
@@ -77,7 +77,7 @@ class LeaseExpirerTest {
     }
 
     @Test
-    void writes_that_wait_bring_it_about_themselves() {
+    void a_pending_write_makes_a_separate_expiry_entry_unnecessary() {
         deadline = 1_010;
         nanos.advance(Duration.ofMillis(10));
         batcher.submit(put("a"), nanos.in(TIMEOUT), outcomes.of("a"));
@@ -88,7 +88,7 @@ class LeaseExpirerTest {
     }
 
     @Test
-    void writes_go_first_when_there_is_no_space() {
+    void with_a_full_window_a_waiting_write_and_a_due_expiry_share_one_entry() {
         for (int i = 0; i < 4; i++) {
             nanos.advance(BatchLimits.defaults().pipelining().after());
             batcher.submit(put("f" + i), nanos.in(TIMEOUT), outcomes.of("f" + i));
@@ -116,7 +116,7 @@ class LeaseExpirerTest {
     }
 
     @Test
-    void after_a_failure_the_next_tick_tries_again() {
+    void a_failed_expiry_entry_is_retried_at_the_next_tick() {
         deadline = 1_010;
         passes(10);
         log.proposal(0).fail(new NotAppendedException(NotAppendedException.Reason.OVERLOADED, "full"));
@@ -128,7 +128,7 @@ class LeaseExpirerTest {
     }
 
     @Test
-    void losing_the_lead_or_closing_ends_the_wait_for_a_batch() {
+    void leadership_loss_or_closing_cancels_a_pending_expiry_entry() {
         deadline = 1_010;
         nanos.advance(Duration.ofMillis(10));
         expirer.tick();
@@ -144,7 +144,7 @@ class LeaseExpirerTest {
     }
 
     @Test
-    void time_is_written_down_now_and_then_while_there_are_leases() {
+    void log_time_is_written_periodically_while_leases_exist() {
         passes(5_000);
         assertThat(log.proposals()).as("without leases").isEmpty();
 
@@ -182,7 +182,7 @@ class LeaseExpirerTest {
     }
 
     @Test
-    void an_error_while_time_is_asked_for_keeps_no_lease_from_ending() {
+    void an_executor_error_does_not_stop_later_expiry_entries() {
         propose.breakDown();
         deadline = 1_010;
         passes(15);

@@ -22,7 +22,7 @@ class WriteBatcherTest extends BatchedWrites {
     }
 
     @Test
-    void writes_that_wait_go_together_and_in_order() {
+    void queued_writes_are_proposed_in_one_batch_in_submission_order() {
         submit("a", "b", "c");
         propose.runAll();
 
@@ -34,7 +34,7 @@ class WriteBatcherTest extends BatchedWrites {
     }
 
     @Test
-    void a_batch_closes_at_its_bytes_and_at_its_commands() {
+    void a_batch_is_limited_by_bytes_and_by_command_count() {
         batcher = batcher(limits(3, 64 << 20, true));
         submit("a", "b", "c", "d");
         propose.runAll();
@@ -49,7 +49,7 @@ class WriteBatcherTest extends BatchedWrites {
     }
 
     @Test
-    void no_more_batches_than_the_window_are_in_flight_and_what_waits_gathers() {
+    void batches_in_flight_are_limited_by_the_window_and_waiting_writes_are_batched_together() {
         for (int i = 0; i < 6; i++) {
             submit("k" + i);
             propose.runAll();
@@ -62,7 +62,7 @@ class WriteBatcherTest extends BatchedWrites {
     }
 
     @Test
-    void beside_an_entry_in_flight_another_is_begun_only_for_many_writes() {
+    void a_second_entry_is_pipelined_only_when_enough_writes_are_waiting() {
         batcher = batcher(limits(4_096, 3, 64 << 20, true));
         submitOneByOne("a", "b", "c");
         assertThat(log.batchSizes()).containsExactly(1);
@@ -79,7 +79,7 @@ class WriteBatcherTest extends BatchedWrites {
     }
 
     @Test
-    void beside_an_entry_in_flight_another_is_begun_for_large_writes() {
+    void a_second_entry_is_pipelined_immediately_for_a_large_write() {
         batcher = batcher(limits(4_096, 3, 64 << 20, true));
         submitOneByOne("a");
         batcher.submit(put("b", 300 << 10), clock.in(TIMEOUT), outcomes.of("b"));
@@ -88,7 +88,7 @@ class WriteBatcherTest extends BatchedWrites {
     }
 
     @Test
-    void a_network_that_answers_late_is_filled_all_the_same() {
+    void a_second_entry_is_pipelined_after_a_delay_if_the_first_is_slow_to_commit() {
         batcher = batcher(limits(4_096, 3, 64 << 20, true));
         submitOneByOne("a", "b");
         tickAfter(BESIDE_AFTER.minusMillis(1));
@@ -108,7 +108,7 @@ class WriteBatcherTest extends BatchedWrites {
     }
 
     @Test
-    void past_the_bound_writes_are_refused_with_a_time_to_come_back() {
+    void writes_beyond_the_pending_bytes_limit_are_refused_as_overloaded_with_a_retry_delay() {
         batcher = batcher(limits(4_096, 100_000, true));
         for (int i = 0; i < 10; i++) {
             batcher.submit(put("k" + i, 30_000), clock.in(TIMEOUT), outcomes.of("k" + i));
@@ -127,7 +127,7 @@ class WriteBatcherTest extends BatchedWrites {
     }
 
     @Test
-    void what_is_in_flight_still_counts_against_the_bound() {
+    void writes_in_flight_count_against_the_pending_bytes_limit() {
         batcher = batcher(limits(4_096, 100_000, true));
         batcher.submit(put("a", 90_000), clock.in(TIMEOUT), outcomes.of("a"));
         propose.runAll();
@@ -137,7 +137,7 @@ class WriteBatcherTest extends BatchedWrites {
     }
 
     @Test
-    void an_idle_leader_nudges_its_followers_once() {
+    void an_idle_leader_proposes_one_empty_entry_after_its_last_commit() {
         submit("a");
         propose.runAll();
         log.proposal(0).commit();
@@ -154,7 +154,7 @@ class WriteBatcherTest extends BatchedWrites {
     }
 
     @Test
-    void a_busy_leader_does_not_nudge() {
+    void a_busy_leader_proposes_no_empty_entry() {
         for (int i = 0; i < 5; i++) {
             submit("k" + i);
             propose.runAll();

@@ -53,7 +53,7 @@ class WriteDeadlinesTest {
     }
 
     @Test
-    void the_alarm_is_for_the_first_of_those_that_have_no_answer() {
+    void the_timer_is_set_to_the_earliest_deadline_of_the_unanswered_writes() {
         waits("late", SOON);
         waits("patient", LATER);
         window.open(waiting.poll(1 << 20, 1), clock.getAsLong());

@@ -50,7 +50,7 @@ class WriteIntakeTest {
     }
 
     @Test
-    void what_goes_with_the_next_entry_is_taken_however_slow_entries_are() {
+    void a_write_that_fits_into_the_next_entry_is_accepted_however_slow_entries_are() {
         tenWritesInEachTenthOfASecond();
         submit("f", 4 * BATCH + BATCH - 1, Duration.ofHours(1));
         submit("hasty", 1, Duration.ofMillis(150));
@@ -59,7 +59,7 @@ class WriteIntakeTest {
     }
 
     @Test
-    void nothing_is_refused_before_it_is_known_how_long_a_full_entry_takes() {
+    void no_write_is_refused_before_the_latency_of_a_full_entry_is_measured() {
         submit("lone", 1, Duration.ofSeconds(2));
         clock.advance(Duration.ofSeconds(1));
         log.proposal(0).commit();
@@ -69,7 +69,7 @@ class WriteIntakeTest {
     }
 
     @Test
-    void when_the_log_is_fast_again_writes_are_taken_again() {
+    void writes_are_accepted_again_when_the_log_becomes_fast() {
         tenWritesInEachTenthOfASecond();
         submit("f", 90, Duration.ofHours(1));
         submit("before", 1, Duration.ofSeconds(2));
@@ -83,7 +83,7 @@ class WriteIntakeTest {
     }
 
     @Test
-    void once_writes_were_refused_only_a_short_queue_is_kept_until_an_entry_carries_all_there_is() {
+    void after_an_overload_a_stricter_queue_limit_applies_until_the_queue_drains() {
         tenWritesInEachTenthOfASecond();
         submit("f", 90, Duration.ofHours(1));
         submit("refused", 1, Duration.ofMillis(2_400));
@@ -104,7 +104,7 @@ class WriteIntakeTest {
     }
 
     @Test
-    void a_queue_that_was_too_long_a_minute_ago_may_be_half_as_long_now_though_no_entry_ever_carried_all() {
+    void the_stricter_queue_limit_ends_a_minute_after_an_overload_even_if_the_queue_never_drains() {
         tenWritesInEachTenthOfASecond();
         submit("f", 90, Duration.ofHours(1));
         submit("refused", 1, Duration.ofMillis(2_800));

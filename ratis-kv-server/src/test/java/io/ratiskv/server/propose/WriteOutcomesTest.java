@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 /** Tests the outcomes of writes that are not simply applied: each write gets exactly one, and it is correct. */
 class WriteOutcomesTest extends BatchedWrites {
     @Test
-    void a_write_whose_deadline_passed_before_it_was_proposed_was_not_done() {
+    void a_write_that_expires_before_it_is_proposed_fails_with_deadline_exceeded() {
         submit("a");
         clock.advance(TIMEOUT);
         propose.runAll();
@@ -39,7 +39,7 @@ class WriteOutcomesTest extends BatchedWrites {
     }
 
     @Test
-    void a_write_whose_deadline_passed_after_it_was_proposed_is_unknown_and_the_late_answer_is_dropped() {
+    void a_write_that_expires_in_flight_has_an_unknown_outcome_and_its_late_response_is_dropped() {
         submit("a");
         propose.runAll();
         clock.advance(TIMEOUT);
@@ -62,7 +62,7 @@ class WriteOutcomesTest extends BatchedWrites {
     }
 
     @Test
-    void an_entry_that_cannot_be_proposed_takes_no_place_and_its_writes_are_answered() {
+    void a_proposal_that_throws_frees_its_window_slot_and_its_writes_get_an_unknown_outcome() {
         for (int i = 0; i < 10; i++) { // More often than there are places.
             log.breakDown();
             submit("a" + i);
@@ -78,7 +78,7 @@ class WriteOutcomesTest extends BatchedWrites {
     }
 
     @Test
-    void on_a_follower_writes_are_refused_with_the_leader() {
+    void a_follower_refuses_writes_with_the_id_and_address_of_the_leader() {
         log.become(FakeLog.follower(3));
         submit("a");
         propose.runAll();
@@ -89,7 +89,7 @@ class WriteOutcomesTest extends BatchedWrites {
     }
 
     @Test
-    void without_a_leader_writes_are_refused_with_a_time_to_come_back() {
+    void without_a_leader_writes_are_refused_with_a_retry_delay() {
         log.become(FakeLog.leaderless(3));
         submit("a");
         propose.runAll();
@@ -112,7 +112,7 @@ class WriteOutcomesTest extends BatchedWrites {
     }
 
     @Test
-    void a_batch_that_was_not_appended_was_not_done() {
+    void writes_of_a_batch_not_appended_after_a_step_down_fail_with_not_leader() {
         submit("a", "b");
         propose.runAll();
         log.become(FakeLog.follower(2));
@@ -123,7 +123,7 @@ class WriteOutcomesTest extends BatchedWrites {
     }
 
     @Test
-    void any_failure_that_is_not_known_to_be_not_appended_is_unknown() {
+    void any_failure_that_may_have_appended_the_entry_gives_an_unknown_outcome() {
         submit("a");
         propose.runAll();
         log.proposal(0).fail(new OutcomeUnknownException("leadership was lost"));
@@ -136,7 +136,7 @@ class WriteOutcomesTest extends BatchedWrites {
     }
 
     @Test
-    void answers_that_do_not_match_their_batch_are_unknown_not_mixed_up() {
+    void a_wrong_number_of_responses_gives_all_writes_of_the_batch_an_unknown_outcome() {
         submit("a", "b");
         propose.runAll();
         log.proposal(0).outcome().complete(List.of(new byte[0]));
@@ -164,7 +164,7 @@ class WriteOutcomesTest extends BatchedWrites {
     }
 
     @Test
-    void closing_refuses_what_waits_and_what_comes_and_lets_the_rest_settle() {
+    void closing_refuses_queued_and_new_writes_and_completes_writes_in_flight() {
         fillWindow();
         submit("waits");
         batcher.close();
@@ -179,7 +179,7 @@ class WriteOutcomesTest extends BatchedWrites {
     }
 
     @Test
-    void a_closed_executor_means_shutting_down() {
+    void a_write_rejected_by_the_executor_fails_with_shutting_down() {
         batcher = new WriteBatcher(log, new LogClock(() -> 0, clock), BatchLimits.defaults(), new TaskQueue(0), clock);
         submit("a");
 

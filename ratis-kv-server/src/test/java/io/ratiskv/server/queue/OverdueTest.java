@@ -11,7 +11,7 @@ class OverdueTest {
     private static final long HANDLER_MILLIS = 1_000;
 
     @Test
-    void what_only_waited_behind_a_slow_handler_has_not_failed() {
+    void a_handler_timeout_counts_no_failure_for_prefetched_messages_behind_the_slow_one() {
         QueueTable queues = QueueTable.empty();
         queues.define(new QueueSettings(
                 "jobs", "jobs.dead", 10, 1_000, 1, HANDLER_MILLIS, 1, Expiry.DELETE, Overflow.REFUSE, false));

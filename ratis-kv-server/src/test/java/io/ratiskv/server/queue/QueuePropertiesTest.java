@@ -42,7 +42,7 @@ class QueuePropertiesTest {
 
     @ParameterizedTest
     @CsvSource({"4, 1", "5, 1", "6, 1", "6, 10000"})
-    void messages_go_where_they_go_in_a_plain_list_also_after_restarts(int format, int head) {
+    void queues_match_a_reference_model_across_restarts(int format, int head) {
         isFormat5 = format >= 5;
         for (int seed = 0; seed < SEEDS; seed++) {
             Random random = new Random(seed);

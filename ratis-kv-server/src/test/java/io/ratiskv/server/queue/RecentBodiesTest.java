@@ -8,7 +8,7 @@ class RecentBodiesTest {
     private final RecentBodies bodies = new RecentBodies();
 
     @Test
-    void small_bodies_count_with_what_it_takes_to_keep_them() {
+    void the_overhead_of_small_bodies_counts_against_the_size_limit() {
         long many = 200_000;
         for (long message = 1; message <= many; message++) {
             bodies.add(message, new StoredBody(1, 0, new byte[10]));
@@ -18,7 +18,7 @@ class RecentBodiesTest {
     }
 
     @Test
-    void what_was_removed_frees_space() {
+    void removing_a_body_frees_its_space() {
         StoredBody large = new StoredBody(1, 0, new byte[9 << 20]);
         bodies.add(1, large);
         bodies.remove(1);

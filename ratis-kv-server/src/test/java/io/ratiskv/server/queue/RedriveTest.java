@@ -24,7 +24,7 @@ class RedriveTest {
     }
 
     @Test
-    void in_a_queue_that_was_defined_again_a_letter_that_came_back_is_a_dead_letter_no_more() {
+    void a_message_redriven_to_a_recreated_queue_no_longer_counts_as_a_dead_letter() {
         queues.define(JOBS);
         send();
         send();

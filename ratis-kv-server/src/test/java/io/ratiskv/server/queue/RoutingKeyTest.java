@@ -41,7 +41,7 @@ class RoutingKeyTest {
 
     /** A matcher that backtracks would not finish. */
     @Test
-    void the_longest_pattern_of_hashes_is_decided_for_the_longest_key() {
+    void a_pattern_of_many_hashes_is_matched_against_the_longest_key_without_backtracking() {
         String key = "a.".repeat(127) + "a";
 
         assertThat(matches("#.a.".repeat(15) + "#.b", key)).isFalse();

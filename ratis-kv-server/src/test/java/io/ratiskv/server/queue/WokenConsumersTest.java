@@ -41,7 +41,7 @@ class WokenConsumersTest {
     }
 
     @Test
-    void a_waiter_that_took_too_long_is_woken() {
+    void a_consumer_whose_handler_times_out_is_woken() {
         queues.expire(HANDLER_MILLIS);
         assertThat(queues.takeWoken()).containsExactly(CONSUMER);
     }

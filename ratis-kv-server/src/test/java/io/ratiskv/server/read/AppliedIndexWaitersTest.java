@@ -18,7 +18,7 @@ class AppliedIndexWaitersTest {
     private final AppliedIndexWaiters waiters = new AppliedIndexWaiters(3, 10, alarm);
 
     @Test
-    void what_is_reached_needs_no_waiting() {
+    void a_wait_for_an_applied_index_completes_immediately() {
         assertThat(await(10)).isCompleted();
     }
 
@@ -38,7 +38,7 @@ class AppliedIndexWaitersTest {
     }
 
     @Test
-    void going_back_changes_nothing() {
+    void the_applied_index_never_moves_backward() {
         waiters.advance(15);
         waiters.advance(11);
 
@@ -57,7 +57,7 @@ class AppliedIndexWaitersTest {
     }
 
     @Test
-    void only_a_wait_is_looked_at_again_at_its_deadline() {
+    void only_a_pending_wait_sets_the_timer_for_its_deadline() {
         await(10);
         assertThat(alarm.moments()).isEmpty();
         await(99);
@@ -65,7 +65,7 @@ class AppliedIndexWaitersTest {
     }
 
     @Test
-    void there_are_no_more_waiters_than_the_bound() {
+    void a_wait_beyond_the_limit_of_waiters_fails() {
         await(20);
         await(20);
         await(20);

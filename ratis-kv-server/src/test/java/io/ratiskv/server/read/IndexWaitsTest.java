@@ -64,7 +64,7 @@ class IndexWaitsTest {
     }
 
     @Test
-    void reads_are_looked_at_when_the_first_of_them_is_due() {
+    void the_timer_is_set_to_the_earliest_deadline_of_the_waiting_reads() {
         read("long", Duration.ofMillis(100));
         read("short", Duration.ofMillis(10));
         assertThat(alarm.moments()).contains(clock.in(Duration.ofMillis(10)));

@@ -22,7 +22,7 @@ class ReadBarrierTest {
     private final ReadBarrier barrier = new ReadBarrier(group, probe, Duration.ofSeconds(1), clock);
 
     @Test
-    void a_majority_that_still_is_in_the_term_gives_the_commit_index() {
+    void the_read_index_is_the_commit_index_once_a_majority_confirms_the_term() {
         CompletableFuture<Long> index = barrier.readIndex();
         assertThat(index).isNotDone();
         probe.answer("n3", 5);
@@ -31,7 +31,7 @@ class ReadBarrierTest {
     }
 
     @Test
-    void the_index_is_the_one_from_before_the_question() {
+    void the_read_index_is_the_commit_index_at_the_start_of_the_round() {
         CompletableFuture<Long> index = barrier.readIndex();
         group.become(leader(5, 200));
         probe.answer("n2", 5);
@@ -40,7 +40,7 @@ class ReadBarrierTest {
     }
 
     @Test
-    void a_later_term_anywhere_does_not_count() {
+    void a_response_with_a_later_term_does_not_count_as_a_confirmation() {
         CompletableFuture<Long> index = barrier.readIndex();
         probe.answer("n2", 6);
         assertThat(index).isNotDone();
@@ -50,7 +50,7 @@ class ReadBarrierTest {
     }
 
     @Test
-    void a_round_that_can_no_longer_be_won_does_not_wait_for_the_slowest_member() {
+    void a_round_fails_as_soon_as_a_majority_is_impossible() {
         FakeLeadership five = new FakeLeadership(leader(5, 100), "n1", "n1", "n2", "n3", "n4", "n5");
         CompletableFuture<Long> index = new ReadBarrier(five, probe, Duration.ofSeconds(1), clock).readIndex();
         probe.answer("n2", 5);
@@ -69,7 +69,7 @@ class ReadBarrierTest {
     }
 
     @Test
-    void a_leader_cut_off_from_the_others_never_answers() {
+    void a_round_of_an_isolated_leader_times_out_as_unavailable() {
         CompletableFuture<Long> index = barrier.readIndex();
         clock.advance(Duration.ofMillis(999));
         barrier.tick();
@@ -81,7 +81,7 @@ class ReadBarrierTest {
     }
 
     @Test
-    void a_round_is_looked_at_again_when_it_has_taken_its_time() {
+    void a_round_sets_the_timer_for_its_timeout() {
         RecordedAlarm alarm = new RecordedAlarm();
         Duration timeout = Duration.ofSeconds(1);
         assertThat(new ReadBarrier(group, probe, timeout, clock, ReadObserver.NONE, alarm).readIndex())
@@ -155,7 +155,7 @@ class ReadBarrierTest {
     }
 
     @Test
-    void if_the_one_that_is_asked_does_not_confirm_the_others_are_asked_immediately() {
+    void other_members_are_probed_immediately_if_the_preferred_member_fails_to_confirm() {
         CompletableFuture<Long> index = secondRound();
         probe.fail("n2");
         probe.fail("n3"); // the first round's
@@ -165,7 +165,7 @@ class ReadBarrierTest {
     }
 
     @Test
-    void now_and_then_all_are_asked() {
+    void all_members_are_probed_again_periodically() {
         secondRound();
         probe.fail("n3");
         clock.advance(FastQuorum.TRUST.dividedBy(2));
@@ -197,7 +197,7 @@ class ReadBarrierTest {
     }
 
     @Test
-    void a_member_that_cannot_be_asked_is_as_one_that_is_silent() {
+    void a_round_completes_with_the_other_members_if_sending_one_probe_throws() {
         probe.breakDown(1);
         CompletableFuture<Long> index = barrier.readIndex();
         assertThat(probe.open()).containsExactly("n3");
@@ -247,7 +247,7 @@ class ReadBarrierTest {
     }
 
     @Test
-    void while_the_members_change_both_configurations_must_agree() {
+    void during_a_membership_change_a_round_needs_a_majority_of_both_configurations() {
         group.become(new Voters("n1", FakeLeadership.peers("n1", "n4", "n5"), FakeLeadership.peers("n1", "n2", "n3")));
         CompletableFuture<Long> index = barrier.readIndex();
         probe.answer("n2", 5);
@@ -259,7 +259,7 @@ class ReadBarrierTest {
     }
 
     @Test
-    void a_follower_asks_the_leader() {
+    void a_follower_gets_the_read_index_from_the_leader() {
         group.become(FakeLog.follower(5));
         CompletableFuture<Long> index = barrier.readIndex();
         assertThat(probe.open()).containsExactly("n2");
@@ -269,14 +269,14 @@ class ReadBarrierTest {
     }
 
     @Test
-    void a_follower_that_knows_no_leader_says_so() {
+    void a_follower_without_a_leader_refuses_a_read_index_request() {
         group.become(FakeLog.leaderless(5));
 
         assertRefused(barrier.readIndex(), NotAppendedException.Reason.NOT_LEADER);
     }
 
     @Test
-    void a_question_from_a_follower_is_never_passed_on() {
+    void a_follower_refuses_a_forwarded_read_index_request_instead_of_forwarding_it_again() {
         group.become(FakeLog.follower(5));
 
         assertRefused(barrier.readIndexAsLeader(), NotAppendedException.Reason.NOT_LEADER);
@@ -284,7 +284,7 @@ class ReadBarrierTest {
     }
 
     @Test
-    void a_question_from_a_follower_that_waited_for_its_round_is_not_passed_on_either() {
+    void a_queued_forwarded_read_index_request_is_refused_after_the_leader_steps_down() {
         barrier.readIndex();
         CompletableFuture<Long> asked = barrier.readIndexAsLeader();
         group.become(FakeLog.follower(6));

@@ -81,7 +81,7 @@ class ReadFreshnessTest extends ServedReads {
     }
 
     @Test
-    void the_age_counts_from_before_the_question_not_from_its_answer() {
+    void the_age_of_a_bounded_read_is_measured_from_the_start_of_the_read_index_round() {
         Answer<RangeResponse> first = range(request(Consistency.LINEARIZABLE));
         clock.advance(Duration.ofMillis(90));
         reads.applied(7, 1);
@@ -131,7 +131,7 @@ class ReadFreshnessTest extends ServedReads {
     }
 
     @Test
-    void a_minimum_revision_that_does_not_come_in_time_is_refused() {
+    void a_read_times_out_if_its_minimum_revision_is_not_applied_by_the_deadline() {
         Answer<RangeResponse> answer =
                 range(request(Consistency.LOCAL).toBuilder().setMinRevision(5).build());
         clock.advance(Duration.ofSeconds(2));
@@ -167,7 +167,7 @@ class ReadFreshnessTest extends ServedReads {
     }
 
     @Test
-    void a_write_is_resolved_linearizably() {
+    void a_resolve_request_waits_for_a_read_index_round() {
         Answer<ResolveResponse> answer = new Answer<>(10);
         reads.resolve(ResolveRequest.newBuilder().setSessionId(4).setSequence(9).build(), deadline(), answer);
         pool.runAll();

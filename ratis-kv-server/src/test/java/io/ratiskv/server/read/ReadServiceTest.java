@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 /** Tests where and how reads are served: inline, on the pool, page by page, and within the limits. */
 class ReadServiceTest extends ServedReads {
     @Test
-    void what_is_in_memory_is_answered_where_the_round_was_confirmed() {
+    void a_read_of_data_in_memory_is_served_inline_without_the_pool() {
         state.keepInMemory();
         Answer<RangeResponse> confirmed = range(request(Consistency.LINEARIZABLE));
         assertThat(confirmed.parts).isEmpty();
@@ -50,7 +50,7 @@ class ReadServiceTest extends ServedReads {
     }
 
     @Test
-    void the_thread_that_applies_answers_no_reads() throws InterruptedException {
+    void reads_released_by_the_apply_thread_are_served_on_the_pool() throws InterruptedException {
         state.keepInMemory();
         Answer<RangeResponse> waiting = range(request(Consistency.LINEARIZABLE));
         rounds.get(0).complete(7L);
@@ -64,7 +64,7 @@ class ReadServiceTest extends ServedReads {
     }
 
     @Test
-    void a_question_about_the_state_is_answered_once_its_reader_takes_answers() {
+    void a_resolve_response_waits_until_the_client_can_accept_it() {
         Answer<ResolveResponse> answer = new Answer<>(0);
         reads.resolve(ResolveRequest.newBuilder().setSessionId(4).build(), deadline(), answer);
         rounds.get(0).complete(0L);
@@ -77,7 +77,7 @@ class ReadServiceTest extends ServedReads {
     }
 
     @Test
-    void a_read_that_fails_immediately_is_answered_with_the_failure() {
+    void an_inline_read_that_throws_fails_with_an_internal_error() {
         state.keepInMemory();
         state.become(1, 1, -1); // No value is so long.
         Answer<RangeResponse> failed = range(request(Consistency.LOCAL));
@@ -86,7 +86,7 @@ class ReadServiceTest extends ServedReads {
     }
 
     @Test
-    void a_range_that_ends_with_an_error_is_answered_with_it_and_lets_go_of_its_view() {
+    void a_range_read_that_throws_fails_with_an_internal_error_and_releases_its_view() {
         state.breakDown();
         Answer<RangeResponse> paged = range(request(Consistency.LOCAL));
         pool.runAll();
@@ -99,7 +99,7 @@ class ReadServiceTest extends ServedReads {
     }
 
     @Test
-    void what_is_refused_is_refused_immediately_too() {
+    void an_inline_read_of_a_future_revision_is_refused_immediately() {
         state.keepInMemory();
         Answer<RangeResponse> future =
                 range(request(Consistency.LOCAL).toBuilder().setRevision(9).build());
@@ -162,7 +162,7 @@ class ReadServiceTest extends ServedReads {
     }
 
     @Test
-    void pages_are_read_only_as_fast_as_they_are_taken() {
+    void pages_are_read_only_as_fast_as_the_client_consumes_them() {
         state.become(5, 100, 1);
         Answer<RangeResponse> answer = new Answer<>(3);
         reads.range(request(Consistency.LOCAL), deadline(), answer);
@@ -179,7 +179,7 @@ class ReadServiceTest extends ServedReads {
     }
 
     @Test
-    void a_stream_whose_reader_stands_still_past_the_deadline_is_given_up() {
+    void a_stalled_stream_fails_with_deadline_exceeded_and_releases_its_view() {
         state.become(5, 100, 1);
         Answer<RangeResponse> answer = new Answer<>(3);
         reads.range(request(Consistency.LOCAL), deadline(), answer);
@@ -194,7 +194,7 @@ class ReadServiceTest extends ServedReads {
     }
 
     @Test
-    void a_stream_whose_reader_is_gone_is_given_up() {
+    void a_stream_whose_client_disconnected_stops_and_releases_its_view() {
         state.become(5, 100, 1);
         Answer<RangeResponse> answer = new Answer<>(3);
         reads.range(request(Consistency.LOCAL), deadline(), answer);
@@ -208,7 +208,7 @@ class ReadServiceTest extends ServedReads {
     }
 
     @Test
-    void no_more_streams_stand_open_than_the_bound() {
+    void streams_beyond_the_limit_are_refused_as_overloaded() {
         state.become(5, 100, 1);
         List<Answer<RangeResponse>> answers = new ArrayList<>();
         for (int i = 0; i < 6; i++) {
@@ -233,7 +233,7 @@ class ReadServiceTest extends ServedReads {
     }
 
     @Test
-    void a_read_that_waits_for_its_round_alone_ends_at_its_deadline() {
+    void the_timer_fails_a_read_that_waits_for_its_round_at_its_deadline() {
         alarm.runs("tick", reads::tick);
         timer.pass(Duration.ofMillis(10));
         Answer<RangeResponse> answer = new Answer<>(1);
@@ -245,7 +245,7 @@ class ReadServiceTest extends ServedReads {
     }
 
     @Test
-    void a_stream_that_stands_still_is_given_up_at_its_deadline() {
+    void the_timer_closes_a_stalled_stream_at_its_deadline() {
         state.become(5, 100, 1);
         alarm.runs("tick", reads::tick);
         timer.pass(Duration.ofMillis(10));

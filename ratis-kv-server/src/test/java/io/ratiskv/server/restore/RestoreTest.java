@@ -74,7 +74,7 @@ class RestoreTest {
 
     /** As the backup's file is. */
     @Test
-    void a_directory_that_is_made_is_its_owners_alone_and_one_that_is_given_stays_as_it_is() throws Exception {
+    void a_new_directory_is_private_to_its_owner_and_an_existing_directory_keeps_its_permissions() throws Exception {
         Path given = Files.createDirectory(directory.resolve("given"));
         Files.setPosixFilePermissions(given, PosixFilePermissions.fromString("rwxr-x---"));
 
@@ -87,7 +87,7 @@ class RestoreTest {
     }
 
     @Test
-    void restored_on_another_machine_it_has_the_same_origin_and_otherwise_another() throws Exception {
+    void the_origin_depends_on_backup_cluster_id_and_revision_offset_but_not_on_the_directory() throws Exception {
         String one = restore("new").fromFile(backup, disks("a")).origin();
         assertThat(restore("new").fromFile(backup, disks("b")).origin()).isEqualTo(one);
         assertThat(restore("newer").fromFile(backup, disks("c")).origin()).isNotEqualTo(one);
@@ -104,7 +104,7 @@ class RestoreTest {
     }
 
     @Test
-    void the_same_restore_again_is_success_and_another_one_is_refused() throws Exception {
+    void repeating_a_restore_is_idempotent_and_a_different_restore_is_refused() throws Exception {
         restore("new").fromFile(backup, disks("n1"));
         Path n1 = directory.resolve("n1").resolve("member.properties");
         String made = Files.readString(n1);
@@ -119,7 +119,7 @@ class RestoreTest {
     }
 
     @Test
-    void a_live_directory_and_one_that_is_not_empty_are_refused_and_left_as_they_are() throws Exception {
+    void a_directory_that_is_in_use_or_not_empty_is_refused_and_left_unchanged() throws Exception {
         Path live = directory.resolve("live");
         try (DataDirectory running = DataDirectory.open(live, "old", "live")) {
             assertThat(running.firstBoot()).isTrue();
@@ -135,7 +135,7 @@ class RestoreTest {
     }
 
     @Test
-    void no_member_and_no_other_restore_gets_at_a_directory_while_it_is_restored() throws Exception {
+    void a_directory_is_locked_against_members_and_other_restores_during_a_restore() throws Exception {
         List<String> refusals = new ArrayList<>();
         RestoreProgress looking = (what, bytes, total) -> {
             if (what.startsWith("checking") || what.startsWith("writing")) {
@@ -160,7 +160,7 @@ class RestoreTest {
     }
 
     @Test
-    void a_restore_that_was_killed_before_the_directory_counted_is_repeated() throws Exception {
+    void a_restore_interrupted_before_it_wrote_member_properties_can_be_repeated() throws Exception {
         String origin = restore("new").fromFile(backup, disks("n1")).origin();
         Files.delete(directory.resolve("n1").resolve("member.properties"));
         Path half = Files.createDirectories(directory.resolve("n1").resolve("restored.tmp"));
@@ -186,7 +186,7 @@ class RestoreTest {
     }
 
     @Test
-    void the_name_of_the_old_cluster_is_refused_unless_it_is_meant() throws Exception {
+    void the_id_of_the_old_cluster_is_refused_unless_its_reuse_is_explicitly_allowed() throws Exception {
         assertRefused(Reason.SAME_CLUSTER, () -> restore("old").fromFile(backup, disks("n1")));
 
         new Restore("old", FORWARD, true, false, LIMITS, (w, b, t) -> {}).fromFile(backup, disks("n1"));
@@ -220,7 +220,7 @@ class RestoreTest {
     }
 
     @Test
-    void a_backup_whose_store_is_not_what_it_says_is_refused() throws Exception {
+    void a_backup_whose_store_does_not_match_its_manifest_is_refused() throws Exception {
         for (Consumer<BackupManifest.Builder> lie : List.<Consumer<BackupManifest.Builder>>of(
                 manifest -> manifest.setKeys(99),
                 manifest -> manifest.setRevision(7),
@@ -234,7 +234,7 @@ class RestoreTest {
     }
 
     @Test
-    void a_file_of_a_backup_that_is_a_path_is_refused() throws Exception {
+    void a_backup_with_a_path_as_a_file_name_is_refused_as_damaged() throws Exception {
         backup = save(
                 "path.backup",
                 directory.resolve("copy"),
@@ -251,7 +251,7 @@ class RestoreTest {
     }
 
     @Test
-    void a_member_whose_restored_state_was_taken_away_does_not_begin_with_nothing() throws Exception {
+    void a_member_refuses_to_start_if_its_restored_state_was_deleted() throws Exception {
         restore("new").fromFile(backup, disks("n1"));
         Path restored = directory.resolve("n1").resolve("restored");
         try (Stream<Path> files = Files.list(restored)) {

@@ -155,7 +155,7 @@ class SalvageTest {
     }
 
     @Test
-    void a_record_that_a_power_failure_has_torn_is_no_damage() throws Exception {
+    void a_torn_last_log_record_is_not_reported_as_damage() throws Exception {
         byte[] bytes = Files.readAllBytes(open);
         Arrays.fill(bytes, offsetOf(open, "value29"), bytes.length, (byte) 0);
         Files.write(open, bytes);
@@ -234,7 +234,7 @@ class SalvageTest {
     }
 
     @Test
-    void damage_in_an_entry_that_the_state_contains_costs_nothing() throws Exception {
+    void damage_in_an_already_applied_entry_loses_no_data() throws Exception {
         flipBit(closed, offsetOf(closed, "value7"));
 
         assertComplete(30);

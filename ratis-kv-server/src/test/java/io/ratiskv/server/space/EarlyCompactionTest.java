@@ -31,7 +31,7 @@ class EarlyCompactionTest {
     }
 
     @Test
-    void if_rewriting_was_not_enough_the_oldest_history_goes_until_a_quarter_of_the_quota_is_free() {
+    void if_rewriting_is_not_enough_the_oldest_history_is_compacted_to_free_a_quarter_of_the_quota() {
         history.revision = 500;
         early.keysRewritten(500);
 
@@ -44,7 +44,7 @@ class EarlyCompactionTest {
     }
 
     @Test
-    void once_begun_it_continues_until_the_level_can_end() {
+    void early_compaction_continues_below_its_start_threshold_until_space_has_recovered() {
         history.revision = 500;
         early.keysRewritten(500);
         assertThat(needed(680, PLENTY)).isZero();
@@ -57,7 +57,7 @@ class EarlyCompactionTest {
     }
 
     @Test
-    void a_short_disk_takes_what_it_lacks_and_at_most_all_history() {
+    void on_a_nearly_full_disk_compaction_targets_the_missing_bytes_and_at_most_all_history() {
         history.revision = 100;
         early.keysRewritten(100);
 

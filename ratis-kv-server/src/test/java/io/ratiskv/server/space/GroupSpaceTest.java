@@ -22,7 +22,7 @@ class GroupSpaceTest {
     private List<String> voters = List.of("n1", "n2~7", "n3~8");
 
     @Test
-    void the_leader_holds_to_the_quota_by_its_own_store_and_says_what_to_do() {
+    void the_leader_enforces_the_quota_by_its_own_store_and_the_refusal_gives_advice() {
         Refusal refusal = look(Reports.used(900), ROOMY, ROOMY).orElseThrow();
         assertThat(refusal.code()).isEqualTo(ErrorCode.OUT_OF_SPACE);
         assertThat(refusal.field()).isEqualTo("storage.quota-bytes");
@@ -36,7 +36,7 @@ class GroupSpaceTest {
     }
 
     @Test
-    void a_leader_whose_own_disk_is_full_refuses() {
+    void a_leader_with_a_full_disk_refuses_growth() {
         assertThat(look(FULL, ROOMY, ROOMY).orElseThrow().field()).isEqualTo("storage.min-free-bytes");
     }
 
@@ -47,7 +47,7 @@ class GroupSpaceTest {
     }
 
     @Test
-    void a_follower_that_would_die_next_stops_growth_for_everybody_and_is_named() {
+    void a_follower_with_critically_low_space_stops_growth_and_is_named_in_the_refusal() {
         Refusal refusal = look(ROOMY, ROOMY, CRITICAL).orElseThrow();
         assertThat(refusal.field()).isEqualTo("storage.critical-free-bytes");
         assertThat(refusal.message()).contains("member n3 has 50 B of space left");
@@ -55,7 +55,7 @@ class GroupSpaceTest {
     }
 
     @Test
-    void a_member_that_fell_silent_is_not_waited_for() {
+    void the_stale_space_report_of_a_silent_member_is_ignored() {
         assertThat(look(ROOMY, ROOMY, CRITICAL)).isPresent();
         clock.advance(GroupSpace.FRESH.plus(Duration.ofMillis(1)));
         assertThat(look(ROOMY)).isEmpty();
@@ -77,7 +77,7 @@ class GroupSpaceTest {
     }
 
     @Test
-    void history_is_compacted_as_far_as_the_neediest_member_says_and_all_of_it_for_an_older_build() {
+    void the_compact_revision_is_the_highest_that_a_member_needs_and_unlimited_for_an_older_build() {
         Space stated = SpaceMessages.message(FULL.withCompactRevisionNeeded(70));
         look(FULL.withCompactRevisionNeeded(50), SpaceMessages.report(stated), ROOMY);
         assertThat(group.compactRevisionNeeded()).isEqualTo(70);
@@ -94,7 +94,7 @@ class GroupSpaceTest {
     }
 
     @Test
-    void deletes_may_move_what_the_worst_member_has_space_for() {
+    void the_budget_for_deletes_follows_the_member_with_the_least_space() {
         look(ROOMY, FULL, ROOMY);
         assertThat(group.movableBytes()).isEqualTo(100 - 32);
         look(ROOMY, ROOMY, ROOMY);

@@ -55,7 +55,7 @@ class MessageAdmissionTest {
     private final MessageAdmission admission = new MessageAdmission(new Bounds(100, 100), new Facts());
 
     @Test
-    void at_the_bound_only_what_sends_is_refused_and_the_setting_is_named() {
+    void at_the_message_limit_only_sends_are_refused_and_the_setting_is_named() {
         messages = 99;
         assertThat(refusal(commit(SEND))).isEmpty();
         messages = 100;
@@ -106,7 +106,7 @@ class MessageAdmissionTest {
     }
 
     @Test
-    void at_the_bound_a_consumer_may_still_pass_on_what_it_has_done() {
+    void at_the_message_limit_a_consumer_can_send_one_message_for_each_that_it_acknowledges() {
         messages = 100;
         Operation done = Operation.newBuilder()
                 .setSettle(SettleRequest.getDefaultInstance())
@@ -142,7 +142,7 @@ class MessageAdmissionTest {
     }
 
     @Test
-    void the_member_that_can_hold_the_fewest_decides_for_as_long_as_it_is_one() {
+    void the_lowest_message_limit_among_the_current_members_applies() {
         messages = 50;
         admission.received("n2", new Bounds(40, 40));
         admission.received("n3", new Bounds(0, 0));
@@ -275,7 +275,7 @@ class MessageAdmissionTest {
     }
 
     @Test
-    void what_is_new_in_format_5_is_refused_below_it_with_the_setting_to_change() {
+    void features_of_format_5_are_refused_in_format_4_with_the_setting_to_change() {
         TopicBinding binding = TopicBinding.newBuilder().setPattern("a.*").build();
         List<Command> commands = List.of(
                 commit(send(SendRequest.newBuilder().setRoutingKey("a"))),
@@ -309,7 +309,7 @@ class MessageAdmissionTest {
     }
 
     @Test
-    void below_format_5_the_leader_names_what_a_gateway_needs() {
+    void gateway_features_are_refused_by_name_below_format_5() {
         format = 4;
         Map<String, Command.Builder> commands = Map.of(
                 "etcd's comparisons",

@@ -8,7 +8,7 @@ class SpacePolicyTest {
     private final SpacePolicy policy = new SpacePolicy(Reports.LIMITS, 0);
 
     @Test
-    void a_quota_presses_before_it_refuses_and_never_makes_a_disk_critical() {
+    void the_quota_level_rises_to_pressed_and_full_without_affecting_the_disk_level() {
         assertThat(used(699).quotaLevel()).isEqualTo(SpaceLevel.ROOMY);
         assertThat(used(700).quotaLevel()).isEqualTo(SpaceLevel.PRESSED);
         assertThat(used(800).quotaLevel()).isEqualTo(SpaceLevel.FULL);
@@ -17,7 +17,7 @@ class SpacePolicyTest {
     }
 
     @Test
-    void a_disk_presses_then_refuses_then_is_critical() {
+    void the_disk_level_rises_to_pressed_full_and_critical_as_free_space_falls() {
         assertThat(free(240).diskLevel()).isEqualTo(SpaceLevel.ROOMY);
         assertThat(free(239).diskLevel()).isEqualTo(SpaceLevel.PRESSED);
         assertThat(free(159).diskLevel()).isEqualTo(SpaceLevel.FULL);
@@ -25,7 +25,7 @@ class SpacePolicyTest {
     }
 
     @Test
-    void a_level_is_taken_immediately_and_left_with_a_little_more_space_than_it_asks_for() {
+    void the_space_level_rises_immediately_and_falls_with_hysteresis() {
         assertThat(free(159).level()).isEqualTo(SpaceLevel.FULL);
         assertThat(free(160).level()).as("writers at the brim").isEqualTo(SpaceLevel.FULL);
         assertThat(free(169).level()).isEqualTo(SpaceLevel.FULL);
@@ -36,13 +36,13 @@ class SpacePolicyTest {
     }
 
     @Test
-    void a_large_gain_of_space_ends_every_level() {
+    void a_large_gain_of_space_goes_from_critical_directly_to_roomy() {
         assertThat(free(1).level()).isEqualTo(SpaceLevel.CRITICAL);
         assertThat(free(9_000).level()).isEqualTo(SpaceLevel.ROOMY);
     }
 
     @Test
-    void without_bounds_nothing_is_ever_short() {
+    void without_limits_the_space_level_is_always_roomy() {
         SpacePolicy boundless = new SpacePolicy(new SpaceLimits(0, 0, 1 << 20), 0);
         assertThat(boundless
                         .evaluate(new SpaceMeasurement(1L << 40, 0, 0, 0, 1))
@@ -51,12 +51,12 @@ class SpacePolicyTest {
     }
 
     @Test
-    void a_critical_bound_above_half_of_the_least_free_space_counts_as_that_half() {
+    void the_critical_threshold_is_capped_at_half_of_the_minimum_free_space() {
         assertThat(new SpaceLimits(0, 100, 512).criticalFreeBytes()).isEqualTo(50);
     }
 
     @Test
-    void deletes_may_move_what_is_free_beyond_the_reserve_and_beyond_what_is_not_yet_on_disk() {
+    void the_budget_for_deletes_is_the_free_space_minus_the_reserve_and_buffered_bytes() {
         assertThat(free(1_000).movableBytes()).isEqualTo(SpaceReport.ANY);
         assertThat(Reports.of(0, 30, 150).movableBytes()).isEqualTo(150 - 30 - 32);
         assertThat(Reports.of(0, 300, 150).movableBytes()).isZero();
@@ -80,13 +80,13 @@ class SpacePolicyTest {
     }
 
     @Test
-    void compactions_leave_more_while_the_data_may_grow() {
+    void compactions_leave_more_space_free_while_growth_is_still_allowed() {
         assertThat(free(170).leftByCompactionsBytes()).isEqualTo(64);
         assertThat(free(150).leftByCompactionsBytes()).isEqualTo(32);
     }
 
     @Test
-    void the_least_free_space_is_enough_if_reserve_write_buffer_and_one_compaction_fit_in() {
+    void the_required_free_space_is_the_sum_of_reserve_write_buffer_and_one_compaction() {
         assertThat(Reports.LIMITS.enoughFreeBytes(10, 70)).isEqualTo(32 + 10 + 70);
     }
 

@@ -81,7 +81,7 @@ class WriteAdmissionTest {
     private final WriteAdmission admission = new WriteAdmission(group, new OneQueue(), keys -> deleted);
 
     @Test
-    void with_space_everything_goes() {
+    void all_writes_are_admitted_when_space_is_plentiful() {
         look(500 * MIB);
         assertThat(GROWING)
                 .allSatisfy(command -> assertThat(admission.refusal(command)).isEmpty());
@@ -90,7 +90,7 @@ class WriteAdmissionTest {
     }
 
     @Test
-    void at_the_quota_only_what_may_grow_the_data_is_refused() {
+    void at_the_quota_only_writes_that_can_grow_the_data_are_refused() {
         group.look("n1", Reports.used(900), List.of("n1"));
         admission.refill();
         assertThat(GROWING)
@@ -102,7 +102,7 @@ class WriteAdmissionTest {
     }
 
     @Test
-    void on_a_full_and_on_a_critical_disk_too() {
+    void on_a_full_or_critical_disk_only_writes_that_can_grow_the_data_are_refused() {
         for (long free : new long[] {100 * MIB, 40 * MIB}) {
             look(free);
             assertThat(GROWING)
@@ -115,7 +115,7 @@ class WriteAdmissionTest {
     }
 
     @Test
-    void deletes_on_a_full_disk_share_half_of_what_may_be_moved_until_the_next_look() {
+    void deletes_on_a_full_disk_are_throttled_to_half_of_the_budget_per_space_check() {
         look(100 * MIB); // 64 MiB beyond the reserve and one compaction
         deleted = 10 * MIB;
         for (int i = 0; i < 3; i++) {
@@ -131,7 +131,7 @@ class WriteAdmissionTest {
     }
 
     @Test
-    void a_delete_of_more_than_may_be_moved_is_asked_to_come_in_parts() {
+    void a_delete_larger_than_the_budget_is_refused_with_advice_to_delete_fewer_keys() {
         look(100 * MIB);
         deleted = 33 * MIB;
         assertThat(admission.refusal(delete())).hasValueSatisfying(refusal -> {
@@ -142,7 +142,7 @@ class WriteAdmissionTest {
     }
 
     @Test
-    void the_first_small_delete_after_each_look_goes_whatever_is_left() {
+    void the_first_small_delete_after_each_space_check_is_admitted_even_beyond_the_budget() {
         deleted = MIB;
         for (int look = 0; look < 3; look++) {
             look(35 * MIB);
@@ -165,7 +165,7 @@ class WriteAdmissionTest {
     }
 
     @Test
-    void no_delete_goes_into_the_reserve_which_the_log_needs() {
+    void a_delete_is_refused_if_only_the_reserve_for_the_log_is_free() {
         look(32 * MIB);
         assertThat(admission.refusal(delete()))
                 .hasValueSatisfying(refusal -> assertThat(refusal.message()).contains("reserve for the log"));

@@ -69,7 +69,7 @@ class BacklogTest {
     }
 
     @Test
-    void a_row_that_is_written_once_is_found_whether_it_waits_or_not() {
+    void a_buffered_row_of_a_write_once_family_is_readable() {
         StoreBatch batch = store.newBatch();
         batch.put(Family.CHANGES, bytes("1"), bytes("x"));
         store.writeLater(batch, () -> {});
@@ -87,7 +87,7 @@ class BacklogTest {
     }
 
     @Test
-    void a_crash_takes_what_waits_all_together() throws IOException {
+    void a_crash_loses_all_buffered_writes_together() throws IOException {
         writeLater("a", "1");
         store.flush();
         writeLater("a", "2");
@@ -101,7 +101,7 @@ class BacklogTest {
     }
 
     @Test
-    void no_more_waits_than_a_sixteenth_of_the_write_buffer_and_a_key_that_changes_is_written_once() {
+    void the_backlog_is_written_at_its_size_limit_and_a_repeatedly_changed_key_is_written_once() {
         String row = "x".repeat(1_000);
         int changes = 0;
         while (newest.added == 0) {
@@ -177,7 +177,7 @@ class BacklogTest {
     }
 
     @Test
-    void a_reader_has_what_was_added_while_rows_were_written_for_another_one() throws Exception {
+    void a_second_reader_flushes_rows_added_during_the_flush_for_the_first_reader() throws Exception {
         SlowDatabase database = new SlowDatabase();
         Backlog backlog = new Backlog(10_000, store::newBatch, database, Runnable::run);
         backlog.add(row(10), () -> {});
@@ -230,7 +230,7 @@ class BacklogTest {
     }
 
     @Test
-    void what_no_thread_could_be_had_for_is_not_forgotten() {
+    void a_batch_is_still_written_after_the_background_thread_failed_to_start() {
         List<StoreBatch> written = new ArrayList<>();
         Executor none = task -> {
             throw new InternalError("unable to create native thread");
@@ -249,7 +249,7 @@ class BacklogTest {
     }
 
     @Test
-    void a_store_that_is_closed_in_order_has_what_waited() {
+    void closing_the_store_persists_buffered_writes() {
         writeLater("a", "1");
         store.close();
         try (RocksStore again = RocksStore.open(parent.resolve("db"), SMALL)) {

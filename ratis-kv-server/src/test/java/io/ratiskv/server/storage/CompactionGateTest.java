@@ -36,7 +36,7 @@ class CompactionGateTest {
     }
 
     @Test
-    void no_compaction_begins_that_could_take_more_than_is_free_beyond_what_is_to_be_left() {
+    void no_compaction_starts_that_could_use_the_reserved_free_space() {
         free.set(3 * TABLES * TABLE_BYTES);
         store.space().leaveFree(free.get() - TABLE_BYTES);
         tablesOf(Family.VERSIONS, TABLES); // twice as many as make RocksDB merge them
@@ -45,7 +45,7 @@ class CompactionGateTest {
     }
 
     @Test
-    void one_that_fits_goes_beside_one_that_does_not() {
+    void a_small_compaction_runs_although_a_larger_one_does_not_fit() {
         free.set(0);
         store.space().leaveFree(0);
         tablesOf(Family.VERSIONS, TABLES);
@@ -57,7 +57,7 @@ class CompactionGateTest {
     }
 
     @Test
-    void what_did_not_fit_is_compacted_by_itself_when_there_is_space() {
+    void a_deferred_compaction_starts_automatically_when_space_is_available() {
         free.set(0);
         store.space().leaveFree(0);
         tablesOf(Family.VERSIONS, TABLES);
@@ -69,7 +69,7 @@ class CompactionGateTest {
     }
 
     @Test
-    void nothing_is_bounded_until_a_bound_is_requested() {
+    void compactions_are_not_limited_until_a_reserve_is_set() {
         free.set(0);
         tablesOf(Family.VERSIONS, 3);
         assertThat(store.space().compact(Family.VERSIONS)).isTrue();

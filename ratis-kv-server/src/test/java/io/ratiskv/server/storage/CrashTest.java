@@ -19,7 +19,7 @@ class CrashTest {
     Path directory;
 
     @Test
-    void whatever_rocksdb_flushed_by_itself_is_the_state_after_one_batch() throws Exception {
+    void after_a_crash_automatically_flushed_data_ends_at_a_batch_boundary_in_all_families() throws Exception {
         Process process = new ProcessBuilder(List.of(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-cp",

@@ -21,7 +21,7 @@ class NativeCodeTest {
     Path directory;
 
     @Test
-    void it_is_unpacked_once_and_found_by_later_runs() throws IOException {
+    void the_native_library_is_unpacked_once_and_reused_by_later_runs() throws IOException {
         Path file = kept();
         Files.setLastModifiedTime(file, LONG_AGO);
         assertThat(kept()).isEqualTo(file);
@@ -37,7 +37,7 @@ class NativeCodeTest {
     }
 
     @Test
-    void many_may_start_concurrently_and_leave_nothing_but_the_code() throws IOException {
+    void concurrent_starts_unpack_one_library_file_and_leave_no_temporary_files() throws IOException {
         List<CompletableFuture<Path>> starts = IntStream.range(0, 4)
                 .mapToObj(i -> CompletableFuture.supplyAsync(this::kept))
                 .toList();
@@ -49,7 +49,7 @@ class NativeCodeTest {
     }
 
     @Test
-    void where_nothing_can_be_kept_rocksdb_is_left_to_itself() throws IOException {
+    void no_library_path_is_returned_if_the_cache_directory_is_unusable() throws IOException {
         Path file = Files.createFile(directory.resolve("file"));
         assertThat(NativeCode.keptIn(file)).isNull();
     }

@@ -59,7 +59,7 @@ class RocksStoreTest {
     }
 
     @Test
-    void what_was_deleted_gives_its_space_back_when_the_family_is_compacted() {
+    void compacting_a_family_reclaims_the_space_of_deleted_rows() {
         try (RocksStore store = RocksStore.open(parent.resolve("db"), SMALL)) {
             Random random = new Random(1);
             for (int i = 0; i < 200; i++) {
@@ -133,7 +133,7 @@ class RocksStoreTest {
     }
 
     @Test
-    void without_flush_a_crash_takes_batches_away_but_never_half_of_one() throws IOException {
+    void a_crash_loses_unflushed_batches_atomically_in_all_families() throws IOException {
         Path live = parent.resolve("db");
         try (RocksStore store = RocksStore.open(live, SMALL)) {
             for (int i = 1; i <= 50; i++) {
@@ -156,7 +156,7 @@ class RocksStoreTest {
     }
 
     @Test
-    void closing_takes_open_cursors_snapshots_and_readers_with_it() {
+    void closing_the_store_invalidates_open_cursors_and_snapshots() {
         RocksStore store = RocksStore.open(parent.resolve("db"), SMALL);
         put(store, "a", "1");
         StoreSnapshot snapshot = store.snapshot();

@@ -23,7 +23,7 @@ class StoreBatchTest {
     Path parent;
 
     @Test
-    void a_buffer_that_is_nearly_full_goes_to_the_database_as_it_is() {
+    void a_nearly_full_buffer_is_written_without_being_copied() {
         try (RocksStore store = RocksStore.open(parent.resolve("db"), SMALL)) {
             for (int unused = BEGIN_BYTES_MAX; unused < ROW_BYTES; unused++) {
                 StoreBatch batch = leaving(unused);
@@ -40,7 +40,7 @@ class StoreBatchTest {
     }
 
     @Test
-    void a_row_of_several_parts_is_one_row() {
+    void a_value_given_in_several_parts_is_stored_as_their_concatenation() {
         try (RocksStore store = RocksStore.open(parent.resolve("db"), SMALL)) {
             StoreBatch batch = store.newBatch();
             batch.put(Family.CHANGES, key(1), bytes("head "), bytes(""), bytes("tail"));

@@ -15,7 +15,7 @@ import net.jqwik.api.constraints.LongRange;
 
 class RangeIndexTest {
     @Property(tries = 100, shrinking = ShrinkingMode.OFF)
-    void the_ranges_that_hold_a_key_are_found_each_once_and_no_others(@ForAll @LongRange(min = 0) long seed) {
+    void a_lookup_finds_exactly_the_ranges_that_contain_the_key_once_each(@ForAll @LongRange(min = 0) long seed) {
         Random random = new Random(seed);
         RangeIndex index = new RangeIndex();
         List<WatchGroup> all = new ArrayList<>();
