@@ -6,7 +6,7 @@ import java.time.Duration;
  * Limits of the write path.
  *
  * @param groupCommitDelayMax the longest that the next entry waits for further writes from the callers of the previous
- *     one; zero disables the delay
+ *     one, or for the second write of a pair; zero disables the delay
  * @param entryBytesMax a larger command is refused, because Raft limits an entry to 4 MiB
  * @param retryAfter the retry delay suggested with OVERLOADED and NO_LEADER
  */

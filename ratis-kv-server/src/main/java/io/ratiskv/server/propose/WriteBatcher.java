@@ -32,7 +32,8 @@ import org.slf4j.LoggerFactory;
  * one is in flight, another therefore starts only when enough writes are waiting
  * ({@link BatchLimits#pipelinedCommandsMin}), or after a delay ({@link BatchLimits#pipelinedAfter}) that keeps a slow
  * network utilized. After an entry with several writes has completed, the next one waits briefly for further writes
- * from the same callers ({@link GroupCommitDelay}).
+ * from the same callers ({@link GroupCommitDelay}), and writes that arrive in pairs share an entry
+ * ({@link PairedWrites}).
  *
  * <p>Every submitted write completes exactly once: with its response, as not applied, or with an unknown outcome if its
  * deadline expired or leadership was lost after it was proposed.
@@ -54,6 +55,7 @@ public final class WriteBatcher implements AutoCloseable {
     private final WaitingWrites waiting;
     private final InFlightWindow window;
     private final GroupCommitDelay groupCommitDelay;
+    private final PairedWrites pairs;
     private final WriteIntake intake;
     private final WriteDeadlines deadlines;
     private final IdleCommitProposer idleCommit;
@@ -96,6 +98,7 @@ public final class WriteBatcher implements AutoCloseable {
                 new WaitingWrites(limits.pending().bytesMax(), limits.pending().commandsMax());
         this.window = new InFlightWindow(limits.pipelining().inFlightMax());
         this.groupCommitDelay = new GroupCommitDelay(limits.groupCommitDelayMax());
+        this.pairs = new PairedWrites(limits.groupCommitDelayMax());
         this.intake = new WriteIntake(limits, gate, waiting);
         this.deadlines = new WriteDeadlines(waiting, window);
         this.idleCommit = new IdleCommitProposer(limits, alarm);
@@ -125,6 +128,7 @@ public final class WriteBatcher implements AutoCloseable {
             return;
         }
         alarm.by(deadlineNanos);
+        wakeUpAfter(pairs.arrived(waiting.pendingCommands(), write.submittedNanos));
         if (window.hasCapacity() && worthAnEntry()) {
             wakeUp(); // Otherwise a settling entry, the end of the delay or the alarm wakes the batcher.
         }
@@ -278,7 +282,7 @@ public final class WriteBatcher implements AutoCloseable {
             alarm.by(now + tooSoon);
             return false;
         }
-        return !groupCommitDelay.keepsWaiting(count, now);
+        return !groupCommitDelay.keepsWaiting(count, now) && !pairs.keepsWaiting(count, now);
     }
 
     // Writes take precedence and also advance log time, so this uses only the capacity that they leave.
@@ -363,7 +367,16 @@ public final class WriteBatcher implements AutoCloseable {
         long now = nanoTime.getAsLong();
         int answered = failure == null ? flight.writes.size() : 0;
         Duration delay = groupCommitDelay.answered(answered, waiting.size(), flight.ageNanos(now), now);
-        if (!delay.isZero() && window.hasCapacity()) {
+        if (failure == null) {
+            pairs.settled(flight.ageNanos(now));
+        }
+        if (window.hasCapacity()) {
+            wakeUpAfter(delay);
+        }
+    }
+
+    private void wakeUpAfter(Duration delay) {
+        if (!delay.isZero()) {
             try {
                 propose.after(delay, this::wakeUp);
             } catch (RejectedExecutionException e) {
