@@ -114,6 +114,7 @@ public record ServerJvm(String classPath, String heap, List<String> javaOptions,
         line.add("-XX:+UseParallelGC");
         line.add("-XX:MaxNewSize=96m");
         line.addAll(List.of("-XX:MaxInlineLevel=6", "-XX:InlineSmallCode=1000", "-XX:FreqInlineSize=150"));
+        line.add("-XX:Tier3LoadFeedback=10000");
         // As in bin/ratis-kv-server of a release. The JVM does not start if the initial heap exceeds the maximum.
         if (!isSmallerThan(heap, FIRST_HEAP_MIB) && javaOptions.stream().noneMatch(ServerJvm::boundsHeap)) {
             line.add("-Xms" + FIRST_HEAP_MIB + "m");

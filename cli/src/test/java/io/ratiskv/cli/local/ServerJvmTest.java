@@ -38,9 +38,9 @@ final class ServerJvmTest {
     }
 
     @Test
-    void local_members_use_the_same_jit_inlining_options_as_the_image() throws IOException {
+    void local_members_use_the_same_jit_compiler_options_as_the_image() throws IOException {
         List<String> ofImage = Files.readAllLines(Path.of("../deploy/src/image/app/member.options")).stream()
-                .filter(option -> option.matches("-XX:.*Inline.*"))
+                .filter(option -> option.matches("-XX:.*(Inline|Tier).*"))
                 .toList();
 
         assertThat(new ServerJvm("server.jar", "512m", List.of(), List.of()).java(List.of()))
