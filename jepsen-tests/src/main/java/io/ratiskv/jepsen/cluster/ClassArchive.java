@@ -1,5 +1,7 @@
 package io.ratiskv.jepsen.cluster;
 
+import java.util.HashSet;
+import java.util.Set;
 import io.ratiskv.jepsen.wire.WireConnection;
 import io.ratiskv.protocol.Consistency;
 import java.io.File;
@@ -31,7 +33,7 @@ final class ClassArchive {
     private static final String NONE = "none";
 
     /** A warm-up that did not produce an archive is not repeated in this JVM. */
-    private static boolean warmedUp;
+    private static final Set<Path> WARMED_UP = new HashSet<>();
 
     private ClassArchive() {}
 
@@ -59,8 +61,7 @@ final class ClassArchive {
             return List.of();
         }
         Path name = Path.of(place).toAbsolutePath().resolve("member-" + key(classPath));
-        if (!warmedUp && complete(name).isEmpty()) {
-            warmedUp = true;
+        if (complete(name).isEmpty() && WARMED_UP.add(name)) {
             warmUp(name, typical);
         }
         return complete(name)

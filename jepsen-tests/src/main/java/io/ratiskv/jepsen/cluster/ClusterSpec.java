@@ -37,6 +37,7 @@ public final class ClusterSpec {
     boolean diskRecords;
     long seed;
     String mainClass = ServerCommand.SERVER_MAIN;
+    ShippedPrograms programs = ShippedPrograms.THIS_BUILD;
     Path root = RUNS;
     final List<String> jvmFlags = new ArrayList<>(List.of(
             // A member does not start if its heap is too small for its limits. The defaults need about 400 MiB.
@@ -226,14 +227,14 @@ public final class ClusterSpec {
 
     /** Uses the production JVM options with this heap size, for measurements. */
     public ClusterSpec productionJvm(String heap) {
+        return productionJvm(ShippedPrograms.THIS_BUILD, heap);
+    }
+
+    /** Runs the members of this build or of a release as they are shipped, with this heap size. */
+    public ClusterSpec productionJvm(ShippedPrograms shipped, String heap) {
+        programs = shipped;
         jvmFlags.clear();
-        jvmFlags.add("-Xmx" + heap);
-        jvmFlags.add("-XX:+UseParallelGC");
-        jvmFlags.add("-XX:MaxNewSize=96m");
-        jvmFlags.add("-Xms192m");
-        jvmFlags.addAll(List.of("-XX:MaxInlineLevel=6", "-XX:InlineSmallCode=1000", "-XX:FreqInlineSize=150"));
-        jvmFlags.add("-XX:+UseTransparentHugePages");
-        jvmFlags.add("-Xlog:pagesize=off");
+        jvmFlags.addAll(shipped.memberFlags(heap));
         return this;
     }
 

@@ -35,14 +35,14 @@ public final class GatewayProcess implements AutoCloseable {
     private final ServerCommand command;
 
     /** Prepares a gateway on a loopback port, without starting it. */
-    public GatewayProcess(Member member, int port, List<String> jvmFlags, List<String> settings) {
+    public GatewayProcess(Member member, int port, ShippedPrograms programs, List<String> jvmFlags, List<String> settings) {
         this.port = port;
         this.process = new ServerProcess(
                 "gateway-" + member.id(), member.process().directory().resolve("gateway-" + port));
         List<String> arguments =
                 new ArrayList<>(List.of("--gateway.listen=" + endpoint(), "--gateway.member=" + member.endpoint()));
         arguments.addAll(settings);
-        this.command = new ServerCommand(MAIN, jvmFlags, arguments, classPath());
+        this.command = new ServerCommand(MAIN, jvmFlags, arguments, programs.gatewayClassPath());
     }
 
     /** Starts a gateway for each member, each of which advertises the others, and waits until they listen. */
@@ -57,7 +57,7 @@ public final class GatewayProcess implements AutoCloseable {
         all.add("--gateway.advertise=" + String.join(",", urls));
         List<GatewayProcess> gateways = new ArrayList<>();
         for (int i = 0; i < members.size(); i++) {
-            gateways.add(new GatewayProcess(members.get(i), ports.get(i), TEST_FLAGS, all));
+            gateways.add(new GatewayProcess(members.get(i), ports.get(i), ShippedPrograms.THIS_BUILD, TEST_FLAGS, all));
             gateways.get(i).launch();
         }
         gateways.forEach(GatewayProcess::awaitListening);
@@ -66,7 +66,7 @@ public final class GatewayProcess implements AutoCloseable {
 
     /** Starts a gateway for one member, and waits until it listens. */
     public static GatewayProcess start(Member member, String... settings) {
-        GatewayProcess gateway = new GatewayProcess(member, Ports.free(1).get(0), TEST_FLAGS, List.of(settings));
+        GatewayProcess gateway = new GatewayProcess(member, Ports.free(1).get(0), ShippedPrograms.THIS_BUILD, TEST_FLAGS, List.of(settings));
         gateway.launch();
         gateway.awaitListening();
         return gateway;
@@ -112,23 +112,5 @@ public final class GatewayProcess implements AutoCloseable {
     @Override
     public void close() {
         process.close();
-    }
-
-    /** Reads {@code cli/target/gateway.classpath} of the checkout that contains the working directory. */
-    private static String classPath() {
-        for (Path at = Path.of("").toAbsolutePath(); at != null; at = at.getParent()) {
-            Path jars = at.resolve("cli/target");
-            Path list = jars.resolve("gateway.classpath");
-            if (Files.exists(list)) {
-                try {
-                    return Stream.of(Files.readString(list).strip().split(":"))
-                            .map(jar -> jars.resolve(jar).toString())
-                            .collect(Collectors.joining(File.pathSeparator));
-                } catch (IOException e) {
-                    throw new UncheckedIOException(e);
-                }
-            }
-        }
-        throw new IllegalStateException("cli/target/gateway.classpath does not exist; run bin/build cli");
     }
 }

@@ -194,7 +194,7 @@ public final class LocalCluster implements AutoCloseable {
         } else if (spec.internalNames) {
             ownFlags.add(NameService.flag(NameService.fixedFile(directory.resolve("hosts-" + id), addresses)));
         }
-        return ServerCommand.ofMember(spec.mainClass, spec.jvmFlags(), ownFlags, arguments);
+        return ServerCommand.ofMember(spec.programs, spec.mainClass, spec.jvmFlags(), ownFlags, arguments);
     }
 
     /**

@@ -52,9 +52,9 @@ public record ServerCommand(String mainClass, List<String> jvmFlags, List<String
      *
      * @param flags of its JVM that other members may not have; {@code common} are those of all
      */
-    public static ServerCommand ofMember(
-            String mainClass, List<String> common, List<String> flags, List<String> arguments) {
-        String classPath = ClassArchive.membersClassPath(ownClassPath());
+    static ServerCommand ofMember(
+            ShippedPrograms programs, String mainClass, List<String> common, List<String> flags, List<String> arguments) {
+        String classPath = ClassArchive.membersClassPath(programs.memberClassPath());
         List<String> all = new ArrayList<>(common);
         all.addAll(flags);
         // Unpacked once, not at every start: 17 MB each, which hundreds of starts would write.

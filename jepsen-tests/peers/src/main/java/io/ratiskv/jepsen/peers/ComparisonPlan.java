@@ -14,6 +14,7 @@ import java.util.Locale;
 /**
  * The stores, scenarios and sizes of a comparison.
  *
+ * @param firstTime how long a scenario without a warm-up runs
  * @param keys the number of keys that are written before the workloads start
  * @param loadKeys the number of keys that the {@code load} scenario writes
  * @param trials the number of leader kills in the {@code failover} scenario
@@ -23,6 +24,7 @@ record ComparisonPlan(
         List<Store> stores,
         List<Scenario> scenarios,
         Timing timing,
+        Duration firstTime,
         int keys,
         int valueSize,
         int loadKeys,
@@ -30,6 +32,9 @@ record ComparisonPlan(
         Path directory) {
     /** How often the warm-up cycles through the workloads. */
     static final int WARM_UP_PASSES = 3;
+
+    /** The keys of a scenario without a warm-up, which are too few for their loading to be one. */
+    static final int FIRST_KEYS = 1_000;
 
     /** Enough to fill the caches of a store without a JIT compiler. */
     private static final Duration WARM_UP_NATIVE_MAX = Duration.ofSeconds(15);
@@ -66,6 +71,13 @@ record ComparisonPlan(
                 valueSize,
                 seconds(timing.settle()),
                 seconds(timing.measured())));
+        if (scenarios.stream().anyMatch(Scenario::first)) {
+            lines.add(String.format(
+                    Locale.ROOT,
+                    "Each first: workload has a cluster of its own with %,d keys and no warm-up. Only the members are"
+                            + " new; the load generator's process serves the whole run.",
+                    FIRST_KEYS));
+        }
         for (Store store : stores) {
             lines.add(store.name() + ": " + store.version() + "; " + seconds(warmUpOf(store)) + " s of warm-up; "
                     + String.join("; ", store.settings()));

@@ -1,5 +1,6 @@
 package io.ratiskv.jepsen.peers;
 
+import io.ratiskv.jepsen.cluster.ShippedPrograms;
 import io.ratiskv.jepsen.peers.harness.Benchmark;
 import io.ratiskv.jepsen.peers.harness.Timing;
 import io.ratiskv.jepsen.peers.latency.LatencyCommand;
@@ -56,6 +57,7 @@ import picocli.CommandLine.ParseResult;
         footer = {
             "",
             "Workloads: put@N, get@N, local-get@N, mixed@N, cas@N, txn@N and queue@N keep N operations in flight;"
+                    + " put:R/s and the others start R operations per second; first:WORKLOAD runs a workload on a new cluster without a warm-up;"
                     + " watch@NxW keeps N puts in flight for W watchers; load writes many keys and restarts the"
                     + " cluster; failover kills the leader. A name without @N selects all of its entries in this list,"
                     + " and 'all' the whole list:",
@@ -77,8 +79,16 @@ public final class PeersCommand extends Benchmark {
                     "Stores to measure: ours (ratis-kv), gateway (ratis-kv through its gateways, with etcd's client),"
                             + " etcd, zookeeper, rabbitmq (messages only) or limit (puts only;"
                             + " ratis-kv without a state machine, which shows the cost of the network, batching and"
-                            + " Raft).")
+                            + " Raft). previous and previous-gateway are ours and gateway from the release that"
+                            + " --previous names.")
     private List<String> stores;
+
+    @Option(
+            names = "--previous",
+            paramLabel = "DIR",
+            showDefaultValue = CommandLine.Help.Visibility.NEVER,
+            description = "An unpacked release archive, for the stores previous and previous-gateway.")
+    private @Nullable Path previous;
 
     @Option(names = "--workloads", paramLabel = "LIST", description = "Comma-separated workloads; see below.")
     private String workloads = "all";
@@ -102,6 +112,12 @@ public final class PeersCommand extends Benchmark {
 
     @Option(names = "--seconds", paramLabel = "SECONDS", description = "Duration of each measurement.")
     private double seconds = 6;
+
+    @Option(
+            names = "--first-seconds",
+            paramLabel = "SECONDS",
+            description = "Duration of a first: workload, which is reported in quarters.")
+    private double firstSeconds = 60;
 
     @Option(names = "--keys", paramLabel = "N", description = "Number of keys that the workloads use.")
     private int keys = 100_000;
@@ -183,6 +199,7 @@ public final class PeersCommand extends Benchmark {
         requireAtLeast("--warm-up", warmUp, 0);
         requireAtLeast("--settle", settle, 0);
         requireAtLeast("--seconds", seconds, 0.001);
+        requireAtLeast("--first-seconds", firstSeconds, 1);
     }
 
     @Override
@@ -191,6 +208,7 @@ public final class PeersCommand extends Benchmark {
                 stores.stream().map(this::store).toList(),
                 Scenario.parseAll(workloads),
                 new Timing(duration(warmUp), duration(settle), duration(seconds)),
+                duration(firstSeconds),
                 keys,
                 valueSize,
                 loadKeys,
@@ -216,7 +234,9 @@ public final class PeersCommand extends Benchmark {
     private Store store(String name) {
         return switch (name) {
             case "ours" -> RatisKvStore.product(heap);
-            case "gateway" -> new GatewayStore(heap);
+            case "gateway" -> new GatewayStore(name, ShippedPrograms.THIS_BUILD, heap);
+            case "previous" -> RatisKvStore.previous(previousRelease(name), heap);
+            case "previous-gateway" -> new GatewayStore(name, previousRelease(name), heap);
             case "limit" -> RatisKvStore.limit(heap);
             case "etcd" ->
                 new EtcdStore(Optional.ofNullable(etcd)
@@ -229,7 +249,14 @@ public final class PeersCommand extends Benchmark {
             case "zookeeper" -> new ZooKeeperStore(zooKeeperHeap);
             default ->
                 throw new IllegalArgumentException(
-                        "--stores accepts ours, gateway, etcd, zookeeper, rabbitmq and limit, but not '" + name + "'");
+                        "--stores accepts ours, gateway, previous, previous-gateway, etcd, zookeeper, rabbitmq and limit, but not '" + name + "'");
         };
+    }
+
+    private ShippedPrograms previousRelease(String store) {
+        if (previous == null) {
+            throw new IllegalArgumentException("the store " + store + " needs --previous=DIR");
+        }
+        return ShippedPrograms.ofRelease(previous);
     }
 }

@@ -15,14 +15,17 @@ import java.util.regex.Pattern;
  *
  * @param workload what the load generator runs; empty for {@code load} and {@code failover}
  * @param watchers the number of watchers, or 0 if the workload is not a watch
+ * @param first whether the workload is the first on a new cluster, without a warm-up, as in {@code first:put@1}
  */
-record Scenario(String name, Optional<Workload> workload, int watchers) {
-    static final Scenario LOAD = new Scenario("load", Optional.empty(), 0);
-    static final Scenario FAILOVER = new Scenario("failover", Optional.empty(), 0);
+record Scenario(String name, Optional<Workload> workload, int watchers, boolean first) {
+    static final Scenario LOAD = new Scenario("load", Optional.empty(), 0, false);
+    static final Scenario FAILOVER = new Scenario("failover", Optional.empty(), 0, false);
 
     static final String ALL_NAMES =
-            "put@1 put@64 put@256 put@1000 put@4000 get@1 get@64 get@1000 local-get@256 mixed@1000"
-                    + " cas@1000 txn@256 watch@16x100 watch@16x1000 queue@1 queue@64 queue@1000 load failover";
+            "put:20/s put@1 put@64 put@256 put@1000 put@4000 get@1 get@64 get@1000 local-get@256 mixed@1000"
+                    + " cas@1000 txn@256 watch@16x100 watch@16x1000 queue@1 queue@64 queue@1000 first:put@1 first:put:20/s load failover";
+
+    private static final String FIRST = "first";
 
     private static final Pattern WATCH = Pattern.compile("watch@(\\d{1,6})x(\\d{1,6})");
     private static final int WATCHERS_MAX = 100_000;
@@ -55,6 +58,13 @@ record Scenario(String name, Optional<Workload> workload, int watchers) {
         if (name.equals(FAILOVER.name)) {
             return FAILOVER;
         }
+        if (name.startsWith(FIRST + ":")) {
+            Scenario warm = parse(name.substring(FIRST.length() + 1));
+            if (warm.workload.isEmpty() || warm.first) {
+                throw new IllegalArgumentException("workload '" + name + "' is invalid; an example is first:put@1");
+            }
+            return new Scenario(name, warm.workload, warm.watchers, true);
+        }
         Matcher watch = WATCH.matcher(name);
         if (watch.matches()) {
             int watchers = Integer.parseInt(watch.group(2));
@@ -62,7 +72,7 @@ record Scenario(String name, Optional<Workload> workload, int watchers) {
                 throw new IllegalArgumentException(
                         "workload '" + name + "' must have 1 to " + WATCHERS_MAX + " watchers");
             }
-            return new Scenario(name, Optional.of(Workload.parse("watch@" + watch.group(1))), watchers);
+            return new Scenario(name, Optional.of(Workload.parse("watch@" + watch.group(1))), watchers, false);
         }
         Workload workload = Workload.parse(name);
         if (workload.kind() == Kind.WATCH) {
@@ -70,10 +80,10 @@ record Scenario(String name, Optional<Workload> workload, int watchers) {
                     + "' lacks the number of watchers; for example, watch@16x100 keeps 16 puts in flight for"
                     + " 100 watchers");
         }
-        return new Scenario(name, Optional.of(workload), 0);
+        return new Scenario(name, Optional.of(workload), 0, false);
     }
 
     private String kind() {
-        return workload.map(w -> w.kind().typed()).orElse(name);
+        return first ? FIRST : workload.map(w -> w.kind().typed()).orElse(name);
     }
 }

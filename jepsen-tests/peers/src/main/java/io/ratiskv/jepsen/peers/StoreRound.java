@@ -20,11 +20,12 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Measures one store in one round. The load generator's workloads share one new cluster; {@code load} and
- * {@code failover} each get their own. A failure becomes the error of a sample and does not stop the run.
+ * Measures one store in one round. The load generator's workloads share one new cluster; {@code load},
+ * {@code failover} and the workloads without a warm-up each get their own. A failure becomes the error of a sample and does not stop the run.
  */
 final class StoreRound {
     private static final int FAILOVER_KEYS = 10_000;
+    private static final int FIRST_PARTS = 4;
     private static final Duration NO_TIME = Duration.ofMillis(1);
 
     private final ComparisonPlan plan;
@@ -44,10 +45,15 @@ final class StoreRound {
                 .filter(scenario -> store.supports(scenario.workload().map(Workload::kind)))
                 .toList();
         List<Scenario> workloads = scenarios.stream()
-                .filter(scenario -> scenario.workload().isPresent())
+                .filter(scenario -> scenario.workload().isPresent() && !scenario.first())
                 .toList();
         if (!workloads.isEmpty()) {
             inNewCluster(workloads, cluster -> workloads(cluster, workloads));
+        }
+        for (Scenario scenario : scenarios) {
+            if (scenario.first()) {
+                inNewCluster(List.of(scenario), cluster -> withoutWarmUp(cluster, scenario));
+            }
         }
         if (scenarios.contains(Scenario.LOAD)) {
             inNewCluster(
@@ -104,6 +110,27 @@ final class StoreRound {
                                 plan.timing().measured())
                         .ifPresent(result -> report(scenario, Sample.of(result)));
             });
+        }
+    }
+
+    /** Reports the first part of the cluster's life as several samples, which show how soon it gets faster. */
+    private void withoutWarmUp(StoreCluster cluster, Scenario scenario) throws Exception {
+        Workload workload = scenario.workload().orElseThrow();
+        Data data = data(ComparisonPlan.FIRST_KEYS);
+        Duration part = plan.firstTime().dividedBy(FIRST_PARTS);
+        try (Target target = cluster.connect(data, access(workload.kind()))) {
+            if (!target.supports(workload.kind())) {
+                return;
+            }
+            if (workload.kind().needsKeys()) {
+                load(cluster, target, data);
+            }
+            Settings settings = settings(cluster, data, NO_TIME, part, Math.max(1, scenario.watchers()));
+            for (int i = 1; i <= FIRST_PARTS; i++) {
+                Sample sample = Sample.of(BenchRun.run(target, workload, settings));
+                String until = " until " + Metric.format(part.multipliedBy(i).toMillis() / 1e3) + " s";
+                samples.accept(StoreComparison.labeled(sample, store.name(), round, scenario.name() + until));
+            }
         }
     }
 

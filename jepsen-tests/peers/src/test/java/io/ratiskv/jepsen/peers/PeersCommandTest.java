@@ -28,6 +28,8 @@ class PeersCommandTest {
             delimiter = '|',
             value = {
                 "--rounds=0                 | --rounds must be at least 1",
+                "--stores=previous          | needs --previous",
+                "--stores=previous --previous=. | is not an unpacked release archive",
                 "-o xml                     | --output",
                 "keyz                       | Unmatched argument",
                 "keys --keys=1000000,1      | --keys must be at least 1,000",

@@ -19,7 +19,7 @@ class ScenarioTest {
     void a_kind_selects_all_of_its_scenarios_without_duplicates() {
         assertThat(Scenario.parseAll("put@64,put,failover"))
                 .extracting(Scenario::name)
-                .containsExactly("put@64", "put@1", "put@256", "put@1000", "put@4000", "failover");
+                .containsExactly("put@64", "put:20/s", "put@1", "put@256", "put@1000", "put@4000", "failover");
         assertThat(Scenario.parseAll("all")).isEqualTo(Scenario.ALL);
     }
 
@@ -31,6 +31,14 @@ class ScenarioTest {
         assertThatThrownBy(() -> Scenario.parse("watch@8"))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("watch@16x100");
+    }
+
+    @Test
+    void the_prefix_first_selects_a_workload_without_a_warm_up() {
+        assertThat(Scenario.parseAll("first,put@1"))
+                .extracting(scenario -> scenario.workload().orElseThrow().typed() + " " + scenario.first())
+                .containsExactly("put@1 true", "put:20/s true", "put@1 false");
+        assertThatThrownBy(() -> Scenario.parse("first:failover")).hasMessageContaining("first:put@1");
     }
 
     @Test
@@ -47,6 +55,7 @@ class ScenarioTest {
                 stores,
                 Scenario.ALL,
                 new Timing(Duration.ZERO, Duration.ZERO, Duration.ofSeconds(1)),
+                Duration.ofSeconds(1),
                 1_000,
                 256,
                 1_000,

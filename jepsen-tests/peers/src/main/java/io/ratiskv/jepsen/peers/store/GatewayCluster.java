@@ -1,5 +1,6 @@
 package io.ratiskv.jepsen.peers.store;
 
+import io.ratiskv.jepsen.cluster.ShippedPrograms;
 import io.grpc.ManagedChannel;
 import io.ratiskv.cli.bench.load.Data;
 import io.ratiskv.cli.bench.load.Target;
@@ -17,25 +18,15 @@ import java.util.stream.Stream;
 final class GatewayCluster implements StoreCluster {
     static final String HEAP = "512m";
 
-    /** Those of {@code bin/ratis-kv-gateway} that affect performance. */
-    private static final List<String> JVM_FLAGS = List.of(
-            "-Xms192m",
-            "-Xmx" + HEAP,
-            "-XX:+UseParallelGC",
-            "-XX:MaxNewSize=96m",
-            "-XX:MaxInlineLevel=6",
-            "-XX:InlineSmallCode=1000",
-            "-XX:FreqInlineSize=150");
-
     private final RatisKvCluster members;
     private final List<GatewayProcess> gateways = new ArrayList<>();
     private final List<ManagedChannel> channels = new ArrayList<>();
 
-    GatewayCluster(LocalCluster cluster) {
+    GatewayCluster(LocalCluster cluster, ShippedPrograms programs) {
         members = new RatisKvCluster(cluster);
         List<Integer> ports = Ports.free(cluster.members().size());
         for (Member member : cluster.members()) {
-            GatewayProcess gateway = new GatewayProcess(member, ports.get(gateways.size()), JVM_FLAGS, List.of());
+            GatewayProcess gateway = new GatewayProcess(member, ports.get(gateways.size()), programs, programs.gatewayFlags(HEAP), List.of());
             gateways.add(gateway);
             channels.add(EtcdTarget.channel(gateway.endpoint()));
         }

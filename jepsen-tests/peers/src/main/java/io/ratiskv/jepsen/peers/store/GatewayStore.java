@@ -1,5 +1,6 @@
 package io.ratiskv.jepsen.peers.store;
 
+import io.ratiskv.jepsen.cluster.ShippedPrograms;
 import io.ratiskv.cli.bench.load.Kind;
 import io.ratiskv.jepsen.cluster.ClusterSpec;
 import io.ratiskv.jepsen.cluster.LocalCluster;
@@ -7,22 +8,26 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
-/** Starts ratis-kv clusters from this build with a gateway beside each member, for the client that etcd gets. */
+/** Starts ratis-kv clusters with a gateway beside each member, for the client that etcd gets. */
 public final class GatewayStore implements Store {
+    private final String name;
+    private final ShippedPrograms programs;
     private final String memberHeap;
 
-    public GatewayStore(String memberHeap) {
+    public GatewayStore(String name, ShippedPrograms programs, String memberHeap) {
+        this.name = name;
+        this.programs = programs;
         this.memberHeap = memberHeap;
     }
 
     @Override
     public String name() {
-        return "gateway";
+        return name;
     }
 
     @Override
     public String version() {
-        return "ratis-kv through its gateways, this build";
+        return "ratis-kv through its gateways, " + programs.name();
     }
 
     @Override
@@ -43,7 +48,7 @@ public final class GatewayStore implements Store {
         GatewayCluster cluster = new GatewayCluster(
                 LocalCluster.prepare(ClusterSpec.named(directory.getFileName().toString())
                         .root(directory.resolveSibling(""))
-                        .productionJvm(memberHeap)));
+                        .productionJvm(programs, memberHeap)), programs);
         return ClusterStarter.started(cluster);
     }
 }

@@ -1,5 +1,6 @@
 package io.ratiskv.jepsen.peers.store;
 
+import io.ratiskv.jepsen.cluster.ShippedPrograms;
 import io.ratiskv.cli.bench.load.Kind;
 import io.ratiskv.jepsen.cluster.ClusterSpec;
 import io.ratiskv.jepsen.cluster.LocalCluster;
@@ -8,16 +9,18 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** Starts ratis-kv clusters from this build, either complete or without a state machine. */
+/** Starts ratis-kv clusters of this build, either complete or without a state machine, or of a release. */
 public final class RatisKvStore implements Store {
     /** A variant from the server's test jar that acknowledges puts on commit and discards them. */
     private static final String EMPTY_STATE = "empty-state";
 
     private final String name;
+    private final ShippedPrograms programs;
     private final String heap;
     private final boolean limit;
 
-    private RatisKvStore(String name, String heap, boolean limit) {
+    private RatisKvStore(String name, ShippedPrograms programs, String heap, boolean limit) {
+        this.programs = programs;
         this.name = name;
         this.heap = heap;
         this.limit = limit;
@@ -25,7 +28,12 @@ public final class RatisKvStore implements Store {
 
     /** Returns the complete product, with this maximum heap for each member, such as {@code 1g}. */
     public static RatisKvStore product(String heap) {
-        return new RatisKvStore("ours", heap, false);
+        return new RatisKvStore("ours", ShippedPrograms.THIS_BUILD, heap, false);
+    }
+
+    /** Returns the members of a release, with the client of this build. */
+    public static RatisKvStore previous(ShippedPrograms release, String heap) {
+        return new RatisKvStore("previous", release, heap, false);
     }
 
     /**
@@ -33,7 +41,7 @@ public final class RatisKvStore implements Store {
      * client allow.
      */
     public static RatisKvStore limit(String heap) {
-        return new RatisKvStore("limit", heap, true);
+        return new RatisKvStore("limit", ShippedPrograms.THIS_BUILD, heap, true);
     }
 
     @Override
@@ -43,7 +51,7 @@ public final class RatisKvStore implements Store {
 
     @Override
     public String version() {
-        return limit ? "ratis-kv without a state machine" : "ratis-kv, this build";
+        return limit ? "ratis-kv without a state machine" : "ratis-kv, " + programs.name();
     }
 
     @Override
@@ -70,7 +78,7 @@ public final class RatisKvStore implements Store {
     public StoreCluster start(Path directory) {
         ClusterSpec spec = ClusterSpec.named(directory.getFileName().toString())
                 .root(directory.resolveSibling(""))
-                .productionJvm(heap);
+                .productionJvm(programs, heap);
         if (limit) {
             spec.sabotage(EMPTY_STATE);
         }
