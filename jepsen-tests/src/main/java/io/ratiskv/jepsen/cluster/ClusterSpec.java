@@ -37,7 +37,7 @@ public final class ClusterSpec {
     boolean diskRecords;
     long seed;
     String mainClass = ServerCommand.SERVER_MAIN;
-    ShippedPrograms programs = ShippedPrograms.THIS_BUILD;
+    ShippedPrograms programs = ShippedPrograms.WITH_TEST_CLASSES;
     Path root = RUNS;
     final List<String> jvmFlags = new ArrayList<>(List.of(
             // A member does not start if its heap is too small for its limits. The defaults need about 400 MiB.
@@ -227,7 +227,7 @@ public final class ClusterSpec {
 
     /** Uses the production JVM options with this heap size, for measurements. */
     public ClusterSpec productionJvm(String heap) {
-        return productionJvm(ShippedPrograms.THIS_BUILD, heap);
+        return productionJvm(ShippedPrograms.WITH_TEST_CLASSES, heap);
     }
 
     /** Runs the members of this build or of a release as they are shipped, with this heap size. */

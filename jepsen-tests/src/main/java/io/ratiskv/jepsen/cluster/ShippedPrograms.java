@@ -15,15 +15,21 @@ import org.jspecify.annotations.Nullable;
  * options are read from the files that the launchers use, so a measurement cannot run with outdated ones.
  */
 public final class ShippedPrograms {
-    /** The checkout that contains the working directory. */
-    public static final ShippedPrograms THIS_BUILD = new ShippedPrograms(null);
+    /** The checkout that contains the working directory, with the jars that {@code bin/build cli} has collected. */
+    public static final ShippedPrograms THIS_BUILD = new ShippedPrograms(null, false);
+
+    /** The same, but members get this JVM's class path, which has the variants of the server for tests. */
+    public static final ShippedPrograms WITH_TEST_CLASSES = new ShippedPrograms(null, true);
 
     private static final Path OPTIONS_IN_CHECKOUT = Path.of("deploy/src/image/app");
 
     /** The {@code lib} directory of a release; null for this build. */
     private final @Nullable Path lib;
 
-    private ShippedPrograms(@Nullable Path lib) {
+    private final boolean withTestClasses;
+
+    private ShippedPrograms(@Nullable Path lib, boolean withTestClasses) {
+        this.withTestClasses = withTestClasses;
         this.lib = lib;
     }
 
@@ -40,20 +46,24 @@ public final class ShippedPrograms {
                         directory + " is not an unpacked release archive: it has no lib/" + name);
             }
         }
-        return new ShippedPrograms(lib);
+        return new ShippedPrograms(lib, false);
     }
 
-    /** Returns "this build", or the name of the release's directory. */
+    /** Returns "this build", or the directory of the release. */
     public String name() {
-        return lib == null ? "this build" : lib.getParent().getFileName().toString();
+        return lib == null ? "this build" : String.valueOf(lib.getParent());
     }
 
     String memberClassPath() {
-        return lib == null ? ServerCommand.ownClassPath() : listed(lib, "member.classpath");
+        return withTestClasses ? ServerCommand.ownClassPath() : listed(jars(), "member.classpath");
     }
 
     String gatewayClassPath() {
-        return listed(lib == null ? checkout().resolve("cli/target") : lib, "gateway.classpath");
+        return listed(jars(), "gateway.classpath");
+    }
+
+    private Path jars() {
+        return lib == null ? checkout().resolve("cli/target") : lib;
     }
 
     /** Returns the options of {@code bin/ratis-kv-server}, with this maximum heap. */

@@ -406,8 +406,8 @@ public final class WriteBatcher implements AutoCloseable {
     }
 
     private void proposeIdleCommit() {
-        if (!idleCommit.isDue(nanoTime.getAsLong()) || !window.isIdle() || closed) {
-            return; // An entry in flight requests the idle commit again when it settles.
+        if (!idleCommit.isDue(nanoTime.getAsLong()) || !window.isIdle() || !waiting.isEmpty() || closed) {
+            return; // An entry with writes requests the idle commit again when it settles.
         }
         idleCommit.given();
         LogStatus status = log.status();

@@ -69,6 +69,19 @@ class PairedWritesTest extends BatchedWrites {
         assertThat(log.proposals()).hasSize(committed + 1);
     }
 
+    @Test
+    void no_empty_entry_is_proposed_ahead_of_a_write_that_waits_for_a_second_one() {
+        writeTwo(SHORTLY);
+        writeTwo(SHORTLY);
+        clock.advance(BatchLimits.defaults().idleCommit().after());
+
+        submit("acknowledgement");
+        tickAfter(SHORTLY);
+        submitOneByOne("message");
+
+        assertThat(log.batchSizes()).containsExactly(1, 1, 1, 1, 1, 2);
+    }
+
     private void writeTwo(Duration apart) {
         submitOneByOne("acknowledgement");
         clock.advance(apart);

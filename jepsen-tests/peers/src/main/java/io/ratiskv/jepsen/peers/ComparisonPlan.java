@@ -33,7 +33,7 @@ record ComparisonPlan(
     /** How often the warm-up cycles through the workloads. */
     static final int WARM_UP_PASSES = 3;
 
-    /** The keys of a scenario without a warm-up, which are too few for their loading to be one. */
+    /** The keys of a scenario without a warm-up. They are written beforehand, because ZooKeeper needs them. */
     static final int FIRST_KEYS = 1_000;
 
     /** Enough to fill the caches of a store without a JIT compiler. */
@@ -74,7 +74,7 @@ record ComparisonPlan(
         if (scenarios.stream().anyMatch(Scenario::first)) {
             lines.add(String.format(
                     Locale.ROOT,
-                    "Each first: workload has a cluster of its own with %,d keys and no warm-up. Only the members are"
+                    "Each first: workload has a cluster of its own and no warm-up, apart from writing %,d keys. Only the members are"
                             + " new; the load generator's process serves the whole run.",
                     FIRST_KEYS));
         }

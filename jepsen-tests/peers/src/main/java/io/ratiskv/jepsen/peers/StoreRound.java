@@ -125,7 +125,7 @@ final class StoreRound {
             if (workload.kind().needsKeys()) {
                 load(cluster, target, data);
             }
-            Settings settings = settings(cluster, data, NO_TIME, part, Math.max(1, scenario.watchers()));
+            Settings settings = settings(cluster, data, NO_TIME, part, 1);
             for (int i = 1; i <= FIRST_PARTS; i++) {
                 Sample sample = Sample.of(BenchRun.run(target, workload, settings));
                 String until = " until " + Metric.format(part.multipliedBy(i).toMillis() / 1e3) + " s";

@@ -39,6 +39,7 @@ class ScenarioTest {
                 .extracting(scenario -> scenario.workload().orElseThrow().typed() + " " + scenario.first())
                 .containsExactly("put@1 true", "put:20/s true", "put@1 false");
         assertThatThrownBy(() -> Scenario.parse("first:failover")).hasMessageContaining("first:put@1");
+        assertThatThrownBy(() -> Scenario.parse("first:watch@16x100")).hasMessageContaining("other than a watch");
     }
 
     @Test

@@ -41,7 +41,7 @@ public final class RatisKvStore implements Store {
      * client allow.
      */
     public static RatisKvStore limit(String heap) {
-        return new RatisKvStore("limit", ShippedPrograms.THIS_BUILD, heap, true);
+        return new RatisKvStore("limit", ShippedPrograms.WITH_TEST_CLASSES, heap, true);
     }
 
     @Override
