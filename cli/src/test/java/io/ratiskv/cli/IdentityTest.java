@@ -51,7 +51,8 @@ final class IdentityTest {
     }
 
     @Test
-    void options_override_the_environment_and_the_config_file_in_choosing_a_password_or_certificate_login() throws IOException {
+    void options_override_the_environment_and_the_config_file_in_choosing_a_password_or_certificate_login()
+            throws IOException {
         Path settings = Files.writeString(
                 directory.resolve("kvctl.properties"), "certificates=ca.crt\nuser=ann\nuser.password-file=ann.secret");
         Map<String, String> filed = Map.of("KVCTL_CONFIG", settings.toString(), "KVCTL_ENDPOINTS", "kv-1:7100");

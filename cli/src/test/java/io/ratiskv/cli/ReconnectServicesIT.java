@@ -77,7 +77,8 @@ final class ReconnectServicesIT {
     @Row(
             when = "Transactions across databases",
             then = "their locks are released; you decide those whose decision may be lost")
-    void recovery_finishes_branches_of_the_former_cluster_by_the_stored_decision_or_the_operators_choice() throws Exception {
+    void recovery_finishes_branches_of_the_former_cluster_by_the_stored_decision_or_the_operators_choice()
+            throws Exception {
         for (String database : List.of("orders", "stock")) {
             server.execute("CREATE DATABASE " + database + " OWNER shop");
             execute(source(database), "CREATE TABLE item (name text)");

@@ -32,7 +32,8 @@ final class WatchSignalIT {
     }
 
     @Test
-    void sigterm_ends_a_watch_with_exit_code_0_and_prints_the_revision_to_resume_from() throws IOException, InterruptedException {
+    void sigterm_ends_a_watch_with_exit_code_0_and_prints_the_revision_to_resume_from()
+            throws IOException, InterruptedException {
         Process process = watch("a", "--snapshot");
         try (BufferedReader out = process.inputReader(UTF_8)) {
             assertThat(out.readLine()).isEqualTo("2\tSNAPSHOT\ta\t1");

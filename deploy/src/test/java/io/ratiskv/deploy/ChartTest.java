@@ -175,7 +175,8 @@ class ChartTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"standby", "promote"})
-    void before_a_promotion_the_chart_renders_no_workload_or_claim_that_needs_serving_members(String mode) throws Exception {
+    void before_a_promotion_the_chart_renders_no_workload_or_claim_that_needs_serving_members(String mode)
+            throws Exception {
         assertThat(renderer.chart(
                         EVERYTHING + SECURED + "recovery: {source: {target: 's3://a'}, mode: " + mode + "}",
                         "--no-hooks"))

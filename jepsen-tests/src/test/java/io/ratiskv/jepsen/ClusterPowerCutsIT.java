@@ -40,7 +40,8 @@ class ClusterPowerCutsIT {
     private final Path directory = ClusterSpec.runs().resolve("cluster-power-cuts");
 
     @Test
-    void the_cluster_loses_no_acknowledged_write_in_a_power_cut_during_or_after_any_kind_of_catch_up() throws Exception {
+    void the_cluster_loses_no_acknowledged_write_in_a_power_cut_during_or_after_any_kind_of_catch_up()
+            throws Exception {
         RequiredTools.require(NativeCode.unavailable());
         ServerProcess.endLeftOver(directory);
         Directories.delete(directory);

@@ -61,7 +61,8 @@ class DamagedTableIT {
     }
 
     @Test
-    void a_table_that_cannot_be_rebuilt_fails_local_reads_but_stops_no_member_and_is_not_replicated() throws IOException {
+    void a_table_that_cannot_be_rebuilt_fails_local_reads_but_stops_no_member_and_is_not_replicated()
+            throws IOException {
         try (LocalCluster cluster = start("damaged-old-table");
                 Scenario scenario = new Scenario()) {
             KvClient client = scenario.client(cluster);

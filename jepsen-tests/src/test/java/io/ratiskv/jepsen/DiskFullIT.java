@@ -60,7 +60,8 @@ class DiskFullIT {
     }
 
     @Test
-    void low_disk_space_rejects_writes_with_a_space_error_while_reads_continue_and_writes_resume_later() throws IOException {
+    void low_disk_space_rejects_writes_with_a_space_error_while_reads_continue_and_writes_resume_later()
+            throws IOException {
         try (SmallDisk disk = disk("disk-guard");
                 LocalCluster cluster = LocalCluster.start(spec("disk-guard", disk, "16MiB"));
                 Scenario scenario = new Scenario()) {

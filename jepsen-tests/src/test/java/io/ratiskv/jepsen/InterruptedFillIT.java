@@ -109,7 +109,8 @@ class InterruptedFillIT {
     }
 
     @Test
-    void a_snapshot_transfer_resumes_after_kills_at_each_step_with_little_resent_and_no_damaged_table() throws IOException {
+    void a_snapshot_transfer_resumes_after_kills_at_each_step_with_little_resent_and_no_damaged_table()
+            throws IOException {
         startWithoutFollower("killed-fill");
         filled.start();
         awaitStep("a third of the tables", () -> link.bytes() > STORE_BYTES / 3);
@@ -140,7 +141,8 @@ class InterruptedFillIT {
     }
 
     @Test
-    void a_new_leader_completes_a_snapshot_transfer_although_its_table_names_match_those_already_received() throws IOException {
+    void a_new_leader_completes_a_snapshot_transfer_although_its_table_names_match_those_already_received()
+            throws IOException {
         startWithoutFollower("fill-new-leader");
         Member first = cluster.awaitLeader(TIMEOUT);
         Member second = others().stream()

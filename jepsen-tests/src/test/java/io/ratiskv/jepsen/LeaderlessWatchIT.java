@@ -22,7 +22,8 @@ class LeaderlessWatchIT {
     private static final int WATCHES_MAX = 40;
 
     @Test
-    void a_member_without_a_leader_ends_its_watch_and_the_client_resumes_without_missing_events() throws InterruptedException {
+    void a_member_without_a_leader_ends_its_watch_and_the_client_resumes_without_missing_events()
+            throws InterruptedException {
         try (LocalCluster cluster =
                         LocalCluster.start(Scenario.spec("leaderless-watch").setting("watch.leaderless", "1s"));
                 Scenario scenario = new Scenario()) {

@@ -30,7 +30,8 @@ class RaisedFormatIT {
     // Over a minute. Run it when a format changes: no other test goes back to an earlier build.
     @Test
     @Tag("soak")
-    void an_upgraded_cluster_can_roll_back_until_the_operator_raises_the_log_format_and_keeps_its_history() throws IOException {
+    void an_upgraded_cluster_can_roll_back_until_the_operator_raises_the_log_format_and_keeps_its_history()
+            throws IOException {
         try (LocalCluster cluster = LocalCluster.prepare(Scenario.spec("raised-format")
                         .setting("raft.log-segment-bytes", "8MiB")
                         .setting("raft.log-preserved-entries", "0"));

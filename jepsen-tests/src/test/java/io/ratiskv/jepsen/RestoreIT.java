@@ -87,7 +87,8 @@ class RestoreIT {
 
     @Test
     @Tag("soak")
-    void a_restore_to_three_members_with_a_new_cluster_id_advances_the_revision_and_rejects_old_clients() throws Exception {
+    void a_restore_to_three_members_with_a_new_cluster_id_advances_the_revision_and_rejects_old_clients()
+            throws Exception {
         try (LocalCluster old =
                         LocalCluster.start(Scenario.spec("restore-single").members(1));
                 Scenario scenario = new Scenario()) {

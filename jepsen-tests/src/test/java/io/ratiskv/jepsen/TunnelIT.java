@@ -43,7 +43,8 @@ class TunnelIT {
     private static final int WRITES_PER_CUT = 50;
 
     @Test
-    void a_client_behind_a_load_balancer_makes_every_kind_of_call_and_survives_cuts_and_leader_changes() throws Exception {
+    void a_client_behind_a_load_balancer_makes_every_kind_of_call_and_survives_cuts_and_leader_changes()
+            throws Exception {
         try (LocalCluster cluster = LocalCluster.start(Scenario.spec("tunnels").internalNames())) {
             int port = Ports.free(1).get(0);
             List<Integer> ports =

@@ -121,8 +121,7 @@ class ArchitectureTest {
             .callMethod(System.class, "getLogger", String.class);
 
     @ArchTest
-    static final ArchRule no_method_is_synchronized =
-            noMethods().should().haveModifier(JavaModifier.SYNCHRONIZED);
+    static final ArchRule no_method_is_synchronized = noMethods().should().haveModifier(JavaModifier.SYNCHRONIZED);
 
     private static ArchCondition<JavaClass> showOnlyOwnTypes() {
         return new ArchCondition<>("show only types of the JDK and of io.ratiskv.client") {

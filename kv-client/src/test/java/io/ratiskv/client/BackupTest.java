@@ -48,8 +48,7 @@ class BackupTest {
     }
 
     @Test
-    void a_slow_backup_is_requested_again_with_the_same_id()
-            throws IOException {
+    void a_slow_backup_is_requested_again_with_the_same_id() throws IOException {
         member.knowsLeader("n1");
         member.script(request -> request.hasBackup()
                         && request.getBackup().hasOpen()
@@ -71,8 +70,7 @@ class BackupTest {
     }
 
     @Test
-    void a_backup_without_a_named_member_skips_an_unresponsive_follower()
-            throws IOException {
+    void a_backup_without_a_named_member_skips_an_unresponsive_follower() throws IOException {
         member.script(request -> BackupTest::answered);
         // The request for the list of members may go to the silent one, and then moves on after an attempt timeout.
         try (SilentHost silent = SilentHost.start();

@@ -126,8 +126,7 @@ class TlsTest {
     }
 
     @Test
-    void a_connection_that_times_out_during_the_handshake_is_reset()
-            throws Exception {
+    void a_connection_that_times_out_during_the_handshake_is_reset() throws Exception {
         try (ServerSocket port = new ServerSocket(0);
                 AutoCloseable client = caller(port, Duration.ofSeconds(1));
                 Socket silent = port.accept()) {

@@ -30,7 +30,8 @@ class WatchFaultsTest {
             Action.error(ErrorCode.INTERNAL));
 
     @Property(tries = 5, shrinking = ShrinkingMode.OFF)
-    void state_rebuilt_from_a_watch_matches_the_store_under_random_faults(@ForAll long seed) throws InterruptedException {
+    void state_rebuilt_from_a_watch_matches_the_store_under_random_faults(@ForAll long seed)
+            throws InterruptedException {
         Random random = new Random(seed);
         FakeStore store = new FakeStore();
         try (FakeMember one = FakeMember.start(store);

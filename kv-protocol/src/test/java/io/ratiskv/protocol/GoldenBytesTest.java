@@ -51,7 +51,8 @@ class GoldenBytesTest {
      */
     @ParameterizedTest
     @MethodSource("files")
-    void generated_classes_round_trip_every_sample_without_unknown_fields(FileDescriptor file) throws ReflectiveOperationException {
+    void generated_classes_round_trip_every_sample_without_unknown_fields(FileDescriptor file)
+            throws ReflectiveOperationException {
         for (Map.Entry<String, Message> entry : SampleMessages.of(file).entrySet()) {
             Message sample = entry.getValue();
             Class<?> generated = Class.forName(

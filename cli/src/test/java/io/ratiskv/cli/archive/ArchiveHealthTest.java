@@ -255,8 +255,7 @@ final class ArchiveHealthTest {
     }
 
     @Test
-    void a_running_archiver_repairs_a_truncated_file_and_reads_the_archive_back_periodically()
-            throws Exception {
+    void a_running_archiver_repairs_a_truncated_file_and_reads_the_archive_back_periodically() throws Exception {
         baseEvery = HOUR.multipliedBy(1000);
         archive(1);
         Archiver archiver = start();

@@ -76,7 +76,8 @@ final class ArchiveTest {
     }
 
     @Test
-    void purged_entries_are_fetched_from_another_member_and_a_gap_is_recorded_only_after_the_gap_delay() throws Exception {
+    void purged_entries_are_fetched_from_another_member_and_a_gap_is_recorded_only_after_the_gap_delay()
+            throws Exception {
         archive(1);
         cluster.write(4);
         cluster.purge("n1", "n2");
@@ -342,7 +343,8 @@ final class ArchiveTest {
     }
 
     @Test
-    void an_encrypted_archive_contains_no_plaintext_and_opens_only_with_its_key_in_any_key_file_encoding() throws Exception {
+    void an_encrypted_archive_contains_no_plaintext_and_opens_only_with_its_key_in_any_key_file_encoding()
+            throws Exception {
         String hex = "0f".repeat(32);
         key = key(hex.getBytes(StandardCharsets.US_ASCII));
         archive(1);

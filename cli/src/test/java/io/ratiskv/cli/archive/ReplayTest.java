@@ -48,7 +48,8 @@ final class ReplayTest {
     }
 
     @Test
-    void a_revision_spanning_a_gap_is_refused_until_a_later_one_exists_and_then_restored_with_a_warning() throws Exception {
+    void a_revision_spanning_a_gap_is_refused_until_a_later_one_exists_and_then_restored_with_a_warning()
+            throws Exception {
         archiveWithGapFrom4To7();
         assertThat(advice(RestorePoint.before(2))).containsExactly(3L, 7L);
 

@@ -68,7 +68,8 @@ class CertificateStoreTest {
     }
 
     @Test
-    void the_checker_accepts_new_certificates_and_reports_expiry_a_wrong_key_and_loose_permissions() throws IOException {
+    void the_checker_accepts_new_certificates_and_reports_expiry_a_wrong_key_and_loose_permissions()
+            throws IOException {
         Path n1 = store.issueMember("n1", List.of("kv-1", "10.0.0.5"), YEAR, false);
         Path ann = store.issueUser("ann", YEAR, false);
         List<FoundCertificate> all = examineAll(Instant.now());

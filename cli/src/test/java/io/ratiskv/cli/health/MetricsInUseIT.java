@@ -189,7 +189,8 @@ final class MetricsInUseIT {
 
     @Test
     @Order(3)
-    void refused_requests_and_rejected_commands_have_their_own_metrics_and_a_redirected_write_counts_once() throws Exception {
+    void refused_requests_and_rejected_commands_have_their_own_metrics_and_a_redirected_write_counts_once()
+            throws Exception {
         double writes = members.total("ratiskv_transport_request_seconds_count{kind=\"write\"}");
         int follower = members.follower();
         grow(

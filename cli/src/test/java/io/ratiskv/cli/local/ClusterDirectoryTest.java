@@ -12,8 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class ClusterDirectoryTest {
     @Test
-    void an_unwritable_directory_is_rejected_with_the_reason_and_a_remedy(@TempDir Path directory)
-            throws IOException {
+    void an_unwritable_directory_is_rejected_with_the_reason_and_a_remedy(@TempDir Path directory) throws IOException {
         Path file = Files.writeString(directory.resolve("notes"), "mine");
         assertThatThrownBy(() -> new ClusterDirectory(file).create(3, 7101))
                 .hasMessage("cannot write to " + file + " (not a directory): choose another directory with --dir");

@@ -1,7 +1,5 @@
 package io.ratiskv.jepsen.cluster;
 
-import java.util.HashSet;
-import java.util.Set;
 import io.ratiskv.jepsen.wire.WireConnection;
 import io.ratiskv.protocol.Consistency;
 import java.io.File;
@@ -13,9 +11,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;

@@ -1,18 +1,12 @@
 package io.ratiskv.jepsen.cluster;
 
-import java.io.File;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.Socket;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** The gateway of a member, as a process with the class path that {@code kvctl up} uses. */
 public final class GatewayProcess implements AutoCloseable {
@@ -35,7 +29,8 @@ public final class GatewayProcess implements AutoCloseable {
     private final ServerCommand command;
 
     /** Prepares a gateway on a loopback port, without starting it. */
-    public GatewayProcess(Member member, int port, ShippedPrograms programs, List<String> jvmFlags, List<String> settings) {
+    public GatewayProcess(
+            Member member, int port, ShippedPrograms programs, List<String> jvmFlags, List<String> settings) {
         this.port = port;
         this.process = new ServerProcess(
                 "gateway-" + member.id(), member.process().directory().resolve("gateway-" + port));
@@ -66,7 +61,8 @@ public final class GatewayProcess implements AutoCloseable {
 
     /** Starts a gateway for one member, and waits until it listens. */
     public static GatewayProcess start(Member member, String... settings) {
-        GatewayProcess gateway = new GatewayProcess(member, Ports.free(1).get(0), ShippedPrograms.THIS_BUILD, TEST_FLAGS, List.of(settings));
+        GatewayProcess gateway = new GatewayProcess(
+                member, Ports.free(1).get(0), ShippedPrograms.THIS_BUILD, TEST_FLAGS, List.of(settings));
         gateway.launch();
         gateway.awaitListening();
         return gateway;

@@ -53,7 +53,11 @@ public record ServerCommand(String mainClass, List<String> jvmFlags, List<String
      * @param flags of its JVM that other members may not have; {@code common} are those of all
      */
     static ServerCommand ofMember(
-            ShippedPrograms programs, String mainClass, List<String> common, List<String> flags, List<String> arguments) {
+            ShippedPrograms programs,
+            String mainClass,
+            List<String> common,
+            List<String> flags,
+            List<String> arguments) {
         String classPath = ClassArchive.membersClassPath(programs.memberClassPath());
         List<String> all = new ArrayList<>(common);
         all.addAll(flags);

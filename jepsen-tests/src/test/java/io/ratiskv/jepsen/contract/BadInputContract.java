@@ -165,7 +165,8 @@ interface BadInputContract extends ContractFixture {
     }
 
     @Test
-    default void unreachable_endpoints_are_listed_in_the_exception_and_one_reachable_endpoint_suffices() throws IOException {
+    default void unreachable_endpoints_are_listed_in_the_exception_and_one_reachable_endpoint_suffices()
+            throws IOException {
         Duration timeout = Duration.ofSeconds(1);
         String closed = "127.0.0.1:" + Ports.free(1).get(0);
         try (KvClient lost = client().endpoints("no-such-host.invalid:7101", closed)

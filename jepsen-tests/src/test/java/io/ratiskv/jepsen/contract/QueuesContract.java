@@ -95,7 +95,8 @@ interface QueuesContract extends ContractFixture {
     }
 
     @Test
-    default void dead_letters_keep_their_reason_and_can_be_redriven_to_their_source_queue() throws InterruptedException {
+    default void dead_letters_keep_their_reason_and_can_be_redriven_to_their_source_queue()
+            throws InterruptedException {
         String queue = queue("q");
         queues().send(Message.to(queue).body("a"));
         queues().send(Message.to(queue).body("b"));

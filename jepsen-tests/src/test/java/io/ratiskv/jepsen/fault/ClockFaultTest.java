@@ -34,8 +34,7 @@ class ClockFaultTest {
     }
 
     @Test
-    void a_drift_speeds_up_the_monotonic_clock_and_healing_does_not_move_it_backward()
-            throws IOException {
+    void a_drift_speeds_up_the_monotonic_clock_and_healing_does_not_move_it_backward() throws IOException {
         ClockFault clock = clock();
         try (ProgramProcess program = program(clock)) {
             program.ask("nano");

@@ -19,7 +19,8 @@ import org.junit.jupiter.api.Test;
 
 class EdnReaderTest {
     @Property(tries = 200, edgeCases = EdgeCasesMode.NONE)
-    void written_histories_are_read_back_unchanged(@ForAll long seed, @ForAll @IntRange(max = 30) int calls) throws IOException {
+    void written_histories_are_read_back_unchanged(@ForAll long seed, @ForAll @IntRange(max = 30) int calls)
+            throws IOException {
         same(
                 seed,
                 calls,

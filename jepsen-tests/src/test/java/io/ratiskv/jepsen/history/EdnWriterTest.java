@@ -36,8 +36,7 @@ class EdnWriterTest {
     }
 
     @Test
-    void register_transactions_are_written_with_revisions_or_as_list_appends()
-            throws IOException {
+    void register_transactions_are_written_with_revisions_or_as_list_appends() throws IOException {
         CallRecorder<List<Mop>, List<Mop>> recorder = new CallRecorder<>();
         List<Mop> write = List.of(new Mop.Write("x", 2));
         recorder.begin(0, "txn", write).ok(write);

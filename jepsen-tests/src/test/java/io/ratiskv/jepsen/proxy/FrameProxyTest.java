@@ -146,7 +146,8 @@ class FrameProxyTest {
     }
 
     @Test
-    void a_duplicate_request_on_a_separate_connection_reaches_the_member_and_its_response_is_discarded() throws IOException {
+    void a_duplicate_request_on_a_separate_connection_reaches_the_member_and_its_response_is_discarded()
+            throws IOException {
         proxy.setFaults(ProxyFaults.lossy(0, 1));
         try (WireConnection connection = WireConnection.open(proxy.port(), TIMEOUT)) {
             connection.put("k", "v");

@@ -538,7 +538,8 @@ class OutboxIT {
     }
 
     @Test
-    void jobs_configured_by_properties_copy_a_table_to_another_database_and_stop_with_the_application() throws Exception {
+    void jobs_configured_by_properties_copy_a_table_to_another_database_and_stop_with_the_application()
+            throws Exception {
         String source = postgresUrl("source");
         String target = mariadbUrl("target");
         new JdbcTemplate(new DriverManagerDataSource(source))

@@ -42,7 +42,8 @@ class MessageConverterTest {
     }
 
     @Test
-    void overlong_ids_are_hashed_overlong_properties_stay_headers_and_overlong_header_names_are_rejected() throws IOException {
+    void overlong_ids_are_hashed_overlong_properties_stay_headers_and_overlong_header_names_are_rejected()
+            throws IOException {
         String long255 = "x".repeat(255);
         BasicProperties out = outbound(received(
                 Message.to(long255).header("amqp.correlation-id", long255 + "x").header(long255, "y")));

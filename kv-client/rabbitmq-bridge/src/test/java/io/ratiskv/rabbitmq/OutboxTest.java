@@ -135,7 +135,8 @@ class OutboxTest {
     }
 
     @Test
-    void after_a_channel_error_messages_are_resent_singly_and_only_the_offending_message_fails() throws InterruptedException {
+    void after_a_channel_error_messages_are_resent_singly_and_only_the_offending_message_fails()
+            throws InterruptedException {
         add(1, 2, 3);
         publish();
         outbox.channelClosed(AMQP.PRECONDITION_FAILED, "bad header");

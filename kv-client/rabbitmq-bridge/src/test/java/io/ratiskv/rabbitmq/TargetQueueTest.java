@@ -70,7 +70,8 @@ class TargetQueueTest {
     }
 
     @Test
-    void without_a_receipt_queue_the_fingerprint_replaces_the_id_and_the_route_reports_a_problem() throws InterruptedException {
+    void without_a_receipt_queue_the_fingerprint_replaces_the_id_and_the_route_reports_a_problem()
+            throws InterruptedException {
         target(message -> false).commit(batch(KEYED.messageId("7")));
         assertThat(committed).containsExactly(KEYED.messageId("amqp:hash").header("amqp.message-id", "7"));
         assertThat(monitor.status().problem().orElseThrow()).contains("orders.bridge-receipts");

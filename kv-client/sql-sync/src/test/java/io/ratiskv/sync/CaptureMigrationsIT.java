@@ -136,7 +136,8 @@ final class CaptureMigrationsIT {
     }
 
     @OnEachServer
-    void after_the_pre_migration_ddl_a_key_column_can_be_renamed_without_failing_writes(Engine engine) throws Exception {
+    void after_the_pre_migration_ddl_a_key_column_can_be_renamed_without_failing_writes(Engine engine)
+            throws Exception {
         SyncedTables tables = SyncedTables.on(fixture, engine, ITEMS);
         Capture job = tables.capture().columns("n");
         SteppedJob capture = tables.stepped(job).drain();
@@ -303,7 +304,8 @@ final class CaptureMigrationsIT {
     }
 
     @Test
-    void keys_of_a_previous_key_type_are_deleted_even_if_the_capture_was_stopped_during_the_migration() throws Exception {
+    void keys_of_a_previous_key_type_are_deleted_even_if_the_capture_was_stopped_during_the_migration()
+            throws Exception {
         SyncedTables tables = SyncedTables.on(
                 fixture,
                 Engine.POSTGRESQL,
@@ -348,7 +350,8 @@ final class CaptureMigrationsIT {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void keys_from_an_unrecorded_earlier_primary_key_block_the_capture_until_an_operator_decides(boolean areOwn) throws Exception {
+    void keys_from_an_unrecorded_earlier_primary_key_block_the_capture_until_an_operator_decides(boolean areOwn)
+            throws Exception {
         SyncedTables tables = SyncedTables.on(fixture, Engine.POSTGRESQL, ITEMS);
         tables.execute("CREATE TABLE lines (id INT PRIMARY KEY)", "INSERT INTO lines VALUES (1)");
         tables.stepped(tables.capture()).drain().close();

@@ -258,7 +258,8 @@ final class ColumnTypesIT {
     }
 
     @OnEachServer
-    void primary_keys_with_special_characters_and_mixed_types_are_loaded_updated_and_deleted(Engine engine) throws Exception {
+    void primary_keys_with_special_characters_and_mixed_types_are_loaded_updated_and_deleted(Engine engine)
+            throws Exception {
         String columns = " (name " + exactText(engine) + ", big BIGINT, bin "
                 + (engine.isPostgres() ? "BYTEA" : "VARBINARY(9)") + ", price DECIMAL(6, 2), due "
                 + (engine.isPostgres() ? "TIMESTAMP" : "DATETIME(6)")

@@ -130,7 +130,8 @@ final class FollowerRestoreIT {
     }
 
     @OnEachServer
-    void an_emptied_table_is_detected_and_reloaded_even_if_a_change_follows_immediately(Engine engine) throws Exception {
+    void an_emptied_table_is_detected_and_reloaded_even_if_a_change_follows_immediately(Engine engine)
+            throws Exception {
         load(engine);
 
         tables.execute("TRUNCATE TABLE copies");
@@ -300,7 +301,8 @@ final class FollowerRestoreIT {
     }
 
     @OnEachServer
-    void the_inbox_cleanup_keeps_the_last_message_row_so_that_its_loss_is_detected_after_a_week(Engine engine) throws Exception {
+    void the_inbox_cleanup_keeps_the_last_message_row_so_that_its_loss_is_detected_after_a_week(Engine engine)
+            throws Exception {
         Follow follow = ledger(engine);
         follower.close();
         String witness = fixture.db()

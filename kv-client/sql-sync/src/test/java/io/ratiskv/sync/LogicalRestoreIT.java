@@ -107,8 +107,8 @@ final class LogicalRestoreIT {
         "MYSQL, true",
         "MYSQL, false"
     })
-    void no_message_is_sent_twice_whether_the_bookmark_or_the_outbox_table_is_restored_first(Engine engine, boolean isBookmarkFirst)
-            throws Exception {
+    void no_message_is_sent_twice_whether_the_bookmark_or_the_outbox_table_is_restored_first(
+            Engine engine, boolean isBookmarkFirst) throws Exception {
         dumpAndRelay(engine);
         shop.execute("INSERT INTO dump_kv_outbox SELECT 9, created_us, destination, is_topic, message_group,"
                 + " 'unsent', options FROM dump_kv_outbox WHERE id = 1");

@@ -159,7 +159,8 @@ final class PrefixFollowerIT {
     }
 
     @OnEachServer
-    void a_value_that_does_not_fit_its_column_blocks_the_follower_until_the_value_changes(Engine engine) throws Exception {
+    void a_value_that_does_not_fit_its_column_blocks_the_follower_until_the_value_changes(Engine engine)
+            throws Exception {
         SyncedTables tables = SyncedTables.on(
                 fixture,
                 engine,

@@ -65,7 +65,8 @@ final class RandomMigrationsIT {
 
     @OnEachServer
     @Tag("soak")
-    void the_copy_stays_correct_through_long_random_sequences_of_migrations_and_restores(Engine engine) throws Exception {
+    void the_copy_stays_correct_through_long_random_sequences_of_migrations_and_restores(Engine engine)
+            throws Exception {
         long first = Long.getLong("migrations.seed", new Random().nextInt());
         for (int i = 0; i < Integer.getInteger("migrations.seeds", 10); i++) {
             run(

@@ -39,13 +39,15 @@ final class RandomRestoresIT {
     final SyncFixture fixture = new SyncFixture();
 
     @OnEachServer
-    void no_order_is_duplicated_or_silently_lost_in_a_short_sequence_of_restores_and_rebuilds(Engine engine) throws Exception {
+    void no_order_is_duplicated_or_silently_lost_in_a_short_sequence_of_restores_and_rebuilds(Engine engine)
+            throws Exception {
         new Run(engine, engine.name().length()).apply(1);
     }
 
     @OnEachServer
     @Tag("soak")
-    void no_order_is_duplicated_or_silently_lost_in_long_random_sequences_of_restores_and_rebuilds(Engine engine) throws Exception {
+    void no_order_is_duplicated_or_silently_lost_in_long_random_sequences_of_restores_and_rebuilds(Engine engine)
+            throws Exception {
         long first = Long.getLong("migrations.seed", new Random().nextInt());
         for (int i = 0; i < Integer.getInteger("migrations.seeds", 4); i++) {
             new Run(engine, first + i).apply(3);

@@ -38,7 +38,8 @@ final class RowKeysTest {
     }
 
     @Property
-    void decoding_a_key_returns_the_texts_that_were_encoded(@ForAll("texts") String first, @ForAll("texts") String second) {
+    void decoding_a_key_returns_the_texts_that_were_encoded(
+            @ForAll("texts") String first, @ForAll("texts") String second) {
         Bytes key = TEXTS.encode(List.of(first, second));
 
         assertThat(TEXTS.texts(key)).containsExactly(first, second);

@@ -124,8 +124,8 @@ final class StoreRestoreIT {
     }
 
     @OnEachServer
-    void the_queue_has_each_row_once_and_in_order_after_restores_to_earlier_later_and_sibling_backups(
-            Engine engine) throws Exception {
+    void the_queue_has_each_row_once_and_in_order_after_restores_to_earlier_later_and_sibling_backups(Engine engine)
+            throws Exception {
         prepare(engine);
         table = OutboxTable.of("orders", shop.newLimitedPool())
                 .createTables(false)
@@ -200,8 +200,7 @@ final class StoreRestoreIT {
     }
 
     @Test
-    void a_round_that_the_relay_failed_to_record_is_not_resent_to_a_restored_store_that_has_it()
-            throws Exception {
+    void a_round_that_the_relay_failed_to_record_is_not_resent_to_a_restored_store_that_has_it() throws Exception {
         prepare(Engine.POSTGRESQL);
         relay("a1");
         send("a2");
@@ -220,7 +219,8 @@ final class StoreRestoreIT {
     }
 
     @Test
-    void a_restore_to_before_the_keep_relayed_period_reports_possible_loss_until_an_operator_accepts_it() throws Exception {
+    void a_restore_to_before_the_keep_relayed_period_reports_possible_loss_until_an_operator_accepts_it()
+            throws Exception {
         prepare(Engine.POSTGRESQL);
         relay("a1");
         Path early = store.backUp();
@@ -244,7 +244,8 @@ final class StoreRestoreIT {
     }
 
     @Test
-    void rows_relayed_without_keep_relayed_are_reported_as_lost_only_if_the_restored_store_lacks_them() throws Exception {
+    void rows_relayed_without_keep_relayed_are_reported_as_lost_only_if_the_restored_store_lacks_them()
+            throws Exception {
         prepare(Engine.POSTGRESQL);
         OutboxTable plain = table.keepRelayed(Duration.ZERO);
         send("a1");

@@ -70,7 +70,8 @@ final class VerificationIT {
     /** On MySQL and MariaDB, the source's collation ignores case, and on MariaDB also trailing spaces. */
     @ParameterizedTest
     @CsvSource({"POSTGRESQL, MYSQL", "MYSQL, MARIADB", "MARIADB, POSTGRESQL"})
-    void competing_jobs_load_under_concurrent_writes_and_verification_reports_no_false_differences(Engine from, Engine to) throws Exception {
+    void competing_jobs_load_under_concurrent_writes_and_verification_reports_no_false_differences(
+            Engine from, Engine to) throws Exception {
         SyncedTables source = SyncedTables.on(
                 fixture,
                 from,

@@ -52,7 +52,8 @@ class EtcdWaitersTest {
         "a/7fffffffffffffff, 9223372036854775807",
         "a/9223372036854775807, 9223372036854775807"
     })
-    void an_etcd_key_named_after_its_lease_blocks_locks_and_elections_of_that_name(String key, long lease) throws Exception {
+    void an_etcd_key_named_after_its_lease_blocks_locks_and_elections_of_that_name(String key, long lease)
+            throws Exception {
         long token = put(key, "go", lease);
         ReadWriteLock shared = ReadWriteLock.of(db, "a", TTL);
 

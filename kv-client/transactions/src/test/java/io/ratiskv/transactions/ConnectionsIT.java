@@ -143,7 +143,8 @@ class ConnectionsIT extends ConnectionsFixture {
     }
 
     @OnEachFrontEnd
-    void a_connection_obtained_through_metadata_statements_or_unwrap_commits_only_with_the_transaction(FrontEnd frontEnd) throws Exception {
+    void a_connection_obtained_through_metadata_statements_or_unwrap_commits_only_with_the_transaction(
+            FrontEnd frontEnd) throws Exception {
         select(frontEnd);
         assertCommitsOnlyWithTheWhole(List.of(
                 c -> c.getMetaData().getConnection(),

@@ -131,7 +131,8 @@ class JtaTransactionsIT extends DatabaseFixture {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void ending_the_transaction_through_a_connection_marks_it_rollback_only_even_if_the_error_is_caught(boolean isGlobal) throws Exception {
+    void ending_the_transaction_through_a_connection_marks_it_rollback_only_even_if_the_error_is_caught(
+            boolean isGlobal) throws Exception {
         List<ThrowingConsumer<Connection>> ends =
                 List.of(Connection::commit, Connection::rollback, connection -> connection.setAutoCommit(true));
         for (ThrowingConsumer<Connection> end : ends) {
@@ -288,7 +289,8 @@ class JtaTransactionsIT extends DatabaseFixture {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void the_isolation_level_is_fixed_on_first_use_and_reset_when_the_transaction_ends(boolean isGlobal) throws Exception {
+    void the_isolation_level_is_fixed_on_first_use_and_reset_when_the_transaction_ends(boolean isGlobal)
+            throws Exception {
         boolean byDefault = target == DatabaseTarget.POSTGRESQL;
         int other = byDefault ? Connection.TRANSACTION_REPEATABLE_READ : Connection.TRANSACTION_READ_COMMITTED;
 
@@ -356,7 +358,8 @@ class JtaTransactionsIT extends DatabaseFixture {
     }
 
     @Test
-    void a_connection_is_unusable_after_its_transaction_ends_and_in_a_global_transaction_begun_later() throws Exception {
+    void a_connection_is_unusable_after_its_transaction_ends_and_in_a_global_transaction_begun_later()
+            throws Exception {
         begin(false);
         try (Connection kept = orders.getConnection();
                 Statement statement = kept.createStatement()) {

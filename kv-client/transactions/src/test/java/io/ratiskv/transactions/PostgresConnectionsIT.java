@@ -64,7 +64,8 @@ final class PostgresConnectionsIT extends ConnectionsFixture {
     }
 
     @Test
-    void transaction_control_fails_the_transaction_even_after_another_rejected_statement_in_the_same_text() throws Exception {
+    void transaction_control_fails_the_transaction_even_after_another_rejected_statement_in_the_same_text()
+            throws Exception {
         for (String control : List.of("RESET ALL; ROLLBACK", "PREPARE TRANSACTION 'own'")) {
             assertRefused("SQL text cannot begin or end a transaction", t -> {
                 Databases.add(orders, 10);

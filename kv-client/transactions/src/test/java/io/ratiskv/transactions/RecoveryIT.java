@@ -187,8 +187,7 @@ class RecoveryIT extends RecoveryFixture {
     }
 
     @Test
-    void a_manually_finished_branch_is_reported_as_damaged_only_if_it_contradicts_the_decision()
-            throws Exception {
+    void a_manually_finished_branch_is_reported_as_damaged_only_if_it_contradicts_the_decision() throws Exception {
         DataSource pool = databases.create("operated");
         for (boolean commits : List.of(true, false)) {
             root.run(LONG, t -> prepareAndStop(t, "operated", pool, DEPOSIT));

@@ -385,7 +385,8 @@ class TransactionsIT extends DatabaseFixture {
     }
 
     @Test
-    void the_inbox_table_is_created_only_by_the_first_transaction_so_that_migrations_see_an_empty_schema() throws Exception {
+    void the_inbox_table_is_created_only_by_the_first_transaction_so_that_migrations_see_an_empty_schema()
+            throws Exception {
         admin.createDatabase("fresh");
         admin.allowMigration("fresh", "note");
         DataSource fresh = jta(tx).database("fresh", databases.pool("fresh"));

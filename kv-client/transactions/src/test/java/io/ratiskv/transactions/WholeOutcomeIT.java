@@ -97,7 +97,8 @@ class WholeOutcomeIT extends DatabaseFixture {
     }
 
     @Test
-    void a_local_rollback_fails_the_transaction_if_it_spans_writes_to_the_store_or_another_database() throws SQLException {
+    void a_local_rollback_fails_the_transaction_if_it_spans_writes_to_the_store_or_another_database()
+            throws SQLException {
         Map<String, TransactionBlock<SQLException>> contents = Map.of(
                 "a write to the store", t -> t.put("never", "1"),
                 "a write to database 'stock'", t -> add(stock, 10),

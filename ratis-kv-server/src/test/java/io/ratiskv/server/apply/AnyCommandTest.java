@@ -25,7 +25,8 @@ class AnyCommandTest {
     private static final int DEPTH_MAX = 20;
 
     @Property(tries = 30)
-    void applying_random_commands_never_throws_and_returns_one_response_for_each(@ForAll long seed) throws InvalidProtocolBufferException {
+    void applying_random_commands_never_throws_and_returns_one_response_for_each(@ForAll long seed)
+            throws InvalidProtocolBufferException {
         Random random = new Random(seed);
         Path directory = TempDirectories.create();
         try (ReplicatedState state = ReplicatedState.open(directory, Requests.SMALL)) {

@@ -55,7 +55,8 @@ class ReceivedObjectsTest {
 
     @ParameterizedTest
     @MethodSource("exceptionsThatMembersSend")
-    void exceptions_that_members_send_each_other_are_deserialized(Throwable sent) throws IOException, ClassNotFoundException {
+    void exceptions_that_members_send_each_other_are_deserialized(Throwable sent)
+            throws IOException, ClassNotFoundException {
         Throwable received = (Throwable) read(bytes(sent));
         assertThat(received).hasSameClassAs(sent).hasMessage(sent.getMessage());
         assertThat(received.getStackTrace()).isEqualTo(sent.getStackTrace());
@@ -111,8 +112,8 @@ class ReceivedObjectsTest {
         "-Dnothing=chosen,in: StateMachineException,refused: BigInteger",
         "-Djdk.serialFilter=*,in: StateMachineException,in: BigInteger"
     })
-    void a_member_installs_the_serial_filter_unless_a_jvm_option_sets_another(String option, String exception, String foreign)
-            throws IOException {
+    void a_member_installs_the_serial_filter_unless_a_jvm_option_sets_another(
+            String option, String exception, String foreign) throws IOException {
         Process member = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-XX:TieredStopAtLevel=1",

@@ -40,8 +40,7 @@ class OverwrittenRowTest {
     }
 
     @Test
-    void concurrent_readers_never_see_a_torn_or_older_row()
-            throws InterruptedException, ExecutionException {
+    void concurrent_readers_never_see_a_torn_or_older_row() throws InterruptedException, ExecutionException {
         row.write(filled(LONG, 0));
         AtomicBoolean done = new AtomicBoolean();
         ExecutorService threads = Executors.newFixedThreadPool(2);

@@ -107,7 +107,8 @@ class CommitGuardIT {
     }
 
     @Test
-    void a_snapshot_with_other_commands_is_rejected_even_after_the_local_log_was_purged(@TempDir Path other) throws Exception {
+    void a_snapshot_with_other_commands_is_rejected_even_after_the_local_log_was_purged(@TempDir Path other)
+            throws Exception {
         group.append(4, COMMITTED, 3, entry(4, 4));
         group.member().snapshots().takeNow().get(ScriptedGroup.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         eventually().until(() -> group.division().getRaftLog().getStartIndex() > 3);

@@ -133,8 +133,7 @@ class NativePeerTlsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"secp256r1", "Ed25519"})
-    void data_sent_with_the_handshake_is_not_delivered_once_the_certificate_is_revoked(String kind)
-            throws IOException {
+    void data_sent_with_the_handshake_is_not_delivered_once_the_certificate_is_revoked(String kind) throws IOException {
         LiveCertificates leader = files.client(MEMBERS.localMember("n2", TestCertificates.keys(kind)));
         talk(leader);
 

@@ -69,8 +69,7 @@ class RaftPortIT {
     }
 
     @Test
-    void requests_of_the_public_ratis_client_are_refused_and_the_cluster_still_writes_and_restarts()
-            throws Exception {
+    void requests_of_the_public_ratis_client_are_refused_and_the_cluster_still_writes_and_restarts() throws Exception {
         RatisMember leader = leader();
         RaftPeerId id = leader.division().getId();
         try (RaftClient client = client(leader)) {

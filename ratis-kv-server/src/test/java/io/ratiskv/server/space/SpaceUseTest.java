@@ -36,7 +36,8 @@ class SpaceUseTest {
         "queue { bind { topic: 'news' queue: 'jobs' } }, NONE",
         "queue { bind { topic: 'new' queue: 'jobs' } }, FOR_CONSUMER"
     })
-    void commands_that_a_restarted_consumer_repeats_need_no_space_unless_they_add_data(String command, Growth growth) throws Exception {
+    void commands_that_a_restarted_consumer_repeats_need_no_space_unless_they_add_data(String command, Growth growth)
+            throws Exception {
         assertThat(growthOf(command)).isEqualTo(growth);
     }
 

@@ -35,8 +35,7 @@ class ConnectionMemoryTest extends FrontEndStories {
     private static final int PAGE_BYTES = 500_000;
 
     @Test
-    void responses_to_many_slow_readers_stay_within_the_buffer_budget_and_arrive_intact()
-            throws Exception {
+    void responses_to_many_slow_readers_stay_within_the_buffer_budget_and_arrive_intact() throws Exception {
         ConnectionMemory memory = new ConnectionMemory(
                 new ByteBudget(1 << 20), new ResponseBudget(Long.MAX_VALUE), new ByteBudget(BUFFER_BYTES));
         byte[] answer = new byte[300_000];

@@ -137,8 +137,7 @@ class FrontEndReadsTest extends FrontEndStories {
     }
 
     @Test
-    void a_member_without_a_leader_answers_a_plain_status_request_but_refuses_a_fresh_one()
-            throws IOException {
+    void a_member_without_a_leader_answers_a_plain_status_request_but_refuses_a_fresh_one() throws IOException {
         try (RawClient client = member.client()) {
             assertThat(client.ask(request(2)
                                     .setStatus(StatusRequest.newBuilder().setFresh(true)))

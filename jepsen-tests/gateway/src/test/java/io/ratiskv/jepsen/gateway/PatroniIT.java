@@ -90,7 +90,8 @@ class PatroniIT {
 
     @Test
     @Tag("soak")
-    void patroni_never_has_two_primaries_over_many_failovers_and_crashes_and_continues_after_a_restore() throws Exception {
+    void patroni_never_has_two_primaries_over_many_failovers_and_crashes_and_continues_after_a_restore()
+            throws Exception {
         for (int round = 0; round < Integer.getInteger("patroni.rounds", 5); round++) {
             cutOffThePinnedPrimary();
             crashTheRoamingPrimary(gateways.get(1 + round % 2));

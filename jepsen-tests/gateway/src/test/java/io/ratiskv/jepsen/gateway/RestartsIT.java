@@ -95,7 +95,8 @@ class RestartsIT {
 
     @Test
     @Tag("soak")
-    void many_rounds_of_restarts_cause_no_wrong_response_no_lost_write_and_no_missed_or_repeated_watch_event() throws Exception {
+    void many_rounds_of_restarts_cause_no_wrong_response_no_lost_write_and_no_missed_or_repeated_watch_event()
+            throws Exception {
         run(Integer.getInteger("restarts.rounds", 10));
     }
 

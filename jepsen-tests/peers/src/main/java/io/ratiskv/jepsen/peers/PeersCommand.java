@@ -249,7 +249,8 @@ public final class PeersCommand extends Benchmark {
             case "zookeeper" -> new ZooKeeperStore(zooKeeperHeap);
             default ->
                 throw new IllegalArgumentException(
-                        "--stores accepts ours, gateway, previous, previous-gateway, etcd, zookeeper, rabbitmq and limit, but not '" + name + "'");
+                        "--stores accepts ours, gateway, previous, previous-gateway, etcd, zookeeper, rabbitmq and limit, but not '"
+                                + name + "'");
         };
     }
 

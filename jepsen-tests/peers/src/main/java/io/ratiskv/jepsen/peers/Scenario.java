@@ -61,7 +61,8 @@ record Scenario(String name, Optional<Workload> workload, int watchers, boolean 
         if (name.startsWith(FIRST + ":")) {
             Scenario warm = parse(name.substring(FIRST.length() + 1));
             if (warm.workload.isEmpty() || warm.watchers > 0 || warm.first) {
-                throw new IllegalArgumentException("workload '" + name + "' is invalid; first: precedes a workload other than a watch, as in first:put@1");
+                throw new IllegalArgumentException("workload '" + name
+                        + "' is invalid; first: precedes a workload other than a watch, as in first:put@1");
             }
             return new Scenario(name, warm.workload, 0, true);
         }

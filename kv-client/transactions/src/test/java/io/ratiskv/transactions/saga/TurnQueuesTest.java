@@ -17,8 +17,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 final class TurnQueuesTest {
     @Test
-    void the_receive_or_the_observe_permission_suffices_to_create_a_missing_queue_and_keep_an_existing_queue(@TempDir Path directory)
-            throws Exception {
+    void the_receive_or_the_observe_permission_suffices_to_create_a_missing_queue_and_keep_an_existing_queue(
+            @TempDir Path directory) throws Exception {
         try (StoreMember store = new StoreMember(directory);
                 KvClient db = store.client()) {
             db.queues().define(QueueSpec.of("saga.tuned.1").failuresMax(3));

@@ -72,8 +72,7 @@ class LogStartTest {
     }
 
     @Test
-    void a_log_is_kept_if_it_ends_at_the_snapshot_or_has_a_gap_that_no_snapshot_covers()
-            throws IOException {
+    void a_log_is_kept_if_it_ends_at_the_snapshot_or_has_a_gap_that_no_snapshot_covers() throws IOException {
         segments("log_0-9", "log_20-29");
         LogStart.finishChanges(current, 5);
         LogStart.finishChanges(current, 0);
@@ -84,8 +83,7 @@ class LogStartTest {
     }
 
     @Test
-    void ratis_ignores_records_of_a_closed_segment_beyond_the_end_index_in_its_name()
-            throws IOException {
+    void ratis_ignores_records_of_a_closed_segment_beyond_the_end_index_in_its_name() throws IOException {
         ByteArrayOutputStream records = new ByteArrayOutputStream();
         records.writeBytes("RaftLog1".getBytes(StandardCharsets.US_ASCII));
         for (long index = 10; index < 14; index++) {

@@ -1,6 +1,5 @@
 package io.ratiskv.jepsen.peers.store;
 
-import io.ratiskv.jepsen.cluster.ShippedPrograms;
 import io.grpc.ManagedChannel;
 import io.ratiskv.cli.bench.load.Data;
 import io.ratiskv.cli.bench.load.Target;
@@ -9,6 +8,7 @@ import io.ratiskv.jepsen.cluster.LocalCluster;
 import io.ratiskv.jepsen.cluster.Member;
 import io.ratiskv.jepsen.cluster.Ports;
 import io.ratiskv.jepsen.cluster.ServerProcess;
+import io.ratiskv.jepsen.cluster.ShippedPrograms;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalInt;
@@ -26,7 +26,8 @@ final class GatewayCluster implements StoreCluster {
         members = new RatisKvCluster(cluster);
         List<Integer> ports = Ports.free(cluster.members().size());
         for (Member member : cluster.members()) {
-            GatewayProcess gateway = new GatewayProcess(member, ports.get(gateways.size()), programs, programs.gatewayFlags(HEAP), List.of());
+            GatewayProcess gateway = new GatewayProcess(
+                    member, ports.get(gateways.size()), programs, programs.gatewayFlags(HEAP), List.of());
             gateways.add(gateway);
             channels.add(EtcdTarget.channel(gateway.endpoint()));
         }

@@ -1,9 +1,9 @@
 package io.ratiskv.jepsen.peers.store;
 
-import io.ratiskv.jepsen.cluster.ShippedPrograms;
 import io.ratiskv.cli.bench.load.Kind;
 import io.ratiskv.jepsen.cluster.ClusterSpec;
 import io.ratiskv.jepsen.cluster.LocalCluster;
+import io.ratiskv.jepsen.cluster.ShippedPrograms;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -48,7 +48,8 @@ public final class GatewayStore implements Store {
         GatewayCluster cluster = new GatewayCluster(
                 LocalCluster.prepare(ClusterSpec.named(directory.getFileName().toString())
                         .root(directory.resolveSibling(""))
-                        .productionJvm(programs, memberHeap)), programs);
+                        .productionJvm(programs, memberHeap)),
+                programs);
         return ClusterStarter.started(cluster);
     }
 }

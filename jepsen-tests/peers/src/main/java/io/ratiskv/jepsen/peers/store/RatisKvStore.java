@@ -1,9 +1,9 @@
 package io.ratiskv.jepsen.peers.store;
 
-import io.ratiskv.jepsen.cluster.ShippedPrograms;
 import io.ratiskv.cli.bench.load.Kind;
 import io.ratiskv.jepsen.cluster.ClusterSpec;
 import io.ratiskv.jepsen.cluster.LocalCluster;
+import io.ratiskv.jepsen.cluster.ShippedPrograms;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

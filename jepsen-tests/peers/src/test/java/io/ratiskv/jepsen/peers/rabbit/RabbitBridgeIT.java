@@ -301,7 +301,8 @@ class RabbitBridgeIT {
     }
 
     @Test
-    void routing_keys_are_preserved_through_an_exchange_and_a_full_target_queue_blocks_no_other_queue() throws Exception {
+    void routing_keys_are_preserved_through_an_exchange_and_a_full_target_queue_blocks_no_other_queue()
+            throws Exception {
         db.queues().define(QueueSpec.of("events").failuresMax(1));
         queue("events.users", Map.of());
         queue("events.orders", Map.of("x-max-length", 1, "x-overflow", "reject-publish"));
@@ -476,7 +477,8 @@ class RabbitBridgeIT {
     }
 
     @Test
-    void a_route_waits_for_a_missing_queue_and_the_check_reports_missing_queues_and_connection_failures() throws Exception {
+    void a_route_waits_for_a_missing_queue_and_the_check_reports_missing_queues_and_connection_failures()
+            throws Exception {
         db.queues().define(QueueSpec.of("late"));
         OutboundRoute route = OutboundRoute.from("late");
         try (RabbitBridge bridge = bridge(route)) {

@@ -51,7 +51,8 @@ class SettingsTest {
     }
 
     @Test
-    void a_missing_etcd_binary_is_rejected_with_installation_advice_and_another_program_with_its_output() throws Exception {
+    void a_missing_etcd_binary_is_rejected_with_installation_advice_and_another_program_with_its_output()
+            throws Exception {
         assertThatThrownBy(() -> new EtcdStore(directory.resolve("none")))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("apt-get install etcd-server")
