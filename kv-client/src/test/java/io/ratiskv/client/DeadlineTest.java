@@ -184,7 +184,7 @@ class DeadlineTest {
                     .build()) {
                 var first = db.async().withDeadline(Duration.ofMinutes(1)).get("a");
                 assertThatThrownBy(() -> db.async().get("b").join()).hasCauseInstanceOf(OverloadedException.class);
-                assertThatThrownBy(() -> db.get("c")).isInstanceOf(KvException.class);
+                assertThatThrownBy(() -> db.get("c")).isInstanceOf(OverloadedException.class);
                 assertThat(first).isNotDone();
                 db.close(Duration.ZERO);
                 assertThatThrownBy(first::join).hasCauseInstanceOf(ClientClosedException.class);

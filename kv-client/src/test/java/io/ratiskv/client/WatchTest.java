@@ -211,11 +211,20 @@ class WatchTest extends TwoMembers {
     }
 
     @Test
-    void a_watch_closed_before_it_is_created_does_not_leak_on_the_member() {
-        for (int i = 0; i < 50; i++) {
-            db.watch(Watch.key("a")).close();
+    void a_watch_closed_while_the_client_connects_does_not_leak_on_the_member() throws InterruptedException {
+        try (FakeMember member = FakeMember.start(store)) {
+            member.pause();
+            try (KvClient client = untimed(member).build()) {
+                client.watch(Watch.key("closed")).close();
+                member.resume();
+
+                try (WatchStream later = client.watch(Watch.key("later"))) {
+                    // The member serves a connection in order, so it has now seen any request for the first watch.
+                    begun(later);
+                    await().until(() -> member.watches().open() == 1);
+                }
+            }
         }
-        await().until(() -> one.watches().open() + two.watches().open() == 0);
     }
 
     @Test

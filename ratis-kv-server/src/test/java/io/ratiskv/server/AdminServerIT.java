@@ -102,11 +102,15 @@ class AdminServerIT {
     }
 
     @Test
-    void a_member_starts_although_its_default_http_port_is_in_use() throws Exception {
-        int client = ports.get(3 * 2 + 1);
-        try (ServerSocket taken = new ServerSocket(client + 200, 1, InetAddress.getLoopbackAddress())) {
-            assertThat(taken.isBound()).isTrue();
-            servers.add(KvServer.start(config(2, List.of()), ServerParts.STANDARD, AdminServerIT::fail));
+    void a_member_serves_clients_although_its_default_http_port_is_in_use() throws Exception {
+        ServerConfig config = config(2, List.of());
+        int httpPort = config.http().plain().listen().orElseThrow().port();
+        try (ServerSocket taken = new ServerSocket(httpPort, 1, InetAddress.getLoopbackAddress())) {
+            servers.add(KvServer.start(config, ServerParts.STANDARD, AdminServerIT::fail));
+
+            await().atMost(SOON)
+                    .untilAsserted(() -> assertThat(OneQueue.defined(ports.get(3 * 2 + 1), "orders"))
+                            .isTrue());
         }
     }
 

@@ -116,13 +116,15 @@ class PublishedFiguresTest {
                 .hasSizeGreaterThanOrEqualTo(all.size() * 3 / 4);
     }
 
-    /** Not where disks and network are slow: members that wait are idle, and that has its price, too. */
+    static List<Measured> measuredWithoutDelays() throws IOException {
+        return measured().stream().filter(row -> row.slower().equals("nothing")).toList();
+    }
+
+    /** With slow disks or a slow network, members are mostly idle and use more CPU time per operation. */
     @ParameterizedTest
-    @MethodSource("measured")
+    @MethodSource("measuredWithoutDelays")
     void predicted_cpu_time_per_operation_is_within_30_percent_of_the_measurement(Measured row) {
-        if (row.slower().equals("nothing")) {
-            assertThat(1_000 * row.expected().cpuMillis()).isCloseTo(row.cpuMicros(), Percentage.withPercentage(30));
-        }
+        assertThat(1_000 * row.expected().cpuMillis()).isCloseTo(row.cpuMicros(), Percentage.withPercentage(30));
     }
 
     /** Tables of docs/performance.md, from members that had run for less than a minute. */

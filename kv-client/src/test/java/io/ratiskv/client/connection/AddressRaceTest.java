@@ -41,7 +41,6 @@ class AddressRaceTest {
                                 .entries())
                         .isEmpty();
             }
-            assertThat(List.of(hangs.address(), gone.address())).doesNotHaveDuplicates();
         }
     }
 

@@ -18,17 +18,20 @@ final class PasswordHashesTest {
     }
 
     @Test
-    void recently_used_hashes_stay_cached_when_the_cache_is_full() {
-        Object first = hashes.keys("pencil", salt(0));
-        for (int i = 1; i < 16; i++) {
+    void a_full_cache_evicts_the_least_recently_used_hash() {
+        Object reused = hashes.keys("pencil", salt(0));
+        Object leastRecent = hashes.keys("pencil", salt(1));
+        Object nextLeastRecent = hashes.keys("pencil", salt(2));
+        for (int i = 3; i < 16; i++) {
             hashes.keys("pencil", salt(i));
         }
-        Object second = hashes.keys("pencil", salt(1));
-        assertThat(hashes.keys("pencil", salt(0))).isSameAs(first);
+        assertThat(hashes.keys("pencil", salt(0))).isSameAs(reused);
+
         hashes.keys("pencil", salt(16));
-        assertThat(hashes.keys("pencil", salt(0))).isSameAs(first);
-        assertThat(hashes.keys("pencil", salt(1))).isSameAs(second);
-        assertThat(hashes.keys("pencil", salt(2))).isNotSameAs(first);
+
+        assertThat(hashes.keys("pencil", salt(0))).isSameAs(reused);
+        assertThat(hashes.keys("pencil", salt(2))).isSameAs(nextLeastRecent);
+        assertThat(hashes.keys("pencil", salt(1))).isNotSameAs(leastRecent);
     }
 
     private static PasswordSalt salt(int number) {

@@ -3,7 +3,9 @@ package io.ratiskv.client.connection;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
+import java.util.LongSummaryStatistics;
 import java.util.SplittableRandom;
+import java.util.stream.LongStream;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.constraints.IntRange;
@@ -24,6 +26,19 @@ class RetryPolicyTest {
                                 Duration.ofMillis(retryAfterMs).toNanos()),
                         RetryPolicy.BACKOFF.max().toNanos()
                                 + Duration.ofMillis(retryAfterMs).toNanos());
+    }
+
+    @Property
+    void jitter_spreads_backoffs_even_if_a_member_asks_for_a_delay(
+            @ForAll @IntRange(max = 1_000) int round, @ForAll @LongRange(max = 100_000) long retryAfterMs) {
+        RetryPolicy policy = new RetryPolicy(Duration.ofMillis(500), new SplittableRandom(1));
+
+        LongSummaryStatistics nanos = LongStream.generate(() -> policy.backOffNanos(round, retryAfterMs))
+                .limit(100)
+                .summaryStatistics();
+
+        assertThat(nanos.getMax() - nanos.getMin())
+                .isGreaterThan(RetryPolicy.BACKOFF.delay(round).toNanos() / 4);
     }
 
     @Property

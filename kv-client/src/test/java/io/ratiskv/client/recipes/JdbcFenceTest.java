@@ -10,6 +10,7 @@ import java.sql.DriverManager;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.sql.SQLIntegrityConstraintViolationException;
 import java.sql.Statement;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -140,6 +141,7 @@ class JdbcFenceTest {
                 return true;
             });
             execute(tx, "UPDATE stock SET left_over = left_over - 1");
+            H2Sessions.awaitExecuting(keepsItOpen, "UPDATE fences");
             assertThat(old).isNotDone();
             tx.commit();
             assertThatThrownBy(old::join).hasCauseInstanceOf(StaleFenceException.class);
@@ -155,8 +157,9 @@ class JdbcFenceTest {
                 sell(5);
                 return true;
             });
+            H2Sessions.awaitExecuting(keepsItOpen, "INSERT INTO fences");
             tx.commit();
-            assertThatThrownBy(other::join).cause().isInstanceOfAny(StaleFenceException.class, SQLException.class);
+            assertThatThrownBy(other::join).hasCauseInstanceOf(SQLIntegrityConstraintViolationException.class);
         }
         sell(9);
         assertThat(apples()).isEqualTo(9);

@@ -11,6 +11,7 @@ import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.sql.SQLIntegrityConstraintViolationException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.time.Instant;
@@ -143,19 +144,13 @@ class JdbcInboxTest {
             inbox.receive(tx, message(5, 1));
             CompletableFuture<Boolean> other = Elsewhere.run(() -> sell(message(5, 2)));
             execute(tx, "UPDATE stock SET left_over = left_over - 1");
+            H2Sessions.awaitExecuting(keepsItOpen, "INSERT INTO inbox");
             assertThat(other).isNotDone();
             tx.commit();
-            // It fails if it waited for the row, and returns false if it read after the commit.
-            assertThat(other.handle((isNew, refusal) -> refusal == null ? isNew : !isOfTheDatabase(refusal))
-                            .join())
-                    .isFalse();
+            assertThatThrownBy(other::join).hasCauseInstanceOf(SQLIntegrityConstraintViolationException.class);
         }
         assertThat(sell(message(5, 3))).isFalse();
         assertThat(apples()).isEqualTo(9);
-    }
-
-    private static boolean isOfTheDatabase(Throwable refusal) {
-        return refusal instanceof SQLException || refusal.getCause() instanceof SQLException;
     }
 
     @Test

@@ -646,9 +646,12 @@ final class MysqlBranchesIT extends DatabaseFixture {
 
     @Test
     void a_discarded_session_is_not_handed_out_again() throws SQLException {
-        Sessions.discard(pool.getConnection());
+        Connection session = pool.getConnection();
+        String discarded = one(new SingleConnectionDataSource(session, true), "SELECT CONNECTION_ID()");
 
-        assertThat(one(pool, "SELECT 1")).isEqualTo("1");
+        Sessions.discard(session);
+
+        assertThat(one(pool, "SELECT CONNECTION_ID()")).isNotEqualTo(discarded);
     }
 
     @Test

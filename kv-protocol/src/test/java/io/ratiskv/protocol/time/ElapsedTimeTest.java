@@ -1,6 +1,7 @@
 package io.ratiskv.protocol.time;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import java.time.Duration;
 import java.util.OptionalLong;
@@ -50,9 +51,13 @@ final class ElapsedTimeTest {
     }
 
     @Test
-    void nano_time_does_not_go_backwards() {
-        long first = ElapsedTime.nanoTime();
-        assertThat(ElapsedTime.nanoTime()).isGreaterThanOrEqualTo(first);
+    void nano_time_advances_at_least_as_much_as_the_monotonic_clock() {
+        long before = ElapsedTime.nanoTime();
+        long start = System.nanoTime();
+        await().until(() -> System.nanoTime() - start > 0);
+        long monotonic = System.nanoTime() - start;
+
+        assertThat(ElapsedTime.nanoTime() - before).isGreaterThanOrEqualTo(monotonic);
     }
 
     private void awake(long seconds) {

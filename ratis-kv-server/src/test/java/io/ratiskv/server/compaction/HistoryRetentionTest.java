@@ -23,8 +23,15 @@ class HistoryRetentionTest {
     Path parent;
 
     @Test
-    void a_new_cluster_limits_history_retention_by_default() {
-        assertThat(outlived(HistoryRetention.BOUNDED_SINCE_FORMAT, 0, UNSET)).isPositive();
+    void a_new_cluster_retains_one_hour_of_history_by_default() {
+        HistoryRetention retention = new HistoryRetention(new CompactionConfig(0, UNSET, Duration.ofSeconds(5)));
+        try (ReplicatedState state = ReplicatedState.open(parent.resolve("new"), StateLimits.defaults())) {
+            for (int i = 0; i <= 90; i++) {
+                state.apply(1, i, write(HistoryRetention.BOUNDED_SINCE_FORMAT, Duration.ofMinutes(i)));
+            }
+
+            assertThat(retention.outlived(state)).isEqualTo(state.revision() - 60);
+        }
     }
 
     @Test

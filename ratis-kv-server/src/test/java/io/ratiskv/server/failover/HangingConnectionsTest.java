@@ -84,9 +84,13 @@ class HangingConnectionsTest {
     @Test
     void a_short_silence_of_a_returned_member_causes_no_reconnect() {
         silences.put("n2", HangingConnections.SILENCE.toMillis() - 1);
-        connected.put("n2", Duration.ofMillis(100));
+        connected.put("n2", HangingConnections.SETTLED);
         hanging.check();
         assertThat(reconnected).isEmpty();
+
+        silences.put("n2", HangingConnections.SILENCE.toMillis());
+        hanging.check();
+        assertThat(reconnected).containsExactly("n2");
     }
 
     @Test

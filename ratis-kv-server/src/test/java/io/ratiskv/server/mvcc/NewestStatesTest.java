@@ -1,6 +1,7 @@
 package io.ratiskv.server.mvcc;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.ratiskv.server.storage.Family;
 import io.ratiskv.server.storage.RocksStore;
@@ -67,6 +68,21 @@ class NewestStatesTest {
 
     @Test
     void a_late_reader_does_not_overwrite_a_newer_state_with_an_older_one() {
+        Thread writer = new Thread(() -> write(alive("a", 3)), "writer");
+
+        newest.find(key("a"), k -> {
+            // The write arrives after the reader has read the store, and before it has cached the result.
+            writer.start();
+            await().until(() -> writer.getState() == Thread.State.BLOCKED || !writer.isAlive());
+            return alive("a", 2);
+        });
+        await().until(() -> !writer.isAlive());
+
+        assertThat(revisionOf("a")).isEqualTo(3);
+    }
+
+    @Test
+    void a_write_replaces_a_state_that_a_reader_cached_after_the_lookup_of_the_writer() {
         KnownKey notKnown = newest.peek(key("a"));
         newest.find(key("a"), k -> alive("a", 2));
         newest.written(alive("a", 3), notKnown);

@@ -2,6 +2,7 @@ package io.ratiskv.transactions.saga;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.ratiskv.client.Codec;
 import io.ratiskv.client.KvClient;
@@ -262,9 +263,7 @@ final class SagasTest {
         sagas.run(approve);
         assertThat(early.await(WAIT_MAX).answer("approved")).contains("Ann");
         SagaHandle late = sagas.start(approve, "approve-2", "");
-        while (late.status().due().isEmpty()) {
-            Thread.onSpinWait();
-        }
+        await().atMost(WAIT_MAX).until(() -> late.status().due().isPresent());
         sagas.signal("approve-2", "approved", "Eve");
         assertThat(late.await(WAIT_MAX).phase()).isEqualTo(Phase.DONE);
         assertThat(calls).contains("approved by Ann", "approved by Eve");
