@@ -36,6 +36,9 @@ final class LogCheck {
             "wipe-one",
             "wipe-leader");
 
+    /** The only fault that damages a table of the store. */
+    private static final Set<String> BIT_FLIPS = Set.of("bit-flip");
+
     /** Members find a disk that is not theirs. */
     private static final Set<String> WRONG_DISKS = Set.of("swap-disks");
 
@@ -55,6 +58,8 @@ final class LogCheck {
             new Expected("KvStateMachine .* a new snapshot is taken", DISKS, "a damaged snapshot is replaced"),
             new Expected("KvStateMachine .* The store uses the same file", DISKS, "a damaged table is reported"),
             new Expected("RowDigester Could not read", DISKS, "a damaged table is reported"),
+            new Expected("StoreDamage The store is damaged", BIT_FLIPS, "a damaged table is reported"),
+            new Expected("StoreRepair This member cannot rebuild", BIT_FLIPS, "its snapshots share that table"),
             new Expected("StateLoader The live store cannot be used", DISKS, "a damaged store is rebuilt"),
             new Expected(
                     "i\\.r\\.server\\.KvServerMain .* belongs to member ",

@@ -53,6 +53,14 @@ class LogCheckTest {
     }
 
     @Test
+    void a_damaged_store_is_a_violation_unless_a_bit_was_flipped() throws IOException {
+        String damaged = "06:59:05.432 ERROR housekeeping  i.r.s.s.StoreDamage The store is damaged: block checksum";
+        String lost = "06:59:06.605 ERROR snapshot  i.r.s.raft.StoreRepair This member cannot rebuild its damaged";
+        assertThat(verdict(Set.of("bit-flip"), damaged, lost).violations()).isEmpty();
+        assertThat(verdict(Set.of("power-cut"), damaged, lost).violations()).hasSize(2);
+    }
+
+    @Test
     void an_unexpected_error_is_reported_with_its_member() throws IOException {
         assertThat(verdict(Set.of("rolling-restart"), "05:37:09.489 ERROR propose  i.r.s.p.WriteBatcher Lost")
                         .violations())
