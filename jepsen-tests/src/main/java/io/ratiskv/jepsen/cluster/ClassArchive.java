@@ -104,6 +104,9 @@ final class ClassArchive {
                     () -> serves(List.of(process, follower), ports.get(0)));
             process.terminate();
             process.awaitExit(TIMEOUT);
+            if (complete(name).isEmpty()) {
+                System.err.println("members start more slowly, because no class archive was saved for " + name);
+            }
         } catch (RuntimeException e) {
             System.err.println("members start more slowly, because there is no class archive: " + e);
         } finally {

@@ -43,7 +43,7 @@ public final class ShippedPrograms {
         for (String name : List.of("member.classpath", "member.options")) {
             if (!Files.isRegularFile(lib.resolve(name))) {
                 throw new IllegalArgumentException(
-                        directory + " is not an unpacked release archive: it has no lib/" + name);
+                        directory + " is not an unpacked release archive: there is no " + lib.resolve(name));
             }
         }
         return new ShippedPrograms(lib, false);

@@ -87,7 +87,8 @@ public final class PeersCommand extends Benchmark {
             names = "--previous",
             paramLabel = "DIR",
             showDefaultValue = CommandLine.Help.Visibility.NEVER,
-            description = "An unpacked release archive, for the stores previous and previous-gateway.")
+            description =
+                    "The absolute path of an unpacked release archive, for the stores previous and previous-gateway.")
     private @Nullable Path previous;
 
     @Option(names = "--workloads", paramLabel = "LIST", description = "Comma-separated workloads; see below.")
@@ -200,6 +201,11 @@ public final class PeersCommand extends Benchmark {
         requireAtLeast("--settle", settle, 0);
         requireAtLeast("--seconds", seconds, 0.001);
         requireAtLeast("--first-seconds", firstSeconds, 1);
+        List<Scenario> scenarios = Scenario.parseAll(workloads);
+        List<Store> selected = stores.stream().map(this::store).toList();
+        if (selected.stream().noneMatch(store -> scenarios.stream().anyMatch(scenario -> scenario.runsOn(store)))) {
+            throw new IllegalArgumentException("none of the stores " + stores + " supports " + workloads);
+        }
     }
 
     @Override

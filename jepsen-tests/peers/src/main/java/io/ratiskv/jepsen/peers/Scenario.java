@@ -2,6 +2,7 @@ package io.ratiskv.jepsen.peers;
 
 import io.ratiskv.cli.bench.load.Kind;
 import io.ratiskv.cli.bench.load.Workload;
+import io.ratiskv.jepsen.peers.store.Store;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -82,6 +83,10 @@ record Scenario(String name, Optional<Workload> workload, int watchers, boolean 
                     + " 100 watchers");
         }
         return new Scenario(name, Optional.of(workload), 0, false);
+    }
+
+    boolean runsOn(Store store) {
+        return store.supports(workload.map(Workload::kind));
     }
 
     private String kind() {

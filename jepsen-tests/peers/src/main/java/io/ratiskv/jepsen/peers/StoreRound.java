@@ -42,7 +42,7 @@ final class StoreRound {
 
     void run() throws InterruptedException {
         List<Scenario> scenarios = plan.scenarios().stream()
-                .filter(scenario -> store.supports(scenario.workload().map(Workload::kind)))
+                .filter(scenario -> scenario.runsOn(store))
                 .toList();
         List<Scenario> workloads = scenarios.stream()
                 .filter(scenario -> scenario.workload().isPresent() && !scenario.first())

@@ -30,6 +30,7 @@ class PeersCommandTest {
                 "--rounds=0                 | --rounds must be at least 1",
                 "--stores=previous          | needs --previous",
                 "--stores=previous --previous=. | is not an unpacked release archive",
+                "--stores=limit --workloads=get@1 | none of the stores",
                 "-o xml                     | --output",
                 "keyz                       | Unmatched argument",
                 "keys --keys=1000000,1      | --keys must be at least 1,000",
