@@ -56,6 +56,7 @@
         <module>cli</module>
         <module>ratis-kv-server/gateway-tests</module>
         <module>jepsen-tests/peers</module>
+        <module>jepsen-tests/system</module>
         <module>ratis-kv-server/benchmarks</module>
         <module>kv-client/applications/boot3</module>
         <module>kv-client/applications/boot4</module>
