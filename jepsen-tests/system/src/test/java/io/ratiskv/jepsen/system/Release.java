@@ -1,0 +1,108 @@
+package io.ratiskv.jepsen.system;
+
+import java.io.File;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The programs, libraries and alerting rules of a built checkout.
+ *
+ * @param version such as {@code 0.5.0-SNAPSHOT}
+ */
+record Release(Path root, String version) {
+    private static final Pattern VERSION = Pattern.compile("<version>([^<]+)</version>");
+
+    /** Returns the release under test: {@code -Dsystem.release}, or this checkout. */
+    static Release underTest() {
+        return named("system.release").orElseGet(Release::thisCheckout);
+    }
+
+    /** Returns the release on which some seeds begin: {@code -Dold.build}. */
+    static Optional<Release> previous() {
+        return named("old.build");
+    }
+
+    private static Optional<Release> named(String property) {
+        return Optional.ofNullable(System.getProperty(property)).map(root -> in(Path.of(root)));
+    }
+
+    private static Release thisCheckout() {
+        for (Path at = Path.of("").toAbsolutePath(); at != null; at = at.getParent()) {
+            if (Files.exists(at.resolve("bin/kvctl"))) {
+                return in(at);
+            }
+        }
+        throw new IllegalStateException("the working directory is not in a checkout of ratis-kv");
+    }
+
+    private static Release in(Path root) {
+        Matcher version = VERSION.matcher(TextFiles.read(root.resolve("pom.xml")));
+        if (!version.find()) {
+            throw new IllegalArgumentException(root + " is not a checkout of ratis-kv: its POM has no version");
+        }
+        return new Release(root.toAbsolutePath().normalize(), version.group(1));
+    }
+
+    /** Returns whether this is release 0.4, whose manual describes some procedures differently. */
+    boolean is04() {
+        return version.startsWith("0.4.");
+    }
+
+    Path kvctl() {
+        return root.resolve("bin/kvctl");
+    }
+
+    /** Returns the class path of {@code member} or {@code gateway}. */
+    String classPath(String program) {
+        Path jars = root.resolve("cli/target");
+        String names = TextFiles.read(jars.resolve(program + ".classpath")).split("\n", -1)[0];
+        return Stream.of(names.split(":"))
+                .map(jar -> jars.resolve(jar).toString())
+                .collect(Collectors.joining(File.pathSeparator));
+    }
+
+    /** Returns the JVM argument with the options that the launcher of {@code member} or {@code gateway} uses. */
+    String options(String program) {
+        return "@" + root.resolve("deploy/src/image/app/" + program + ".options");
+    }
+
+    /** Returns the jars that a Spring service needs: client, transactions, SQL sync, telemetry and starter. */
+    List<Path> libraries() {
+        return List.of(
+                library("kv-client", "kv-client"),
+                library("kv-client/transactions", "kv-transactions"),
+                library("kv-client/sql-sync", "kv-sql-sync"),
+                library("kv-client/telemetry", "kv-telemetry"),
+                library("kv-client/spring-boot", "kv-spring-boot-starter"));
+    }
+
+    /** A full build and {@code bin/build} write to different directories; the later one counts. */
+    private Path library(String module, String artifact) {
+        return Stream.of("target", "target/quick")
+                .map(target -> root.resolve(module).resolve(target).resolve(artifact + "-" + version + ".jar"))
+                .filter(Files::exists)
+                .max(Comparator.comparing(jar -> {
+                    try {
+                        return Files.getLastModifiedTime(jar);
+                    } catch (IOException e) {
+                        throw new UncheckedIOException(e);
+                    }
+                }))
+                .orElseThrow(() -> new IllegalStateException(
+                        artifact + " is not built in " + root + "; run bin/build " + module + " there"));
+    }
+
+    /** Returns the resource for the Prometheus operator that has the alerting rules. */
+    String alertRules() {
+        return TextFiles.read(root.resolve("deploy/monitoring/alerts.yaml"));
+    }
+}
