@@ -156,6 +156,12 @@ public final class ServerProcess implements AutoCloseable {
         }
     }
 
+    /** Sends SIGHUP, which makes some programs reload their configuration. */
+    public void hangUp() {
+        note("SIGHUP");
+        signal("HUP");
+    }
+
     /** SIGTERM; does not wait. */
     public void terminate() {
         note("SIGTERM");

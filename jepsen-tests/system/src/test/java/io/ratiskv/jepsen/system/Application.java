@@ -23,7 +23,10 @@ interface Application extends AutoCloseable {
      */
     record Violation(String invariant, String evidence) {}
 
-    /** Creates the databases and users, and starts the services with the cluster's release, and then the load. */
+    /**
+     * Creates the databases and users, and starts the services with the cluster's release, and then the load. Unless
+     * that is release 0.4, they have the new defaults from the start.
+     */
     void start();
 
     /** Returns the procedures of the application's own, such as migrations. It is called before {@link #start}. */

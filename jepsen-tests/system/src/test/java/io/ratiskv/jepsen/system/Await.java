@@ -1,6 +1,7 @@
 package io.ratiskv.jepsen.system;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
@@ -21,6 +22,17 @@ final class Await {
         if (!within(LIMIT, condition)) {
             throw new Finding("waited " + LIMIT.toSeconds() + " s in vain for " + what);
         }
+    }
+
+    /** Lets time pass, where the time is the step: the length of an outage, or a wait that the manual prescribes. */
+    static void time(Instant end) {
+        while (Instant.now().isBefore(end)) {
+            LockSupport.parkUntil(end.toEpochMilli() + 1);
+        }
+    }
+
+    static void seconds(int seconds) {
+        time(Instant.now().plusSeconds(seconds));
     }
 
     /** Returns whether the condition came to hold within the limit. The pauses grow from 0.2 s to 3 s. */

@@ -45,8 +45,12 @@ record Kvctl(Release release, Path directory, Map<String, String> environment, J
 
     /** Runs several commands in one JVM, as {@link #run} does. They are quoted as in a shell. */
     String batch(List<String> commands) {
-        String input = String.join("\n", commands) + "\n";
-        return succeeded("batch < " + input, execute(input, "batch"));
+        return succeeded("batch " + commands, attemptBatch(commands));
+    }
+
+    /** Runs several commands in one JVM until one fails. A negative result (exit code 1) is no failure. */
+    Result attemptBatch(List<String> commands) {
+        return execute(String.join("\n", commands) + "\n", "batch");
     }
 
     /** Runs a command that may fail. */

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -61,18 +62,28 @@ record Release(Path root, String version) {
         return root.resolve("bin/kvctl");
     }
 
-    /** Returns the class path of {@code member} or {@code gateway}. */
+    /** Returns the class path of {@code member}, {@code gateway} or {@code kvctl}. */
     String classPath(String program) {
         Path jars = root.resolve("cli/target");
         String names = TextFiles.read(jars.resolve(program + ".classpath")).split("\n", -1)[0];
+        if (program.equals("kvctl")) {
+            names = "cli-" + version + ".jar:" + names;
+        }
         return Stream.of(names.split(":"))
                 .map(jar -> jars.resolve(jar).toString())
                 .collect(Collectors.joining(File.pathSeparator));
     }
 
-    /** Returns the JVM argument with the options that the launcher of {@code member} or {@code gateway} uses. */
-    String options(String program) {
-        return "@" + root.resolve("deploy/src/image/app/" + program + ".options");
+    /** Returns the command that runs {@code member} or {@code gateway} with its launcher's options, but frugally. */
+    List<String> command(String program, String mainClass, String... arguments) {
+        String classPath = classPath(program);
+        List<String> line = new ArrayList<>();
+        line.add(ClassArchives.JAVA);
+        line.add("@" + root.resolve("deploy/src/image/app/" + program + ".options"));
+        line.addAll(ClassArchives.options(classPath));
+        line.addAll(List.of("-Xmx448m", "-XX:MaxNewSize=32m", "-cp", classPath, mainClass));
+        line.addAll(List.of(arguments));
+        return line;
     }
 
     /** Returns the jars that a Spring service needs: client, transactions, SQL sync, telemetry and starter. */

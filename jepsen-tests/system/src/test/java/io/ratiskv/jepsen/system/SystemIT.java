@@ -1,0 +1,152 @@
+package io.ratiskv.jepsen.system;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ratiskv.jepsen.cluster.Directories;
+import io.ratiskv.testing.RequiredTools;
+import java.io.File;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Applies the manual's procedures to a running system in a seeded order, and lets the {@link Judge} examine it after
+ * each. A finding does not end the run: the system is installed anew, and the schedule continues. The module's README
+ * describes the properties.
+ */
+@Tag("soak")
+class SystemIT {
+    private static final Application.Factory APPLICATION =
+            (cluster, directory, journal) -> new IdleApplication(cluster);
+
+    private final long seed = Long.getLong("system.seed", 1);
+    private final Duration duration = Duration.ofMinutes(Long.getLong("system.minutes", 20));
+    private final Release release = Release.underTest();
+    private final Path directory = Path.of(System.getProperty("system.directory", "target/system-runs"))
+            .resolve("seed-" + seed)
+            .toAbsolutePath();
+    private final Journal journal = new Journal(directory.resolve("journal.txt"));
+    private final List<String> findings = new ArrayList<>();
+    private final Map<String, Integer> occurred = new TreeMap<>();
+    private int installations;
+
+    @Test
+    void the_system_stays_right_or_turns_red_under_the_procedures_of_the_manual() {
+        RequiredTools.require(
+                isOnPath("prometheus") && isOnPath("openssl"), "prometheus or openssl is not on the PATH");
+        Directories.delete(directory);
+        journal.note("to repeat this run: " + command());
+        Site site = newSite(firstRelease());
+        List<String> prelude = site.cluster().release().equals(release) ? List.of() : names(upgrade(site));
+        List<String> round;
+        try {
+            round = selected(names(site.procedures()), prelude);
+            Schedule schedule = new Schedule(seed, prelude, round);
+            install(site);
+            Instant end = Instant.now().plus(duration);
+            boolean isIntact = true;
+            while (schedule.hasNext(Instant.now().isAfter(end))) {
+                if (!isIntact) {
+                    site.close();
+                    site = newSite(release);
+                    install(site);
+                }
+                isIntact = apply(schedule.next(), site);
+            }
+        } finally {
+            site.close();
+            journal.note("procedures that occurred: " + occurred);
+            journal.note("findings: " + findings.size() + "\n" + String.join("\n", findings));
+        }
+        assertThat(findings).as("findings of %s", command()).isEmpty();
+        assertThat(occurred.keySet()).containsAll(prelude).containsAll(round);
+    }
+
+    private Site newSite(Release installed) {
+        installations++;
+        return new Site(installed, APPLICATION, directory.resolve("site-" + installations), journal);
+    }
+
+    /** Installations have one and three members in turn. One that is not green ends the run. */
+    private void install(Site site) {
+        journal.note("== install release " + site.cluster().release().version());
+        site.start((seed / 2 + installations) % 2 == 0 ? 3 : 1);
+        site.judge().awaitGreen();
+        ClassArchives.create();
+    }
+
+    /** Returns whether the step has ended without a finding. */
+    private boolean apply(Schedule.Step step, Site site) {
+        journal.note(
+                "== " + step.procedure() + ", on " + site.cluster().members().size() + " members");
+        Procedure procedure = Stream.concat(upgrade(site).stream(), site.procedures().stream())
+                .filter(candidate -> candidate.name().equals(step.procedure()))
+                .findFirst()
+                .orElseThrow();
+        try {
+            procedure.steps().accept(new Random(step.seed()));
+            site.judge().awaitGreen();
+        } catch (Finding finding) {
+            findings.add(step.procedure() + " (site-" + installations + "): " + finding.getMessage());
+            journal.note("FINDING in " + findings.get(findings.size() - 1));
+            return false;
+        }
+        occurred.merge(step.procedure(), 1, Integer::sum);
+        ClassArchives.create();
+        return true;
+    }
+
+    private List<Procedure> upgrade(Site site) {
+        return new StoreProcedures(site).upgradeTo(release);
+    }
+
+    /** With {@code old.build}, the seeds in {@code system.old-seeds} begin on it; by default, the odd ones. */
+    private Release firstRelease() {
+        boolean upgrades = listed("system.old-seeds")
+                .map(seeds -> seeds.contains(Long.toString(seed)))
+                .orElse(seed % 2 != 0);
+        return Release.previous().filter(previous -> upgrades).orElse(release);
+    }
+
+    private static List<String> selected(List<String> all, List<String> prelude) {
+        List<String> selected = new ArrayList<>(listed("system.procedures").orElse(all));
+        selected.removeAll(prelude);
+        assertThat(all)
+                .as("the procedures from which system.procedures selects")
+                .containsAll(selected);
+        return selected;
+    }
+
+    private static Optional<List<String>> listed(String property) {
+        return Optional.ofNullable(System.getProperty(property)).map(list -> List.of(list.split(",")));
+    }
+
+    private static List<String> names(List<Procedure> procedures) {
+        return procedures.stream().map(Procedure::name).toList();
+    }
+
+    private String command() {
+        return "./check faults SystemIT -Dsystem.seed=" + seed
+                + System.getProperties().stringPropertyNames().stream()
+                        .filter(name -> name.matches("old\\.build|system\\.(?!seed).*"))
+                        .sorted()
+                        .map(name -> " -D" + name + "=" + System.getProperty(name))
+                        .collect(Collectors.joining());
+    }
+
+    private static boolean isOnPath(String program) {
+        return Stream.of(System.getenv().getOrDefault("PATH", "").split(File.pathSeparator))
+                .anyMatch(directory -> Files.isExecutable(Path.of(directory, program)));
+    }
+}
