@@ -67,6 +67,20 @@ class ManualSiteIT {
 
     @Test
     void a_search_in_the_browser_finds_the_section() throws Exception {
+        assertThat(rendered("index.html", "?search=point-in-time+restore"))
+                .containsPattern("href=\"operate/archive\\.html\\?highlight=");
+    }
+
+    @Test
+    void settings_are_shown_as_entries_with_labeled_values() throws Exception {
+        assertThat(rendered("reference/configuration.html", ""))
+                .containsPattern("href=\"\\.\\./tables[^\"]*\\.css\"")
+                .contains("<table class=\"entries\">", "<td data-label=\"default\">")
+                .doesNotContain("<table>");
+    }
+
+    /** Returns the document after the browser has run its scripts. */
+    private static String rendered(String page, String query) throws IOException, InterruptedException {
         require("chromium");
         List<String> command = new ArrayList<>(List.of(
                 "chromium",
@@ -78,12 +92,11 @@ class ManualSiteIT {
                 // The browser's clock advances only while the page is idle.
                 "--virtual-time-budget=30000",
                 "--dump-dom",
-                site.resolve("index.html").toUri() + "?search=point-in-time+restore"));
+                site.resolve(page).toUri() + query));
         if (System.getProperty("user.name").equals("root")) {
             command.add("--no-sandbox");
         }
-
-        assertThat(run(command)).containsPattern("href=\"operate/archive\\.html\\?highlight=");
+        return run(command);
     }
 
     private static void require(String program) {
