@@ -22,7 +22,7 @@ import java.util.function.Consumer;
  * @param body the payload, up to {@link #BODY_BYTES_MAX} bytes
  * @param headers metadata in insertion order, up to {@link #HEADERS_BYTES_MAX} bytes in total
  * @param group the messages of a group are delivered one at a time, in the order in which they were sent; empty for no
- *     group
+ *     group. Later messages overtake a dead letter, unless the queue {@linkplain QueueSpec#holdingGroups holds groups}
  * @param priority from 0 to {@link #PRIORITY_MAX}. Higher priorities are delivered first, but do not change the order
  *     within a group
  * @param delay the minimum time before delivery. The message joins the order of its group only when the delay ends, so
@@ -140,7 +140,10 @@ public record Message(
         return with(draft -> draft.headers.put(requireNonNull(name, "name"), requireNonNull(value, "value")));
     }
 
-    /** Sets the group, whose messages are delivered one at a time and in order. */
+    /**
+     * Sets the group, whose messages are delivered one at a time and in order. By default, a group continues past a
+     * dead letter, so a redrive delivers that after later messages; {@link QueueSpec#holdingGroups} prevents this.
+     */
     public Message group(String newGroup) {
         return with(draft -> draft.group = newGroup);
     }

@@ -51,7 +51,8 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Guarantees.</b> A message enters its queue exactly once if its transaction commits, and never otherwise. Of two
  * messages with the same destination and group, the first stays first if both belong to one transaction, or if it had
  * committed before the second was sent. So change the row that the message is about first: its lock orders the senders.
- * The messages of one transaction can arrive in several commits of the store.
+ * The messages of one transaction can arrive in several commits of the store. The queue delivers a group in that order,
+ * but continues past a dead letter unless it holds groups.
  *
  * <p>A restore of the store loses the messages that were relayed after the restored point, unless the outbox
  * {@linkplain OutboxTable#keepRelayed keeps relayed rows}.

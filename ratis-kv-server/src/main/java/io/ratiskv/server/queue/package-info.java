@@ -9,7 +9,8 @@
  * <p>Invariant: no result depends on which messages or ids are cold. Members may differ in that, and so in their rows.
  *
  * <p>Invariant: a message is delivered to one consumer at a time, each time with a new token, and only the newest token
- * can settle it. The messages of a group are delivered one at a time, in the order in which they were sent.
+ * can settle it. The messages of a group are delivered one at a time, in the order in which they were sent. A
+ * dead letter leaves that order, unless its queue holds groups.
  *
  * <p>A message is either assigned to a registered consumer, or {@linkplain QueueTable#receive received} without one.
  *
