@@ -52,3 +52,5 @@ jobs:
             **/target/**/*-reports/
             **/target/jepsen-runs/**/report.html
             **/target/jepsen-runs/**/*.log
+            **/target/system-runs/*/journal.txt
+            **/target/system-runs/**/*.log

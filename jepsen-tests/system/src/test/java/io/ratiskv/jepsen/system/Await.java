@@ -2,7 +2,6 @@ package io.ratiskv.jepsen.system;
 
 import java.time.Duration;
 import java.time.Instant;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
 /** Polls for conditions, rarely enough for several runs to share a small machine. */
@@ -27,7 +26,12 @@ final class Await {
     /** Lets time pass, where the time is the step: the length of an outage, or a wait that the manual prescribes. */
     static void time(Instant end) {
         while (Instant.now().isBefore(end)) {
-            LockSupport.parkUntil(end.toEpochMilli() + 1);
+            try {
+                Thread.sleep(Math.max(1, Duration.between(Instant.now(), end).toMillis()));
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                throw new IllegalStateException("the run was interrupted", e);
+            }
         }
     }
 
@@ -43,7 +47,7 @@ final class Await {
             if (waited > limit.toNanos()) {
                 return false;
             }
-            LockSupport.parkNanos(Math.min(200_000_000 + waited / 8, 3_000_000_000L));
+            time(Instant.now().plusNanos(Math.min(200_000_000 + waited / 8, 3_000_000_000L)));
         }
         return true;
     }

@@ -11,7 +11,7 @@ import java.util.Optional;
 
 /** Reads pages of the run's own processes. */
 final class Http {
-    private static final int TIMEOUT_MILLIS = 20_000;
+    private static final int TIMEOUT_MILLIS = (int) Await.LIMIT.toMillis() / 2;
 
     private Http() {}
 

@@ -37,10 +37,10 @@ final class Prometheus implements AutoCloseable {
         String resource = release.alertRules();
         String rules = resource.substring(resource.indexOf("\nspec:\n") + "\nspec:\n".length());
         StringBuilder configuration = new StringBuilder("""
-                global: {scrape_interval: 5s, scrape_timeout: 5s, evaluation_interval: 5s}
+                global: {scrape_interval: %1$ds, scrape_timeout: %1$ds, evaluation_interval: 5s}
                 rule_files: [rules.yaml]
                 scrape_configs:
-                """);
+                """.formatted(Await.LIMIT.toSeconds() / 12));
         jobs.forEach((name, urls) -> configuration.append(job(name, urls)));
         if (loaded.equals(rules + configuration)) {
             return;

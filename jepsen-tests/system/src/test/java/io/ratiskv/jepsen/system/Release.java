@@ -81,7 +81,7 @@ record Release(Path root, String version) {
         line.add(ClassArchives.JAVA);
         line.add("@" + root.resolve("deploy/src/image/app/" + program + ".options"));
         line.addAll(ClassArchives.options(classPath));
-        line.addAll(List.of("-Xmx448m", "-XX:MaxNewSize=32m", "-cp", classPath, mainClass));
+        line.addAll(List.of("-Xmx512m", "-XX:MaxNewSize=32m", "-cp", classPath, mainClass));
         line.addAll(List.of(arguments));
         return line;
     }

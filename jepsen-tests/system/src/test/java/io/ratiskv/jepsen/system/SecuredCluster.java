@@ -9,6 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The members, the gateway and the archiver of a secured cluster, and the steps from which procedures are composed.
@@ -32,6 +33,7 @@ final class SecuredCluster implements Cluster, AutoCloseable {
     private final List<Integer> ports = Ports.free(2);
     private final Map<String, String> sharedSettings = new LinkedHashMap<>();
     private Release release;
+    private @Nullable Member gatewayHost;
     private int generation;
 
     SecuredCluster(Release release, Path directory, Journal journal) {
@@ -241,9 +243,8 @@ final class SecuredCluster implements Cluster, AutoCloseable {
 
     /** Records that a member has left. If its host had the gateway, another host takes that over. */
     void left(Member member) {
-        boolean hadGateway = members.indexOf(member) == 0;
         members.remove(member);
-        if (hadGateway) {
+        if (member.equals(gatewayHost)) {
             restartGateway();
         }
     }
@@ -259,7 +260,8 @@ final class SecuredCluster implements Cluster, AutoCloseable {
     }
 
     private void startGateway() {
-        Member beside = members.get(0);
+        Member beside = members.get(members.size() - 1);
+        gatewayHost = beside;
         journal.note("start the gateway beside " + beside.name());
         gateway.start(release.command(
                 "gateway",

@@ -15,10 +15,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /**
  * Applies the manual's procedures to a running system in a seeded order, and lets the {@link Judge} examine it after
@@ -42,6 +44,7 @@ class SystemIT {
     private int installations;
 
     @Test
+    @Timeout(value = 8, unit = TimeUnit.HOURS)
     void the_system_stays_right_or_turns_red_under_the_procedures_of_the_manual() {
         RequiredTools.require(
                 isOnPath("prometheus") && isOnPath("openssl"), "prometheus or openssl is not on the PATH");
