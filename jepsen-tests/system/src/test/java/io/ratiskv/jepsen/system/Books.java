@@ -68,22 +68,23 @@ final class Books {
         time = since;
         found.clear();
         checkReports();
-        List<String> wrong = new ArrayList<>();
-        while (!customers.wrongResults.isEmpty()) {
-            wrong.add(customers.wrongResults.remove());
-        }
-        if (!wrong.isEmpty()) {
-            throw new Finding(examples(wrong));
-        }
         checkBalances();
         checkTransfers();
         checkOrders();
         checkCopies(isFirst);
         customers.progress.forEach((activity, progress) -> require(
                 progress.succeeded().isAfter(time), PROGRESS, activity + " does not succeed: " + progress.latest()));
-        return found.entrySet().stream()
+        List<Violation> violations = found.entrySet().stream()
                 .map(entry -> new Violation(entry.getKey(), examples(entry.getValue())))
                 .toList();
+        List<String> wrong = new ArrayList<>();
+        while (!customers.wrongResults.isEmpty()) {
+            wrong.add(customers.wrongResults.remove());
+        }
+        if (!wrong.isEmpty()) {
+            throw new Finding("wrong result: " + examples(wrong) + "\nnot holding at that moment: " + violations);
+        }
+        return violations;
     }
 
     /** Each database's balances must agree with its own entries; the other checks match the entries of both. */

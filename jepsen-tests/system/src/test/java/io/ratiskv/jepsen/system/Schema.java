@@ -202,7 +202,7 @@ final class Schema {
         Write write = write(table, column, LOAD_ROWS + version.get(), values.incrementAndGet());
         journal.detail("the first write after the migration: " + write.response());
         write.staleRead().ifPresent(evidence -> {
-            throw new Finding(Books.READ_YOUR_WRITES + ": right after a migration, " + evidence);
+            throw new Finding("wrong result: " + Books.READ_YOUR_WRITES + ": right after a migration, " + evidence);
         });
     }
 

@@ -194,7 +194,7 @@ final class Shop implements Application {
                 "CREATE DATABASE mirror",
                 "CREATE USER billing",
                 "GRANT ALL ON billing.* TO billing",
-                "GRANT ALL ON mirror.* TO billing",
+                "GRANT ALL ON mirror.* TO billing WITH GRANT OPTION",
                 "GRANT PROCESS, XA_RECOVER_ADMIN ON *.* TO billing");
         return new Database("billing", "jdbc:mysql://127.0.0.1:" + server.port() + "/billing");
     }
