@@ -24,8 +24,6 @@ import java.util.stream.Stream;
 final class Service implements AutoCloseable {
     private static final HttpClient HTTP =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
-    private static final List<String> JVM_FLAGS =
-            List.of("-Xmx160m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:-BytecodeVerificationRemote");
 
     /** The status is 0 if there was no response. */
     record Response(int status, String body) {
@@ -64,7 +62,11 @@ final class Service implements AutoCloseable {
         instances.add(instance);
         List<String> arguments =
                 properties.stream().map(property -> "--" + property).toList();
-        instance.start(new ServerCommand(main.getName(), JVM_FLAGS, arguments, classPath(release))
+        String jars = jars(release);
+        List<String> flags = new ArrayList<>(ClassArchives.options(jars));
+        flags.add("-Xmx160m");
+        String classPath = jars + File.pathSeparator + ServerCommand.classesOf(main);
+        instance.start(new ServerCommand(main.getName(), flags, arguments, classPath)
                 .with("--server.address=127.0.0.1", "--server.port=" + port));
         Await.until(name + " to become ready; see " + instance.logFile(), () -> {
             if (!instance.isAlive()) {
@@ -124,17 +126,16 @@ final class Service implements AutoCloseable {
         }
     }
 
-    /** The services' classes, the release's libraries, and the third-party jars of this JVM except those for tests. */
-    private String classPath(Release release) {
+    /** Returns the release's libraries, and the third-party jars of this JVM except those for tests. */
+    private static String jars(Release release) {
         String unwanted = "(kv-|jepsen-|junit-|jqwik|archunit|assertj|byte-buddy|embedded-|mariadb-).*";
         Stream<Path> thirdParty = Stream.of(ServerCommand.ownClassPath().split(File.pathSeparator))
                 .filter(entry ->
                         entry.endsWith(".jar") && !new File(entry).getName().matches(unwanted))
                 .map(Path::of);
-        return ServerCommand.classesOf(main)
-                + Stream.concat(release.libraries().stream(), thirdParty)
-                        .map(Path::toString)
-                        .collect(Collectors.joining(File.pathSeparator));
+        return Stream.concat(release.libraries().stream(), thirdParty)
+                .map(Path::toString)
+                .collect(Collectors.joining(File.pathSeparator));
     }
 
     @Override

@@ -29,9 +29,6 @@ import org.junit.jupiter.api.Timeout;
  */
 @Tag("soak")
 class SystemIT {
-    private static final Application.Factory APPLICATION =
-            (cluster, directory, journal) -> new IdleApplication(cluster);
-
     private final long seed = Long.getLong("system.seed", 1);
     private final Duration duration = Duration.ofMinutes(Long.getLong("system.minutes", 20));
     private final Release release = Release.underTest();
@@ -78,7 +75,7 @@ class SystemIT {
 
     private Site newSite(Release installed) {
         installations++;
-        return new Site(installed, APPLICATION, directory.resolve("site-" + installations), journal);
+        return new Site(installed, Shop::new, directory.resolve("site-" + installations), journal);
     }
 
     /** Installations have one and three members in turn. One that is not green ends the run. */
