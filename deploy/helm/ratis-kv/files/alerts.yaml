@@ -231,6 +231,14 @@ spec:
           annotations:
             summary: "Topic {{ $labels.topic }} of {{ $labels.job }} discards messages that match no binding."
             runbook_url: docs/alerts.md#ratiskvtopicdiscards
+        - alert: RatisKvQueueWithheld
+          expr: max by (job, queue, topic) (ratiskv_queue_withheld_messages)
+          for: 5m
+          labels:
+            severity: warning
+          annotations:
+            summary: "Queue {{ $labels.queue }} of {{ $labels.job }} is withheld from the readers who lack receive over topic {{ $labels.topic }}."
+            runbook_url: docs/alerts.md#ratiskvqueuewithheld
         # Dead-letter queues are excluded, because they normally have no consumers.
         - alert: RatisKvQueueUnattended
           expr: |
@@ -360,6 +368,14 @@ spec:
           annotations:
             summary: "Sync job {{ $labels.name }} of {{ $labels.job }} found that its database or the store has lost commits."
             runbook_url: docs/alerts.md#ratiskvsyncrewind
+        - alert: RatisKvSyncLoss
+          expr: max by (job, name) (ratis_kv_sync_loss) > 0
+          for: 1m
+          labels:
+            severity: critical
+          annotations:
+            summary: "Outbox {{ $labels.name }} of {{ $labels.job }} has relayed messages that a restore of the store may have lost."
+            runbook_url: docs/alerts.md#ratiskvsyncloss
     - name: ratis-kv-disk
       rules:
         - alert: RatisKvDiskNearlyFull

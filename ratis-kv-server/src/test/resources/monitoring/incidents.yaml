@@ -582,6 +582,21 @@ tests:
       - expr: *firing
         eval_time: 30m
         exp_samples: []
+  - name: a revocation withholds an empty queue, until the grant is restored
+    interval: 1m
+    input_series:
+      - {series: 'ratiskv_queue_withheld_messages{job="kv", instance="n1", queue="news", topic="events"}', values: '_x9 0x19 stale'}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 12m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 20m
+        exp_samples:
+          - {labels: '{alertname="RatisKvQueueWithheld"}', value: 1}
+      - expr: *firing
+        eval_time: 32m
+        exp_samples: []
   - name: a poisonous message becomes a dead letter, and nobody takes either queue
     interval: 1m
     input_series:
@@ -827,6 +842,21 @@ tests:
           - {labels: '{alertname="RatisKvSyncRewind"}', value: 1}
       - expr: *firing
         eval_time: 115m
+        exp_samples: []
+  - name: an outbox reports lost messages for two hours, until an operator accepts the loss
+    interval: 1m
+    input_series:
+      - {series: 'ratis_kv_sync_loss{job="shop", instance="a", name="orders"}', values: '0x9 1x119 0x9'}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 9m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 125m
+        exp_samples:
+          - {labels: '{alertname="RatisKvSyncLoss"}', value: 1}
+      - expr: *firing
+        eval_time: 135m
         exp_samples: []
   - name: the archiver dies, and another one takes over
     interval: 1m

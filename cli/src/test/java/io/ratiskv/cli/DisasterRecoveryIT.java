@@ -319,7 +319,7 @@ final class DisasterRecoveryIT {
                         .out())
                 .contains("messages are delivered again");
 
-        assertThat(site.run(doctor).out()).doesNotContain("restore");
+        assertThat(site.run(doctor).out()).doesNotContain("accept");
         assertThat(pages.get(restored.http("n1"), "/metrics")).containsPattern(gauge + "0");
         assertThat(site.run("restore accept").expect(0).out()).contains("no restore waits");
     }

@@ -238,6 +238,24 @@ final class LimitedUserIT {
     }
 
     @Test
+    void doctor_notes_restrictions_and_what_a_limited_user_cannot_examine() {
+        String doctor = "doctor --http https://" + tlsListen;
+        int exitCode = as("admin", doctor).exitCode();
+        succeed("admin", "queue define prices --when-full oldest-deleted");
+
+        Run admin = as("admin", doctor);
+        assertThat(admin.output())
+                .containsPattern("note .*queue prices: the oldest messages are deleted")
+                .containsPattern("note .*has no archive")
+                .doesNotContain("not examined", "not enforced");
+        assertThat(admin.exitCode()).isEqualTo(exitCode);
+        assertThat(as("shop", doctor).output())
+                .contains("the queues of other users were not examined", "archives were not examined")
+                .containsOnlyOnce("outboxes and table sync were not examined")
+                .doesNotContain("prices", "no problems found");
+    }
+
+    @Test
     void doctor_reads_metrics_from_the_tls_address_that_it_is_given() {
         assertThat(as("admin", "doctor -o json --http https://" + tlsListen).output())
                 .contains("\"members\":1")

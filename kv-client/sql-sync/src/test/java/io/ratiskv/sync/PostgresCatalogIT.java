@@ -126,4 +126,30 @@ final class PostgresCatalogIT {
                 .copy();
         assertThat(set.target.rows("SELECT id, content FROM documents")).containsExactly("1|null");
     }
+
+    @Test
+    void a_type_that_contains_object_ids_is_captured_with_a_note_and_refused_by_followers() throws Exception {
+        SyncedSet set = new SyncedSet(fixture, Engine.POSTGRESQL, Engine.POSTGRESQL)
+                .both(
+                        "CREATE DOMAIN lo AS oid",
+                        "CREATE DOMAIN scan AS lo",
+                        "CREATE DOMAIN album AS oid[]",
+                        "CREATE TYPE attachment AS (name TEXT, content oid)",
+                        "CREATE TABLE documents (id INT PRIMARY KEY, pages oid[], photos album, scans lo[], cover scan,"
+                                + " extra attachment, sizes INT[])");
+        set.commit("INSERT INTO documents (id, pages, sizes) VALUES (1, ARRAY[lo_from_bytea(0, 'a')], '{1}')");
+        String[] references = {"pages", "photos", "scans", "cover", "extra"};
+
+        Readiness capture = set.sync.check(set.captureSet(), List.of());
+        assertThat(capture.problems()).isEmpty();
+        assertThat(String.join("\n", capture.notes())).contains(references).doesNotContain("sizes");
+        set.relay();
+        Follow plain = Follow.of("plain", set.target.pool()).prefix("plain/").toTable("documents");
+        for (Job follower : List.of(plain, set.followSet())) {
+            assertThat(String.join("\n", set.sync.check(follower)))
+                    .contains("object ids", "exclude-columns")
+                    .contains(references)
+                    .doesNotContain("sizes");
+        }
+    }
 }

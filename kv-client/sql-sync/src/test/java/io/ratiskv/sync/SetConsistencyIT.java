@@ -82,7 +82,7 @@ final class SetConsistencyIT {
                 .hasMessageContaining("files/3");
 
         set.commit("DELETE FROM files WHERE id = 3");
-        set.capture().until(() -> assertThat(set.capture().notes()).isEmpty());
+        set.capture().until(() -> assertThat(set.captureNotes()).isEmpty());
         set.copy().assertEqual(List.of("orders", "files"));
         assertThat(set.follower().notes()).isEmpty();
     }

@@ -109,6 +109,9 @@ final class SetOmissionsIT {
             set.source.executeAsAdministrator(List.of(change + user));
             set.capturing(capture -> CaptureSet.of(user, set.source.newPool(config -> {})))
                     .copy();
+            assertThat(set.capture().notes())
+                    .filteredOn(note -> note.contains("without the privilege PROCESS"))
+                    .hasSize(change.startsWith("REVOKE") ? 1 : 0);
         }
 
         assertThat(set.target.count("events")).isZero();
@@ -186,7 +189,7 @@ final class SetOmissionsIT {
         assertThat(observer.measure().held()).isEqualTo(1);
 
         set.commit("UPDATE files SET body = 'small'");
-        set.capture().until(() -> assertThat(set.capture().notes()).isEmpty());
+        set.capture().until(() -> assertThat(set.captureNotes()).isEmpty());
         set.copy().assertEqual(List.of("files"));
     }
 

@@ -32,7 +32,7 @@ final class SetSchemaIT {
         set.commit("UPDATE orders SET total = 7");
 
         set.copyAfterMigration().assertEqual(SHOP_TABLES);
-        assertThat(set.capture().notes()).singleElement().asString().contains("logs", "neither a primary key");
+        assertThat(set.captureNotes()).singleElement().asString().contains("logs", "neither a primary key");
         assertThat(set.follower().notes()).singleElement().asString().contains("tags is not followed");
 
         set.target.execute(create);
@@ -55,7 +55,7 @@ final class SetSchemaIT {
         set.both("DROP TABLE items");
         set.commit("DELETE FROM orders");
         set.copy().assertEqual(List.of("customers", "orders"));
-        assertThat(set.capture().notes()).anyMatch(note -> note.contains("items no longer exists"));
+        assertThat(set.captureNotes()).anyMatch(note -> note.contains("items no longer exists"));
         set.capturing(capture -> capture.exclude("it*s")).copyAfterMigration();
         set.assertEqual(List.of("customers", "orders"));
         assertThat(fixture.db()
@@ -152,7 +152,7 @@ final class SetSchemaIT {
                     .until(() -> assertThat(set.follower().notes()).anyMatch(note -> note.contains("files is locked")));
             assertThat(set.hasReached(position)).isFalse();
         }
-        set.capture().until(() -> assertThat(set.capture().notes()).isEmpty());
+        set.capture().until(() -> assertThat(set.captureNotes()).isEmpty());
         set.copy().assertEqual(List.of("files"));
 
         set.commit("INSERT INTO files VALUES (2, REPEAT('x', 2000000))");
@@ -177,7 +177,7 @@ final class SetSchemaIT {
             TestDatabase.execute(load, "INSERT INTO imports VALUES (1)");
             set.commit("UPDATE orders SET total = 7");
             set.copy().assertEqual(SHOP_TABLES);
-            assertThat(set.capture().notes()).singleElement().asString().contains("imports", "no triggers yet");
+            assertThat(set.captureNotes()).singleElement().asString().contains("imports", "no triggers yet");
             load.commit();
         }
         set.target.execute("CREATE TABLE imports (id INT PRIMARY KEY)");

@@ -90,6 +90,13 @@ final class SyncedSet {
         return capture;
     }
 
+    /** Omits the note that every capture of MySQL and MariaDB has without the privilege PROCESS. */
+    List<String> captureNotes() {
+        return capture.notes().stream()
+                .filter(note -> !note.contains("privilege PROCESS"))
+                .toList();
+    }
+
     SteppedJob follower() {
         return follower;
     }

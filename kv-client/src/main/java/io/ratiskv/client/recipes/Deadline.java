@@ -1,39 +1,63 @@
 package io.ratiskv.client.recipes;
 
 import java.time.Duration;
+import org.jspecify.annotations.Nullable;
 
 /** The point in time at which one call of a recipe stops waiting, and whether it has begun to. Not thread-safe. */
 final class Deadline {
     // A waiter wakes this often to check whether its own lease has ended.
     private static final Duration SLICE_MAX = Duration.ofSeconds(1);
 
+    /** A client cannot tell whether access will be restored. An hour is enough to correct a mistaken revocation. */
+    private static final Duration REFUSAL_MAX = Duration.ofHours(1);
+
     private final boolean endless;
     private final long endNanos;
+    private final Duration refusalMax;
     private boolean waiting;
 
-    private Deadline(boolean endless, long endNanos) {
+    /** Set while an endless wait is refused. */
+    private @Nullable Deadline endOfRefusal;
+
+    private Deadline(boolean endless, long endNanos, Duration refusalMax) {
         this.endless = endless;
         this.endNanos = endNanos;
+        this.refusalMax = refusalMax;
     }
 
     static Deadline endless() {
-        return new Deadline(true, 0);
+        return endless(REFUSAL_MAX);
+    }
+
+    static Deadline endless(Duration refusalMax) {
+        return new Deadline(true, 0, refusalMax);
     }
 
     static Deadline of(Duration timeout) {
         // Longer than any process runs, and small enough not to overflow.
         Duration most = Duration.ofDays(36_500);
         Duration capped = timeout.compareTo(most) > 0 ? most : timeout;
-        return new Deadline(false, System.nanoTime() + Math.max(0, capped.toNanos()));
+        return new Deadline(false, System.nanoTime() + Math.max(0, capped.toNanos()), Duration.ZERO);
     }
 
     /** Records that a member has accepted the call's watch, so the user had all permissions that it needs to wait. */
     void beginWaiting() {
         waiting = true;
+        endOfRefusal = null;
     }
 
-    boolean hasBegunWaiting() {
-        return waiting;
+    /** Records a refusal of access, and returns the time until which the call may try again. */
+    Deadline afterRefusal() {
+        if (!waiting) {
+            return of(Duration.ZERO);
+        }
+        if (!endless) {
+            return this;
+        }
+        if (endOfRefusal == null) {
+            endOfRefusal = of(refusalMax);
+        }
+        return endOfRefusal;
     }
 
     boolean isOver() {

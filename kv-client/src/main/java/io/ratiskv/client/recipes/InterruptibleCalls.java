@@ -37,15 +37,16 @@ final class InterruptibleCalls {
 
     /**
      * Starts a wait again if access is refused after it has begun. The failed attempt no longer renews its lease,
-     * so a user who never regains access blocks others for at most its time to live. A refusal at the start, or at the
-     * deadline, is thrown.
+     * so a user who never regains access blocks others for at most its time to live. A refusal is thrown at the start,
+     * at the deadline, and when it has lasted too long for a wait without one.
      */
     static <T> T outlastingRefusals(String name, Deadline deadline, Attempt<T> attempt) throws InterruptedException {
         for (int refusals = 0; ; refusals++) {
             try {
                 return attempt.run();
             } catch (PermissionDeniedException | TlsException failure) {
-                if (!deadline.hasBegunWaiting() || deadline.isOver()) {
+                Deadline retries = deadline.afterRefusal();
+                if (retries.isOver()) {
                     throw failure;
                 }
                 LOG.log(
@@ -53,8 +54,8 @@ final class InterruptibleCalls {
                         "The wait for ''{0}'' starts again when access is restored: {1}",
                         name,
                         failure.getMessage());
+                TimeUnit.NANOSECONDS.sleep(retries.slice(PAUSE_AFTER_REFUSAL).toNanos());
             }
-            TimeUnit.NANOSECONDS.sleep(deadline.slice(PAUSE_AFTER_REFUSAL).toNanos());
         }
     }
 

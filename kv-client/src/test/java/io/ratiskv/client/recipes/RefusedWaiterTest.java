@@ -13,7 +13,9 @@ import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /** Waiters whose user is disabled for less than the time to live, so that they cannot revoke their leases. */
 class RefusedWaiterTest {
@@ -82,5 +84,33 @@ class RefusedWaiterTest {
         holder.unlock();
 
         assertThat(lock.tryLock()).isPresent();
+    }
+
+    @Test
+    @Timeout(20)
+    void an_untimed_wait_ends_with_a_refusal_that_lasts() {
+        Deadline deadline = Deadline.endless(Duration.ofMillis(300));
+        deadline.beginWaiting();
+        PermissionDeniedException refusal = new PermissionDeniedException("the user is removed", null);
+
+        assertThatThrownBy(() -> InterruptibleCalls.outlastingRefusals("a", deadline, () -> {
+                    throw refusal;
+                }))
+                .isSameAs(refusal);
+    }
+
+    @Test
+    void an_untimed_wait_outlasts_separate_refusals_that_are_too_long_only_together() throws InterruptedException {
+        Deadline deadline = Deadline.endless(Duration.ofMillis(300));
+        AtomicInteger attempts = new AtomicInteger();
+
+        assertThat(InterruptibleCalls.<Integer>outlastingRefusals("a", deadline, () -> {
+                    deadline.beginWaiting();
+                    if (attempts.incrementAndGet() < 4) {
+                        throw new PermissionDeniedException("the user is disabled", null);
+                    }
+                    return attempts.get();
+                }))
+                .isEqualTo(4);
     }
 }

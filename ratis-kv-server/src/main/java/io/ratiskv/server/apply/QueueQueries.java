@@ -324,7 +324,7 @@ public final class QueueQueries {
         return underLock(queues::count);
     }
 
-    /** Queues with dead letters, then those with the most messages. */
+    /** Queues that have dead letters or are withheld, then those with the most messages. */
     public List<QueueStatus> largest(int limit, long nowMillis) {
         List<QueueInfo> found = underLock(() -> queues.largest(limit));
         long now = now(nowMillis);

@@ -42,7 +42,7 @@ public final class QueueMetrics implements MultiCollector {
                 "omitted",
                 Unit.QUEUES,
                 "Queues that the metrics and alerts of single queues do not cover. They cover " + NAMED_MAX
-                        + " queues: those with dead letters, then those with the most messages.");
+                        + " queues: those that have dead letters or are withheld, then those with the most messages.");
         meters.all(this, List.of(Figure.values()).stream().map(Figure::metric).toList());
     }
 

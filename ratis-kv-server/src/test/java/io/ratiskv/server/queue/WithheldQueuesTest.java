@@ -95,4 +95,16 @@ class WithheldQueuesTest {
         purge("jobs");
         assertThat(queues.bind("new", "jobs", "", USER)).isTrue();
     }
+
+    @Test
+    void metrics_cover_a_withheld_queue_before_a_longer_one() {
+        queues.define(new QueueSettings("long", "long.dead", 9, 1_000, 1, 1, 1, Expiry.DELETE, Overflow.REFUSE, false));
+        send("long");
+        send("long");
+        withholdAndUnbind(1);
+
+        assertThat(queues.view().largest(1))
+                .extracting(queue -> queue.settings().name())
+                .containsExactly("jobs");
+    }
 }

@@ -76,7 +76,8 @@ public final class Doctor {
                 found(
                         Severity.NOTE,
                         report.member(),
-                        "serves no metrics at " + report.http() + ": its disk and clock were not checked",
+                        "serves no metrics at " + report.http() + ": its disk and clock were not checked,"
+                                + " nor certificates, deleted messages and withheld queues",
                         (report.http().startsWith("https://")
                                         ? "if http.tls-listen is set to another address, specify it with --http"
                                                 + " https://HOST:PORT"

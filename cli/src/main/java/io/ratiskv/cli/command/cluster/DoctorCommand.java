@@ -7,6 +7,7 @@ import io.ratiskv.cli.health.HistoryFindings;
 import io.ratiskv.cli.health.MemberPages;
 import io.ratiskv.cli.health.MemberReport;
 import io.ratiskv.cli.health.MemberView;
+import io.ratiskv.cli.health.RestrictionFindings;
 import io.ratiskv.cli.health.Scrape;
 import io.ratiskv.cli.health.SyncFindings;
 import io.ratiskv.cli.health.TransactionFindings;
@@ -21,6 +22,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -30,8 +32,8 @@ import picocli.CommandLine.Mixin;
         description = "Diagnoses the cluster and recommends a fix for each problem: unresponsive members, no"
                 + " leader, members that differ, full or slow disks, clock skew, mixed versions, unsuitable settings, a"
                 + " restore that is not accepted, and"
-                + " transactions, sagas, outboxes or table sync jobs that need an operator. Exits with 1 if a finding"
-                + " requires action.",
+                + " transactions, sagas, outboxes or table sync jobs that need an operator. Notes name the settings"
+                + " with which data can be lost without an error. Exits with 1 if a finding requires action.",
         footerHeading = "%nExamples:%n",
         footer = {
             "  kvctl doctor",
@@ -54,6 +56,7 @@ public final class DoctorCommand implements Callable<Integer> {
         List<String> endpoints = session.endpoints();
         List<MemberReport> reports = new ArrayList<>();
         List<Finding> waiting = new ArrayList<>();
+        List<Finding> restrictions = List.of();
         try (KvClient db = session.connect()) {
             List<MemberView> views = MemberView.ask(db, endpoints);
             List<String> pages = http.of(views, members);
@@ -62,16 +65,27 @@ public final class DoctorCommand implements Callable<Integer> {
                 reports.add(MemberReport.of(views.get(i), members.url(page, "/metrics"), scrape(page, members)));
             }
             HistoryFindings.unacceptedRestore(views).ifPresent(waiting::add);
-            if (reports.stream().anyMatch(MemberReport::leads)) {
+            Optional<MemberReport> leader =
+                    reports.stream().filter(MemberReport::leads).findFirst();
+            if (leader.isPresent()) {
                 waiting.addAll(TransactionFindings.ask(db));
                 waiting.addAll(SyncFindings.ask(db));
+                RestrictionFindings checked = RestrictionFindings.ask(db, leader.get(), reports);
+                restrictions = checked.found();
+                waiting.addAll(checked.notExamined());
             }
         }
         List<Finding> findings = new ArrayList<>(Doctor.diagnose(reports));
-        findings.addAll(waiting);
+        waiting.stream().distinct().forEach(findings::add);
+        boolean hasNoProblems = findings.isEmpty();
+        findings.addAll(restrictions);
         findings.sort(Comparator.comparing(Finding::severity));
         boolean healthy = findings.stream().allMatch(finding -> finding.severity() == Finding.Severity.NOTE);
         show(findings, reports.size(), healthy);
+        if (hasNoProblems) {
+            int count = reports.size();
+            session.console().note(count + (count == 1 ? " member" : " members") + " examined: no problems found");
+        }
         return healthy ? ExitCode.OK : ExitCode.NO;
     }
 
@@ -106,9 +120,6 @@ public final class DoctorCommand implements Callable<Integer> {
                 .toList();
         if (!rows.isEmpty() || output.format() == Format.JSON) {
             output.all("findings", rows, new Row().flag("healthy", healthy).number("members", members));
-        }
-        if (findings.isEmpty()) {
-            session.console().note(members + (members == 1 ? " member" : " members") + " examined: no problems found");
         }
     }
 }

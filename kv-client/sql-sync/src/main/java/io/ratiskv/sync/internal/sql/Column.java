@@ -13,6 +13,8 @@ import java.math.BigInteger;
  * @param folds whether the column's collation treats different texts as equal
  * @param isEnum whether the type is an enum; false in the description of a source
  * @param typeId the object id of the type on PostgreSQL; otherwise 0, as in the description of a source
+ * @param hasObjectIds whether the type contains PostgreSQL's {@code oid}, for example as an array; false in the
+ *     description of a source
  */
 public record Column(
         String name,
@@ -25,12 +27,29 @@ public record Column(
         boolean hasDefault,
         boolean generated,
         boolean isEnum,
-        long typeId) {
+        long typeId,
+        boolean hasObjectIds) {
     public static final int UNLIMITED = -1;
 
     private static final int SMALL_SIZE_MAX = 1024;
     private static final int UUID_BYTES = 16;
     private static final String UUID_TYPE = "uuid";
+
+    /** Creates a column without object ids. */
+    public Column(
+            String name,
+            String type,
+            Kind kind,
+            long size,
+            int scale,
+            boolean folds,
+            boolean nullable,
+            boolean hasDefault,
+            boolean generated,
+            boolean isEnum,
+            long typeId) {
+        this(name, type, kind, size, scale, folds, nullable, hasDefault, generated, isEnum, typeId, false);
+    }
 
     /** Creates a column that is not an enum. */
     public Column(
@@ -65,7 +84,19 @@ public record Column(
     }
 
     public Column named(String other) {
-        return new Column(other, type, kind, size, scale, folds, nullable, hasDefault, generated, isEnum, typeId);
+        return new Column(
+                other, type, kind, size, scale, folds, nullable, hasDefault, generated, isEnum, typeId, hasObjectIds);
+    }
+
+    Column withObjectIds() {
+        return new Column(name, type, kind, size, scale, folds, nullable, hasDefault, generated, isEnum, typeId, true);
+    }
+
+    /** Returns why a follower must not write a column that {@link #hasObjectIds}, with the remedy. */
+    public String objectIdsDefect(TableName table) {
+        return "column " + name + " of table " + table + " has the type " + type + ", whose object ids would refer to"
+                + " nothing or to other objects, because large objects are not copied; list the job's columns without"
+                + " it, or in a set, name it in the setting exclude-columns";
     }
 
     boolean isUuidAsBinary() {

@@ -23,6 +23,20 @@ final class PostgresDialect implements Dialect {
     /** The size of the header that {@code atttypmod} includes. */
     private static final int TYPMOD_HEADER = 4;
 
+    /** The types that each column uses. They can be nested in domains, arrays, ranges and composite types. */
+    private static final String USED_TYPES = """
+            WITH RECURSIVE used (attnum, type) AS (
+                SELECT attnum, atttypid FROM pg_attribute
+                WHERE attrelid = to_regclass(?) AND attnum > 0 AND NOT attisdropped
+                UNION
+                SELECT u.attnum, part FROM used u
+                JOIN pg_type t ON t.oid = u.type
+                LEFT JOIN pg_range r ON t.oid IN (r.rngtypid, r.rngmultitypid),
+                unnest(ARRAY[t.typbasetype, t.typelem, r.rngsubtype]
+                    || ARRAY(SELECT atttypid FROM pg_attribute WHERE attrelid = t.typrelid AND attnum > 0))
+                    part WHERE part <> 0)
+            """;
+
     /**
      * Below the default {@code deadlock_timeout}, so that a job gives way to a migration or restore before the server
      * ends that one. {@link Database} repeats the transaction.
@@ -181,6 +195,23 @@ final class PostgresDialect implements Dialect {
     }
 
     private List<Column> columns(Session session, TableName table) throws SQLException {
+        List<Column> columns = declaredColumns(session, table);
+        if (columns.stream().noneMatch(column -> column.kind() == Kind.OTHER)) {
+            return columns;
+        }
+        List<String> withObjectIds = session.strings(
+                USED_TYPES + "SELECT attname FROM used JOIN pg_attribute USING (attnum)"
+                        + " WHERE attrelid = to_regclass(?) AND type = CAST('pg_catalog.oid' AS regtype)",
+                quote(table),
+                quote(table));
+        return columns.stream()
+                .map(column -> column.kind() == Kind.OTHER && withObjectIds.contains(column.name())
+                        ? column.withObjectIds()
+                        : column)
+                .toList();
+    }
+
+    private List<Column> declaredColumns(Session session, TableName table) throws SQLException {
         return session.list(
                 """
                 SELECT a.attname, format_type(a.atttypid, a.atttypmod), b.typname, t.typtype = 'e',
@@ -430,20 +461,9 @@ final class PostgresDialect implements Dialect {
         }
     }
 
-    /** Enums and composite types can be nested in each other, and in domains, arrays and ranges. */
     @Override
     public String layout(Session session, TableName table) throws SQLException {
-        return session.strings("""
-                        WITH RECURSIVE used (attnum, type) AS (
-                            SELECT attnum, atttypid FROM pg_attribute
-                            WHERE attrelid = to_regclass(?) AND attnum > 0 AND NOT attisdropped
-                            UNION
-                            SELECT u.attnum, part FROM used u
-                            JOIN pg_type t ON t.oid = u.type
-                            LEFT JOIN pg_range r ON t.oid IN (r.rngtypid, r.rngmultitypid),
-                            unnest(ARRAY[t.typbasetype, t.typelem, r.rngsubtype]
-                                || ARRAY(SELECT atttypid FROM pg_attribute WHERE attrelid = t.typrelid AND attnum > 0))
-                                part WHERE part <> 0)
+        return session.strings(USED_TYPES + """
                         SELECT concat_ws(' ', u.attnum, u.type, e.oid, quote_literal(e.enumlabel),
                             (SELECT string_agg(CAST(a.attnum AS text), ',' ORDER BY a.attnum)
                                 FROM pg_type t JOIN pg_attribute a ON a.attrelid = t.typrelid

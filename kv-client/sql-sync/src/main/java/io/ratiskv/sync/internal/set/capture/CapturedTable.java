@@ -74,6 +74,10 @@ record CapturedTable(
                 .toList();
         RowValues values = RowValues.select(dialect, info, listed, false, problems);
         JobBlockedException.throwIfAny(problems);
+        values.columns().stream()
+                .filter(Column::hasObjectIds)
+                .forEach(column -> notes.add("column " + column.name() + " of table " + name
+                        + " has object ids, which are captured as numbers, without their large objects"));
         List<String> omitted = found.columns().stream()
                 .filter(column -> !values.columns().contains(column))
                 .map(Column::name)

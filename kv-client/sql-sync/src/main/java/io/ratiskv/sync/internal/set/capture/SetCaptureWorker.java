@@ -593,13 +593,7 @@ public final class SetCaptureWorker implements VerifiableWorker {
         Map<String, SourceTable> known = isPermitted ? SourceTable.readAll(db, keys, 0) : Map.of();
         SetPlan plan = installation.plan(known);
         plan.notes().forEach(checks::note);
-        if (!SetDialect.of(plan.dialect()).isPostgres()
-                && plan.captured().stream()
-                        .anyMatch(
-                                table -> plan.version().storageOf(table.name()).isEmpty())) {
-            checks.note("without the privilege PROCESS, the capture does not notice that a table or partition is"
-                    + " truncated or exchanged; grant it, or run 'kvctl sync repair' after such a change");
-        }
+        plan.storageNote().ifPresent(checks::note);
         TableName changes = plan.changes().table().name();
         checks.ownTable(changes, creates, "new_key", RelayTable.PRIVILEGES);
         checks.ownTable(plan.positions().table(), creates, "number", PositionTable.PRIVILEGES);

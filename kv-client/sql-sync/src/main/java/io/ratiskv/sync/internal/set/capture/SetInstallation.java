@@ -143,6 +143,7 @@ final class SetInstallation {
         locked.values().removeIf(Ticker::isDue);
         plan = ensureTriggers(plan, known, isAccepting);
         dropObsoleteTriggers(plan).ifPresent(notes::add);
+        plan.storageNote().ifPresent(notes::add);
         Map<String, SourceTable> described = describe(plan, known);
         if (isAccepting) {
             described.replaceAll((name, table) -> table.withLost(List.of()));

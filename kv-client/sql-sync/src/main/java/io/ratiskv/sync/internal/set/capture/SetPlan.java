@@ -276,6 +276,17 @@ record SetPlan(
         return described;
     }
 
+    /** Returns a note if the session cannot see the storage of a table. */
+    Optional<String> storageNote() {
+        return !SetDialect.of(dialect).isPostgres()
+                        && captured().stream()
+                                .anyMatch(
+                                        table -> version.storageOf(table.name()).isEmpty())
+                ? Optional.of("without the privilege PROCESS, the capture does not notice that a table or partition is"
+                        + " truncated or exchanged; grant it, or run 'kvctl sync repair' after such a change")
+                : Optional.empty();
+    }
+
     /** A session that cannot see the storage keeps the known one, so that a later session can compare it. */
     private String storageOf(String table, Map<String, SourceTable> known) {
         String seen = version.storageOf(table);

@@ -113,6 +113,8 @@ public final class CopiedTable {
                 problems.add(describe(source, field, info, column)
                         + " cannot be copied; use a type like the source's"
                         + (isKey ? "" : ", or name the column in the job's setting exclude-columns"));
+            } else if (column.hasObjectIds()) {
+                problems.add(column.objectIdsDefect(info.name()));
             }
             mappings.add(mapping);
         }
