@@ -31,6 +31,7 @@ import java.util.function.Consumer;
  * @param minRevision the serving member must have applied at least this revision; 0 for the view's setting
  * @param waiters see {@link #ofWaiters}
  * @param resumesWhenDenied see {@link #resumingWhenDenied}
+ * @param prefersLeader see {@link #preferringLeader}
  */
 public record Watch(
         KeyRange keys,
@@ -46,7 +47,8 @@ public record Watch(
         String name,
         long minRevision,
         Optional<WaiterSelector> waiters,
-        boolean resumesWhenDenied) {
+        boolean resumesWhenDenied,
+        boolean prefersLeader) {
     public Watch {
         requireNonNull(keys, "keys");
         requireNonNull(progress, "progress");
@@ -99,6 +101,7 @@ public record Watch(
                 name,
                 minRevision,
                 Optional.empty(),
+                false,
                 false);
     }
 
@@ -184,6 +187,14 @@ public record Watch(
         return with(draft -> draft.resumesWhenDenied = true);
     }
 
+    /**
+     * Lets the leader serve the watch, unless the client has a nearest member. Other members learn of a write only with
+     * the next one, or after about 15 ms without any. Use this for few watches, since it does not spread their load.
+     */
+    public Watch preferringLeader() {
+        return with(draft -> draft.prefersLeader = true);
+    }
+
     /** Delivers a {@link WatchItem.Progress} after this time without changes. */
     public Watch progressEvery(Duration newProgress) {
         return with(draft -> draft.progress = newProgress);
@@ -226,6 +237,7 @@ public record Watch(
         private long minRevision;
         private Optional<WaiterSelector> waiters;
         private boolean resumesWhenDenied;
+        private boolean prefersLeader;
 
         Draft(Watch watch) {
             keys = watch.keys;
@@ -242,6 +254,7 @@ public record Watch(
             minRevision = watch.minRevision;
             waiters = watch.waiters;
             resumesWhenDenied = watch.resumesWhenDenied;
+            prefersLeader = watch.prefersLeader;
         }
 
         Watch done() {
@@ -259,7 +272,8 @@ public record Watch(
                     name,
                     minRevision,
                     waiters,
-                    resumesWhenDenied);
+                    resumesWhenDenied,
+                    prefersLeader);
         }
     }
 }

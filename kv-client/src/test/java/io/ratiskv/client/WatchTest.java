@@ -60,6 +60,26 @@ class WatchTest extends TwoMembers {
     }
 
     @Test
+    void a_watch_that_prefers_the_leader_follows_it_without_a_gap() throws InterruptedException {
+        try (WatchStream watch = db.watch(Watch.key("a").preferringLeader())) {
+            begun(watch);
+            for (FakeMember leader : List.of(one, two, one)) {
+                FakeMember follower = leader.equals(one) ? two : one;
+                leader.script(request -> Action.SERVE);
+                follower.script(request -> request.hasPut() ? Action.notLeader(leader.address()) : Action.SERVE);
+
+                for (int i = 0; i < 3; i++) {
+                    long revision = db.put("a", "1").revision();
+                    assertThat(texts(next(watch, 1))).containsExactly(revision + ":[a=1]");
+                }
+
+                await().until(() ->
+                        leader.watches().open() == 1 && follower.watches().open() == 0);
+            }
+        }
+    }
+
+    @Test
     void a_watch_starts_at_the_given_revision_and_filters_by_event_type() throws InterruptedException {
         long first = db.put("a", "1").revision();
         db.put("a", "2");

@@ -17,6 +17,27 @@ final class SetMappingsIT {
     @RegisterExtension
     final SyncFixture fixture = new SyncFixture();
 
+    @Test
+    void rows_with_a_composite_key_of_many_types_are_found() throws Exception {
+        SyncedSet set = new SyncedSet(fixture, Engine.POSTGRESQL, Engine.POSTGRESQL)
+                .both(
+                        "CREATE TYPE mood AS ENUM ('good', 'bad')",
+                        "CREATE DOMAIN code AS varchar(3) NOT NULL CHECK (VALUE <> '')",
+                        "CREATE TABLE k (k mood, t code, r char(4), name text COLLATE \"C\", amount numeric(5, 2),"
+                                + " at timestamptz, id uuid, hash bytea, n INT,"
+                                + " PRIMARY KEY (k, t, r, name, amount, at, id, hash))")
+                .copy();
+
+        set.commit("INSERT INTO k SELECT 'bad', 'a/b', 'x', 'N' || n, 1.5, '2020-01-01', gen_random_uuid(), 'ab', n"
+                + " FROM generate_series(1, 3) n");
+        set.copy();
+        set.commit(
+                "DELETE FROM k WHERE n = 1", "UPDATE k SET k = 'good' WHERE n = 2", "UPDATE k SET n = 4 WHERE n = 3");
+
+        set.copy().assertEqual(List.of("k"));
+        assertThat(set.target.count("k")).isEqualTo(2);
+    }
+
     @ParameterizedTest
     @EnumSource(
             value = Engine.class,

@@ -5,6 +5,7 @@ import io.ratiskv.sync.internal.sql.Column;
 import io.ratiskv.sync.internal.sql.Dialect;
 import io.ratiskv.sync.internal.sql.Kind;
 import io.ratiskv.sync.internal.sql.Session;
+import io.ratiskv.sync.internal.sql.SetDialect;
 import io.ratiskv.sync.internal.sql.TableName;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -160,13 +161,7 @@ public record KeyedTable(TableName name, RowKeys keys, RowValues values) {
 
     /** Returns the condition that matches at least the rows of these keys, and appends its parameters. */
     public String matching(Collection<Bytes> wanted, List<Object> parameters) {
-        int count = 0;
-        for (Bytes key : wanted) {
-            if (keys.isValid(dialect(), key)) {
-                parameters.addAll(keys.decode(dialect(), key));
-                count++;
-            }
-        }
+        int count = addParameters(wanted, parameters);
         if (count == 0) {
             return "FALSE";
         }
@@ -184,6 +179,33 @@ public record KeyedTable(TableName name, RowKeys keys, RowValues values) {
         return String.join(" OR ", Collections.nCopies(count, one));
     }
 
+    /** Appends the values of those keys that a row can have, and returns the number of such keys. */
+    private int addParameters(Collection<Bytes> wanted, List<Object> parameters) {
+        int before = parameters.size();
+        wanted.forEach(key -> keys.decodeIfValid(dialect(), key).ifPresent(parameters::addAll));
+        return (parameters.size() - before) / keys.columns().size();
+    }
+
+    /**
+     * PostgreSQL plans an index scan for each composite key of {@link #matching}, which takes longer than the scans. This
+     * query has one for all. Its first, empty row gives the parameters their types, and OFFSET rules out a hash join,
+     * which a cached plan would keep while the table grows.
+     */
+    private String selectByJoin(List<String> further, List<Bytes> wanted, List<Object> parameters) {
+        List<Column> key = keys.columns();
+        String types = key.stream()
+                .map(column -> "(SELECT " + dialect().quote(column.name()) + " FROM "
+                        + dialect().quote(name) + " WHERE FALSE)")
+                .collect(Collectors.joining(", ", "(", ")"));
+        String row = key.stream().map(dialect()::keyParameter).collect(Collectors.joining(", ", ", (", ")"));
+        String match = key.stream()
+                .map(column -> dialect().quote(column.name()))
+                .map(column -> "t." + column + " = k." + column)
+                .collect(Collectors.joining(" AND "));
+        return "SELECT r.* FROM (VALUES " + types + row.repeat(addParameters(wanted, parameters)) + ") k ("
+                + dialect().names(key) + "), LATERAL (" + select(further) + " WHERE " + match + " OFFSET 0) r";
+    }
+
     private <T> Map<Bytes, T> find(Session session, List<Bytes> wanted, List<String> further, Session.Reader<T> reader)
             throws SQLException {
         Map<Bytes, T> found = new HashMap<>();
@@ -191,7 +213,9 @@ public record KeyedTable(TableName name, RowKeys keys, RowValues values) {
             return found;
         }
         List<Object> parameters = new ArrayList<>();
-        String sql = select(further) + " WHERE " + matching(wanted, parameters);
+        String sql = keys.columns().size() > 1 && SetDialect.of(dialect()).isPostgres()
+                ? selectByJoin(further, wanted, parameters)
+                : select(further) + " WHERE " + matching(wanted, parameters);
         try {
             session.list(sql, row -> Map.entry(key(row), reader.read(row)), parameters.toArray())
                     .forEach(row -> found.put(row.getKey(), row.getValue()));

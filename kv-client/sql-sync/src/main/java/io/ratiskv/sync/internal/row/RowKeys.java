@@ -13,7 +13,6 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * Converts between the primary key of a row and its key in the store. The key is the prefix followed by the columns'
@@ -99,19 +98,26 @@ public record RowKeys(String prefix, List<Column> columns) {
     }
 
     private static List<String> split(String prefix, Bytes key) {
-        return Stream.of(key.utf8().substring(prefix.length()).split("/", -1))
-                .map(part -> ESCAPE.matcher(part)
+        String[] parts = key.utf8().substring(prefix.length()).split("/", -1);
+        for (int i = 0; i < parts.length; i++) {
+            if (parts[i].indexOf('%') >= 0) {
+                parts[i] = ESCAPE.matcher(parts[i])
                         .replaceAll(code ->
-                                Matcher.quoteReplacement(Character.toString(Integer.parseInt(code.group(1), 16)))))
-                .toList();
+                                Matcher.quoteReplacement(Character.toString(Integer.parseInt(code.group(1), 16))));
+            }
+        }
+        return List.of(parts);
     }
 
     public boolean isValid(Dialect dialect, Bytes key) {
+        return decodeIfValid(dialect, key).isPresent();
+    }
+
+    Optional<List<Session.Value>> decodeIfValid(Dialect dialect, Bytes key) {
         try {
-            decode(dialect, key);
-            return true;
+            return Optional.of(decode(dialect, key));
         } catch (IllegalArgumentException e) {
-            return false;
+            return Optional.empty();
         }
     }
 

@@ -16,14 +16,18 @@ import java.util.stream.Collectors;
 public final class SchemaVersions {
     private static final int FINGERPRINT_DIGITS = 32;
 
-    /** The attributes of composite types, and of the tables and views whose row type a column or another type uses. */
+    /**
+     * The attributes of composite types, and of the tables and views whose row type a column or another type uses. Ids
+     * below 16384 are those of the system's types, which never change and have hundreds of dependents.
+     */
     private static final String POSTGRES_FIELDS = """
             pg_attribute WHERE attnum > 0 AND attrelid = ANY (ARRAY(
                 SELECT oid FROM pg_class WHERE relkind = 'c'
                 UNION SELECT (SELECT COALESCE(e.typrelid, u.typrelid) FROM pg_type u
                         LEFT JOIN pg_type e ON e.oid = u.typelem WHERE u.oid = refobjid)
-                    FROM pg_depend WHERE refclassid = CAST('pg_type' AS regclass) AND deptype = 'n'
-                        AND classid IN (CAST('pg_class' AS regclass), CAST('pg_type' AS regclass))))\
+                    FROM (SELECT DISTINCT refobjid FROM pg_depend
+                        WHERE refclassid = CAST('pg_type' AS regclass) AND refobjid >= 16384 AND deptype = 'n'
+                            AND classid IN (CAST('pg_class' AS regclass), CAST('pg_type' AS regclass))) used))\
             """;
 
     /** Partitions, the parents of foreign keys and types can be in other schemas. */

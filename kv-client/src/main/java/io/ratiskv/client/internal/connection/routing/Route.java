@@ -15,6 +15,7 @@ public record Route(
     public static final Route LEADER = new Route(true, false, null);
     public static final Route ANY = new Route(false, false, null);
     public static final Route NEAREST = new Route(false, true, null);
+    public static final Route NEAREST_OR_LEADER = new Route(true, true, null);
 
     public static Route only(Endpoint endpoint) {
         return new Route(false, false, endpoint);

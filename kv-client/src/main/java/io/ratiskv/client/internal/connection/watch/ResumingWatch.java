@@ -75,6 +75,8 @@ final class ResumingWatch implements WatchAttempt.Observer, WatchBuffer.Source {
     private @Nullable WatchAttempt current;
     private @Nullable ScheduledFuture<?> timer;
     private @Nullable Error tooMany;
+    // The leader when the member was chosen. A watch that prefers the leader moves once for each new one.
+    private @Nullable Endpoint knownLeader;
     // A member failed in this round for a reason other than its watch limit, so it may accept the watch later.
     private boolean refusedOtherwise;
     private boolean wasThere;
@@ -156,15 +158,18 @@ final class ResumingWatch implements WatchAttempt.Observer, WatchBuffer.Source {
             return;
         }
         historyChanges = history.changes();
-        Endpoint endpoint = starting ? network.members().draw(askedThisRound) : null;
+        Route route = watch.prefersLeader() ? Route.NEAREST_OR_LEADER : Route.NEAREST;
+        Endpoint endpoint =
+                starting && !watch.prefersLeader() ? network.members().draw(askedThisRound) : null;
         if (endpoint == null) {
-            endpoint = network.members().choose(Route.NEAREST, askedThisRound);
+            endpoint = network.members().choose(route, askedThisRound);
         }
         if (endpoint == null && starting) {
             // No untried member is left, so all are eligible again, including the one that was lost.
             askedThisRound.clear();
-            endpoint = network.members().choose(Route.NEAREST, askedThisRound);
+            endpoint = network.members().choose(route, askedThisRound);
         }
+        knownLeader = network.members().leader().leader();
         starting = false;
         if (endpoint == null) {
             noneLeft();
@@ -291,7 +296,17 @@ final class ResumingWatch implements WatchAttempt.Observer, WatchBuffer.Source {
             attempt.abandon();
             needsTurn = true;
             resumeLater();
+        } else if (watch.prefersLeader()
+                && assembler.fragmentBytes() == 0
+                && hasNewLeaderOtherThan(attempt.endpoint())) {
+            attempt.abandon();
+            resumeLater();
         }
+    }
+
+    private boolean hasNewLeaderOtherThan(Endpoint serving) {
+        Endpoint leader = network.members().leader().leader();
+        return leader != null && !leader.equals(knownLeader) && !leader.equals(serving);
     }
 
     private void cut() {

@@ -107,6 +107,9 @@ final class SetRelay {
     /** The position of the latest marker that this relay knows of. */
     private @Nullable Position markerPosition;
 
+    /** The bookmark after the pass that has written or found that marker. */
+    private long markerRevision;
+
     private boolean hasYielded;
 
     SetRelay(
@@ -208,6 +211,9 @@ final class SetRelay {
             if (!bookmark.definition().equals(set.definition())) {
                 throw new Abandoned(RowRelay.Outcome.REDEFINED);
             }
+            if (isUnchanged()) {
+                throw new Abandoned(RowRelay.Outcome.IDLE);
+            }
             TableHolds.limitLockWaits(snapshot);
             if (isPostgres() && !set.plan().version().isCurrent(snapshot)) {
                 throw new Abandoned(RowRelay.Outcome.REDEFINED);
@@ -235,6 +241,16 @@ final class SetRelay {
                 commitEarly();
                 after = page.get(page.size() - 1).id().id();
             }
+        }
+
+        /** Returns whether this relay's latest marker is still true, as it usually is for the pass that follows it. */
+        private boolean isUnchanged() throws SQLException {
+            return position.isPresent()
+                    && position.equals(markerPosition())
+                    && revision == markerRevision
+                    && bookmark.repairsDue() == 0
+                    && omissions.equals(set.omissions())
+                    && changes.isEmpty(snapshot);
         }
 
         private void load(List<SetChanges.ChangeRecord> page) throws SQLException {
@@ -371,6 +387,7 @@ final class SetRelay {
             }
             if (isConsistent) {
                 markerPosition = position.get();
+                markerRevision = revision;
             }
             return new Pass(
                     !isComplete ? RowRelay.Outcome.MORE : isIdle ? RowRelay.Outcome.IDLE : RowRelay.Outcome.DRAINED,

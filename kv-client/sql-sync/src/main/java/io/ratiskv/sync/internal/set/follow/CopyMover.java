@@ -3,6 +3,7 @@ package io.ratiskv.sync.internal.set.follow;
 import io.ratiskv.client.Bytes;
 import io.ratiskv.client.KvClient;
 import io.ratiskv.sync.internal.JobBlockedException;
+import io.ratiskv.sync.internal.job.Ticker;
 import io.ratiskv.sync.internal.set.Marker;
 import io.ratiskv.sync.internal.set.SetKeys;
 import io.ratiskv.sync.internal.set.copy.CopiedTable;
@@ -15,6 +16,7 @@ import io.ratiskv.sync.internal.sql.Session;
 import io.ratiskv.sync.internal.sql.TableName;
 import java.lang.System.Logger.Level;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -32,6 +34,12 @@ import java.util.stream.Stream;
  * @param progress receives the number of rows and keys of each compared chunk
  */
 record CopyMover(KvClient db, Database database, FollowSetSettings follow, SetKeys keys, LongConsumer progress) {
+    /** The wait for further changes within a transaction; well below {@link Dialect#IDLE_TIMEOUT_SECONDS}. */
+    private static final Duration SILENCE_MAX = Duration.ofSeconds(3);
+
+    /** The wait for a marker within a transaction. A capture that cannot keep up writes none. */
+    private static final Duration AHEAD_MAX = Duration.ofMinutes(5);
+
     /** Returns false if the changes do not lead from the copy's state to the marker. */
     boolean apply(CopyState copy, CopyPlan plan, StreamedChanges changes, Marker marker) throws SQLException {
         boolean isApplied = plan.fits(marker)
@@ -42,22 +50,78 @@ record CopyMover(KvClient db, Database database, FollowSetSettings follow, SetKe
                             || !row.source().equals(marker.position().source())) {
                         return false;
                     }
-                    if (row.revision() >= marker.revision()) {
-                        return true;
-                    }
-                    if (row.number() > marker.position().number()
-                            || !plan.version().isCurrent(session)) {
-                        return false;
-                    }
                     // If another process has applied an earlier marker, the latest values still give the right result.
-                    CopyWriter.write(session, plan, changes.rows());
-                    copy.move(session, marker, plan.definition());
-                    return true;
+                    return row.revision() >= marker.revision() || move(session, copy, row, plan, changes, marker);
                 });
         if (isApplied) {
             changes.advance();
         }
         return isApplied;
+    }
+
+    /**
+     * Writes the changes of a large step while they arrive, and commits them with their marker. It rolls back if the
+     * marker is late or does not fit, or if the target rejects a part, as it does a child before its parent. The changes
+     * are then {@linkplain StreamedChanges#isPartial partial}. It takes none if another process has moved the copy.
+     */
+    void applyAhead(CopyState copy, CopyPlan plan, StreamedChanges changes) throws SQLException {
+        try {
+            if (write(session -> {
+                boolean isMoved = writeAhead(session, copy, plan, changes);
+                if (!isMoved) {
+                    session.connection().rollback();
+                }
+                return isMoved;
+            })) {
+                changes.advance();
+            }
+        } catch (JobBlockedException e) {
+            // Writing the whole step at once either avoids the rejection or reports it.
+            System.getLogger("io.ratiskv.sync")
+                    .log(Level.DEBUG, () -> "follower " + follow.name() + " waits for the rest of a large step", e);
+        }
+    }
+
+    private boolean writeAhead(Session session, CopyState copy, CopyPlan plan, StreamedChanges changes)
+            throws SQLException {
+        CopyState.Row row = copy.lock(session);
+        // After a lock timeout, this runs again without the changes that it has taken.
+        if (changes.isPartial()
+                || row.revision() != changes.applied()
+                || !row.definition().equals(plan.definition())) {
+            return false;
+        }
+        Ticker limit = new Ticker(AHEAD_MAX);
+        Ticker silence = new Ticker(SILENCE_MAX);
+        limit.restart();
+        while (changes.marker().isEmpty()) {
+            if (changes.awaitsMarker()) {
+                CopyWriter.write(session, plan, changes.take());
+                silence.restart();
+            }
+            if (silence.isDue() || limit.isDue()) {
+                return false;
+            }
+            changes.receive();
+        }
+        Marker marker = changes.marker().orElseThrow();
+        if (!plan.fits(marker) || !row.source().equals(marker.position().source())) {
+            return false;
+        }
+        // The commit checks the deferred constraints of all parts.
+        CopyWriter.allowLongStatements(session);
+        return move(session, copy, row, plan, changes, marker);
+    }
+
+    private static boolean move(
+            Session session, CopyState copy, CopyState.Row row, CopyPlan plan, StreamedChanges changes, Marker marker)
+            throws SQLException {
+        if (row.number() > marker.position().number() || !plan.version().isCurrent(session)) {
+            return false;
+        }
+        CopyWriter.write(session, plan, changes.rows());
+        copy.move(session, marker, plan.definition());
+        return true;
     }
 
     /** A deferred constraint objects only at the commit. */

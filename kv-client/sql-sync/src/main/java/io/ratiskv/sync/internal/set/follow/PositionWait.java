@@ -48,8 +48,9 @@ public final class PositionWait {
         Database database = new Database(follow.pool());
         long start = System.nanoTime();
         long untroubled = start;
+        CopyState state = database.autoCommit(session -> CopyState.of(session, follow));
         while (true) {
-            Optional<CopyState.Row> found = database.autoCommit(session -> read(session, follow));
+            Optional<CopyState.Row> found = database.autoCommit(session -> read(session, state));
             String source = found.map(CopyState.Row::source).orElse("");
             if (source.equals(position.source()) && found.orElseThrow().number() >= position.number()) {
                 return;
@@ -82,8 +83,7 @@ public final class PositionWait {
         }
     }
 
-    private static Optional<CopyState.Row> read(Session session, FollowSetSettings follow) throws SQLException {
-        CopyState state = CopyState.of(session, follow);
+    private static Optional<CopyState.Row> read(Session session, CopyState state) throws SQLException {
         try {
             return state.find(session);
         } catch (SQLException e) {

@@ -44,12 +44,16 @@ import org.jspecify.annotations.Nullable;
  * Keeps the tables of a set in a database. One transaction moves all of them from one {@link Marker} to a later one,
  * together with the {@link CopyState}. Of several processes, the first applies a marker and the others skip it.
  *
- * <p>While it keeps up, the follower collects the changes from a watch. Otherwise it <em>catches up</em> with the
- * latest marker: from the store's history or, for a table that is new or has changed and if the history is gone, by
- * comparing. That is one transaction too. Only the first load commits in steps.
+ * <p>While it keeps up, the follower receives the changes from a watch, and begins to write a large step before its
+ * marker arrives. Otherwise it <em>catches up</em> with the latest marker: from the store's history or, for a table that
+ * is new or has changed and if the history is gone, by comparing. That is one transaction too. Only the first load
+ * commits in steps.
  */
 public final class SetFollower implements VerifiableWorker {
     private static final Pause MARKER_POLL_PAUSE = Pause.of(100);
+
+    /** After a rollback, the follower writes nothing before its marker for this long, since the cause may last. */
+    private static final Duration AHEAD_RETRY = Duration.ofMinutes(1);
 
     /**
      * What the next step does. A step in {@link Streaming} stays there or leads to {@link Behind} or
@@ -90,6 +94,8 @@ public final class SetFollower implements VerifiableWorker {
 
     /** For what the schema's version does not show, such as foreign keys from other schemas. */
     private final Ticker inspection = new Ticker(INSPECTION_INTERVAL);
+
+    private final Ticker aheadRetry = new Ticker(AHEAD_RETRY);
 
     /** The folders of the tables in which the continuous comparison has found differences. */
     private final Set<String> wrong = new HashSet<>();
@@ -189,9 +195,19 @@ public final class SetFollower implements VerifiableWorker {
         if (inspection.isDue() && !isUnchanged(current.plan())) {
             return new Behind();
         }
+        long before = changes.applied();
         boolean isDrained;
         try {
             isDrained = changes.receive();
+            if (changes.awaitsMarker() && aheadRetry.isDue()) {
+                waiting = changes.size();
+                mover.applyAhead(current.copy(), current.plan(), changes);
+                if (changes.isPartial()) {
+                    aheadRetry.restart();
+                    return new AwaitingMarker(changes.applied());
+                }
+                aheadRetry.expire();
+            }
         } catch (CompactedException e) {
             return new AwaitingMarker(changes.applied());
         }
@@ -201,7 +217,7 @@ public final class SetFollower implements VerifiableWorker {
             return new Behind();
         }
         waiting = changes.size();
-        if (changes.takeProblemChange() || (marker.isPresent() && !captureProblem.isEmpty())) {
+        if (changes.takeProblemChange() || (changes.applied() > before && !captureProblem.isEmpty())) {
             reportCaptureProblem(current.copy());
         }
         if (changes.isOverflowing()) {

@@ -35,6 +35,7 @@ final class SetWatch implements AutoCloseable {
         this.watch = db.watch(Watch.prefix(keys.prefix())
                 .from(after + 1)
                 .failingWhenCompacted()
+                .preferringLeader()
                 .progressEvery(PROGRESS_INTERVAL)
                 .named("sync-" + job));
         silence.restart();

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.ratiskv.client.Bytes;
 import io.ratiskv.client.Event;
 import io.ratiskv.client.KvClient;
+import io.ratiskv.sync.internal.job.Ticker;
 import io.ratiskv.sync.internal.set.Marker;
 import io.ratiskv.sync.internal.set.SetKeys;
 import io.ratiskv.sync.internal.set.copy.CopiedTable;
@@ -21,8 +22,11 @@ final class StreamedChanges implements AutoCloseable {
     /** A transaction takes no further markers beyond this size. */
     private static final long BATCH_BYTES_MAX = 1024 * 1024;
 
-    /** Larger changes between two markers are not kept, but read again from the history when they are complete. */
+    /** Larger changes between two markers are not kept. Unless taken, they are read again from the history. */
     private static final long AFTER_MARKER_BYTES_MAX = 4 * 1024 * 1024;
+
+    /** The changes of other tables have no size here, and the caller may have a transaction open. */
+    private static final Duration RECEIVE_MAX = Duration.ofSeconds(1);
 
     /** The memory of a change besides its key and value. */
     private static final int CHANGE_OVERHEAD_BYTES = 128;
@@ -37,6 +41,7 @@ final class StreamedChanges implements AutoCloseable {
     private long applied;
     private @Nullable Marker marker;
     private boolean hasProblemChanged;
+    private boolean isPartial;
 
     /** @param tables by folder */
     StreamedChanges(KvClient db, String job, SetKeys keys, Map<String, CopiedTable> tables, long applied) {
@@ -52,9 +57,11 @@ final class StreamedChanges implements AutoCloseable {
         if (events.isEmpty()) {
             return false;
         }
+        Ticker limit = new Ticker(RECEIVE_MAX);
+        limit.restart();
         while (events.isPresent()) {
             add(events.get());
-            if (upToMarkerBytes > BATCH_BYTES_MAX || isOverflowing()) {
+            if (upToMarkerBytes > BATCH_BYTES_MAX || isOverflowing() || limit.isDue()) {
                 return false;
             }
             events = watch.next(Duration.ZERO);
@@ -98,8 +105,31 @@ final class StreamedChanges implements AutoCloseable {
 
     /** Returns the changes up to that marker. */
     RowsToWrite rows() {
+        return rowsOf(upToMarker);
+    }
+
+    /** Returns whether there are changes whose marker is yet to come, and no others. */
+    boolean awaitsMarker() {
+        return marker == null && !afterMarker.isEmpty();
+    }
+
+    /** Removes and returns the changes that {@linkplain #awaitsMarker await their marker}. */
+    RowsToWrite take() {
+        RowsToWrite rows = rowsOf(afterMarker);
+        afterMarker.clear();
+        afterMarkerBytes = 0;
+        isPartial = true;
+        return rows;
+    }
+
+    /** Returns whether some of the changes after {@link #applied} have been {@linkplain #take taken}. */
+    boolean isPartial() {
+        return isPartial;
+    }
+
+    private RowsToWrite rowsOf(Map<Bytes, Optional<Bytes>> changes) {
         Map<CopiedTable, Map<Bytes, Optional<Bytes>>> byTable = new LinkedHashMap<>();
-        upToMarker.forEach((key, value) -> byTable.computeIfAbsent(
+        changes.forEach((key, value) -> byTable.computeIfAbsent(
                         requireNonNull(tables.get(keys.folderOf(key))), table -> new LinkedHashMap<>())
                 .put(key, value));
         return RowsToWrite.of(byTable);
@@ -110,6 +140,7 @@ final class StreamedChanges implements AutoCloseable {
         marker = null;
         upToMarker.clear();
         upToMarkerBytes = 0;
+        isPartial = false;
     }
 
     int size() {
