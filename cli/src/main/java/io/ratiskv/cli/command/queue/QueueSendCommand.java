@@ -79,7 +79,7 @@ final class QueueSendCommand implements Callable<Integer> {
             names = "--group",
             paramLabel = "GROUP",
             description = "Message group. The messages of a group are delivered one at a time, in the order they"
-                    + " were sent.")
+                    + " were sent. A group continues past a dead letter unless the queue has --hold-groups.")
     private String group = "";
 
     @Option(
