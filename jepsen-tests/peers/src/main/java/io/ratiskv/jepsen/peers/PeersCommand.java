@@ -49,6 +49,7 @@ import picocli.CommandLine.ParseResult;
             BridgeCommand.class,
             OutboxCommand.class,
             SetsCommand.class,
+            YoungCommand.class,
             TlsCommand.class,
             ValuesCommand.class,
             KeysCommand.class,
@@ -249,10 +250,7 @@ public final class PeersCommand extends Benchmark {
             case "previous" -> RatisKvStore.previous(previousRelease(name), heap);
             case "previous-gateway" -> new GatewayStore(name, previousRelease(name), heap);
             case "limit" -> RatisKvStore.limit(heap);
-            case "etcd" ->
-                new EtcdStore(Optional.ofNullable(etcd)
-                        .or(EtcdStore::onPath)
-                        .orElseThrow(() -> new IllegalArgumentException(EtcdStore.MISSING)));
+            case "etcd" -> etcdStore(etcd);
             case "rabbitmq" ->
                 new RabbitStore(Optional.ofNullable(rabbitmq)
                         .map(RabbitInstallation::new)
@@ -268,6 +266,12 @@ public final class PeersCommand extends Benchmark {
                         "--stores accepts ours, gateway, previous, previous-gateway, etcd, zookeeper, rabbitmq, postgresql and limit, but not '"
                                 + name + "'");
         };
+    }
+
+    static Store etcdStore(@Nullable Path binary) {
+        return new EtcdStore(Optional.ofNullable(binary)
+                .or(EtcdStore::onPath)
+                .orElseThrow(() -> new IllegalArgumentException(EtcdStore.MISSING)));
     }
 
     private ShippedPrograms previousRelease(String store) {

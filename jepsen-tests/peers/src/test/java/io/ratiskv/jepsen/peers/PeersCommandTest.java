@@ -44,6 +44,8 @@ class PeersCommandTest {
                 "outbox --databases=oracle  | --databases",
                 "sets --writers=0           | --writers must be at least 1",
                 "sets --measure=speed       | --measure",
+                "young --stores=previous    | needs --previous",
+                "young --stores=zookeeper   | --stores accepts ours, previous and etcd",
                 "--seconds=1 values         | Options must follow the command"
             })
     void invalid_arguments_are_rejected_before_anything_starts(String arguments, String message) {

@@ -1,6 +1,7 @@
 package io.ratiskv.jepsen.peers.harness;
 
 import java.io.IOException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -31,6 +32,31 @@ public record ProcessorTime(double busySeconds, double allSeconds, double ownSec
                         process.info().totalCpuDuration().orElse(Duration.ZERO).toMillis() / 1e3)
                 .sum();
         return new ProcessorTime(all - idle, all, own);
+    }
+
+    /** Returns the CPU time of a process, without that of its running JIT compiler threads. */
+    public static double secondsWithoutCompilers(long pid) throws IOException {
+        Path process = Path.of("/proc", Long.toString(pid));
+        double seconds = secondsIn(Files.readString(process.resolve("stat")));
+        try (DirectoryStream<Path> threads = Files.newDirectoryStream(process.resolve("task"))) {
+            for (Path thread : threads) {
+                try {
+                    String stat = Files.readString(thread.resolve("stat"));
+                    seconds -= stat.contains(" CompilerThre)") ? secondsIn(stat) : 0;
+                } catch (IOException e) {
+                    if (Files.exists(thread)) { // Otherwise the thread has ended since it was listed.
+                        throw e;
+                    }
+                }
+            }
+        }
+        return seconds;
+    }
+
+    /** User and system time are the 12th and 13th field after the name, which may contain any character. */
+    private static double secondsIn(String stat) {
+        String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1);
+        return (Long.parseLong(fields[11]) + Long.parseLong(fields[12])) / TICKS_PER_SECOND;
     }
 
     /** Returns the share of CPU time that other programs have used since an earlier reading. */

@@ -33,6 +33,7 @@ public enum Metric {
     GOODPUT("in time/s"),
     MEBIBYTES("MiB/s"),
     P50("p50 ms"),
+    P50_TO_ETCD("p50 to etcd's"),
     PREDICTED_P50("predicted p50 ms"),
     P99("p99 ms"),
     PREDICTED_P99("predicted p99 ms"),
@@ -42,6 +43,8 @@ public enum Metric {
     STALL("longest stall ms"),
     /** The CPU time of all members together. */
     CPU("server CPU µs/op"),
+    /** The CPU time of an idle member, as the mean of a cluster's members. */
+    IDLE_CPU("% of a core per member"),
     GENERATOR_CPU("client CPU µs/op"),
     /** The share of the machine's CPU time that neither the members nor the load generator used. */
     OTHER_CPU("other CPU %"),
