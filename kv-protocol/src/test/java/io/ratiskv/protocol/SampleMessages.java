@@ -41,6 +41,7 @@ final class SampleMessages {
      */
     private static final Set<String> ADDED_FIELDS = Set.of(
             "ArchiveChunk.archive_ids",
+            "StatusRequest.brief",
             "BackupClose.checked",
             "BackupClose.saved",
             "BackupOpen.will_check",

@@ -1,6 +1,8 @@
 package io.ratiskv.server;
 
+import io.ratiskv.protocol.StatusResponse;
 import io.ratiskv.server.apply.ReplicatedState;
+import io.ratiskv.server.command.LogFormat;
 import io.ratiskv.server.compaction.SpaceMonitor;
 import io.ratiskv.server.consensus.FailoverState;
 import io.ratiskv.server.consensus.Leadership.Peer;
@@ -13,6 +15,7 @@ import io.ratiskv.server.failover.LeaderlessWatches;
 import io.ratiskv.server.failover.RaftLinks;
 import io.ratiskv.server.failover.SlowLeader;
 import io.ratiskv.server.failover.StalledLeader;
+import io.ratiskv.server.live.AppliedRelay;
 import io.ratiskv.server.membership.MemberFormats;
 import io.ratiskv.server.monitoring.LeaderLog;
 import io.ratiskv.server.monitoring.SilentMembers;
@@ -26,18 +29,18 @@ import io.ratiskv.server.runtime.Threads;
 import io.ratiskv.server.transport.auth.FirstUser;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.function.Function;
 
 /** Schedules the periodic tasks of a running member on the {@code timer} thread. */
 final class BackgroundTasks {
-    /** A tenth of the longest step that the log clock counts. */
-    private static final long PULSE_MILLIS = LeaseExpirer.LOOK_EVERY.toMillis();
-
     private static final long SPACE_CHECK_MILLIS = 200;
     private static final long LAG_CHECK_MILLIS = 500;
     private static final long LEADER_CHECK_MILLIS = 100;
@@ -54,12 +57,10 @@ final class BackgroundTasks {
     }
 
     /** Starts the tasks and returns the timer, so that the caller can schedule others on it. */
-    ScheduledExecutorService start() {
+    ScheduledExecutorService start(AppliedRelay applied) {
         LeaderlessWatches leaderless = new LeaderlessWatches(
                 on.log()::status, on.config().watch().leaderless(), reading::endAll, System::nanoTime);
-        LaggingMembers lagging = lagging();
         HangingConnections hanging = hanging();
-        FastFailover fastFailover = fastFailover();
         Executor handOvers = on.executor("hand-over");
         SlowLeader slowLeader = slowLeader(handOvers);
         StalledLeader stalledLeader = new StalledLeader(
@@ -70,44 +71,61 @@ final class BackgroundTasks {
         Duration election = on.config().raft().electionTimeoutMax().multipliedBy(2);
         LeaderLog leaderLog = new LeaderLog(on.log()::status, election, System::nanoTime);
         SilentMembers silent = new SilentMembers(on.member()::silences, election, System::nanoTime);
-        LeaseExpirer expirer = expirer();
         AlarmClock questionsDue = on.alarm(System::nanoTime);
         questionsDue.runs("time out requests to other members", peers()::tick);
         peers().tickedBy(questionsDue);
         ScheduledExecutorService timer = on.timer();
         on.stops().push(timer::shutdownNow); // Stop it before the services that it uses.
-        PeriodicTask.every(timer, PULSE_MILLIS, "advance log time and check the leader", () -> {
-            on.clock().observe(on.log().status());
-            expirer.tick();
-            fastFailover.check();
-        });
-        PeriodicTask.every(timer, LAG_CHECK_MILLIS, "check for lagging members", lagging::check);
-        PeriodicTask.every(timer, LAG_CHECK_MILLIS, "check for stalled Raft connections", hanging::check);
-        PeriodicTask.every(timer, LAG_CHECK_MILLIS, "check for a slow leader disk", slowLeader::check);
-        PeriodicTask.every(timer, LAG_CHECK_MILLIS, "check that the leader applies entries", stalledLeader::check);
-        PeriodicTask.every(timer, LAG_CHECK_MILLIS, "check for unresponsive members", silent::check);
-        PeriodicTask.every(timer, LAG_CHECK_MILLIS, "log leader changes", leaderLog::check);
-        MemberFormats others = new MemberFormats(
-                on.member().leadership(),
-                peers()::logFormatOf,
-                this::logFormatAtFormation,
-                writing.formats(),
-                on.parts().formats());
-        PeriodicTask.every(timer, LAG_CHECK_MILLIS, "check which log formats members support", others::check);
-        PeriodicTask.every(timer, LEADER_CHECK_MILLIS, "check whether a leader is known", leaderless::check);
+        startPulse(applied);
+        startPolling();
+        PeriodicTask.aligned(timer, LAG_CHECK_MILLIS, "check for stalled Raft connections", hanging::check);
+        PeriodicTask.aligned(timer, LAG_CHECK_MILLIS, "check for a slow leader disk", slowLeader::check);
+        PeriodicTask.aligned(timer, LAG_CHECK_MILLIS, "check that the leader applies entries", stalledLeader::check);
+        PeriodicTask.aligned(timer, LAG_CHECK_MILLIS, "check for unresponsive members", silent::check);
+        PeriodicTask.aligned(timer, LAG_CHECK_MILLIS, "log leader changes", leaderLog::check);
+        PeriodicTask.aligned(timer, LEADER_CHECK_MILLIS, "check whether a leader is known", leaderless::check);
         Security security = on.preGroup().security();
         if (security != null) {
             RaftLinks links = raftLinks(security);
-            PeriodicTask.every(timer, LINKS_CHECK_MILLIS, "check the TLS state of Raft connections", links::check);
+            PeriodicTask.aligned(timer, LINKS_CHECK_MILLIS, "check the TLS state of Raft connections", links::check);
         }
         FirstUser firstUser = new FirstUser(
                 reading.access()::isBeginning, reading.access()::isOpen, on.log()::status, writing.writes());
-        PeriodicTask.every(timer, LEADER_CHECK_MILLIS, "create the first user", firstUser::check);
+        PeriodicTask.aligned(timer, LEADER_CHECK_MILLIS, "create the first user", firstUser::check);
         SpaceMonitor space = writing.space();
         space.start();
-        PeriodicTask.every(timer, SPACE_CHECK_MILLIS, "check free space", space::check);
-        PeriodicTask.every(timer, LAG_CHECK_MILLIS, "refill the space budget", space::refill);
+        PeriodicTask.aligned(timer, SPACE_CHECK_MILLIS, "check free space", space::check);
+        PeriodicTask.aligned(timer, LAG_CHECK_MILLIS, "refill the space budget", space::refill);
         return timer;
+    }
+
+    private void startPulse(AppliedRelay applied) {
+        AlarmClock due = on.alarm(System::nanoTime);
+        Pulse pulse = new Pulse(on.log()::status, expirer()::tick, fastFailover()::check, due, System::nanoTime);
+        applied.whenApplied(pulse::applied);
+        peers().whenLost(pulse::connectionLost);
+        String what = "advance log time and check the leader";
+        due.runs(what, pulse::beat);
+        PeriodicTask.aligned(on.timer(), Pulse.IDLE_MILLIS, what, pulse::beat);
+    }
+
+    /** One request to each follower serves both checks. */
+    private void startPolling() {
+        Map<Peer, CompletableFuture<StatusResponse>> round = new HashMap<>();
+        Function<Peer, CompletableFuture<StatusResponse>> poll = peer -> round.computeIfAbsent(peer, peers()::statusOf);
+        MemberFormats formats = new MemberFormats(
+                on.member().leadership(),
+                peer -> poll.apply(peer).thenApply(status -> Math.max(LogFormat.OLDEST, status.getLogFormatMax())),
+                this::logFormatAtFormation,
+                writing.formats(),
+                on.parts().formats());
+        LaggingMembers lagging = new LaggingMembers(
+                on.member().leadership(), writing.space().noting(poll), writing.writes()::requestIdleCommit);
+        PeriodicTask.aligned(on.timer(), LAG_CHECK_MILLIS, "poll the members for their log formats and lag", () -> {
+            round.clear();
+            formats.check(); // First, because it must not use a response to a request from before the check.
+            lagging.check();
+        });
     }
 
     /** A new cluster need not wait for a member that took part in forming it and has stopped since. */
@@ -126,13 +144,6 @@ final class BackgroundTasks {
                 writing.writes(), on.clock(), on.log()::status, () -> schedule(state), System::nanoTime, leasesDue);
         leasesDue.runs("expire leases", expirer::tick);
         return expirer;
-    }
-
-    private LaggingMembers lagging() {
-        return new LaggingMembers(
-                on.member().leadership(),
-                writing.space().noting(peers()::statusOf),
-                writing.writes()::requestIdleCommit);
     }
 
     private HangingConnections hanging() {

@@ -133,7 +133,7 @@ public final class KvServer implements AutoCloseable {
         ReadServices reading = ReadServices.open(on, applied);
         requireCertificates(preGroup, reading.access().permissions()); // The log may have changed them.
         WriteServices writing = WriteServices.open(on);
-        ScheduledExecutorService timer = new BackgroundTasks(on, reading, writing).start();
+        ScheduledExecutorService timer = new BackgroundTasks(on, reading, writing).start(applied);
         startHousekeeping(on, writing);
         EarlierData earlier = new EarlierData(preGroup.directory(), on.member());
         DataAlarms data = DataAlarms.of(on.member(), earlier, history);
@@ -142,7 +142,7 @@ public final class KvServer implements AutoCloseable {
         MemberFacts facts = facts(on, reading, writing, comparison, data);
         Runnable announce = () -> preGroup.frontEnd().announce(facts.topology());
         announce.run();
-        PeriodicTask.every(timer, TOPOLOGY_CHECK_MILLIS, "announce the topology", announce);
+        PeriodicTask.aligned(timer, TOPOLOGY_CHECK_MILLIS, "announce the topology", announce);
         RequestServices services = services(on, reading, writing, backups, facts);
         serve(preGroup, services, on.member());
         preGroup.monitoring().gauges().of(preGroup.frontEnd());
@@ -170,7 +170,7 @@ public final class KvServer implements AutoCloseable {
                     on.member().group(),
                     on.preGroup().peers());
             tracker.update();
-            PeriodicTask.every(
+            PeriodicTask.aligned(
                     on.timer(), MemberHostTracker.UPDATE_MILLIS, "track the members' hosts", tracker::update);
         }
     }
@@ -207,7 +207,7 @@ public final class KvServer implements AutoCloseable {
         MemberHealth checks = new MemberHealth(
                 MemberHealth.of(on.member(), logWrites, writing.space()::alarms),
                 config.http().readyLagMax());
-        PeriodicTask.every(timer, HEALTH_CHECK_MILLIS, "check that entries are being applied", checks::check);
+        PeriodicTask.aligned(timer, HEALTH_CHECK_MILLIS, "check that entries are being applied", checks::check);
         MemberMonitoring monitoring = on.preGroup().monitoring();
         monitoring.health().setSource(data.withCheck(ComparisonMonitoring.withCheck(checks, comparison)));
         data.connect(monitoring.metrics().member);
@@ -245,7 +245,7 @@ public final class KvServer implements AutoCloseable {
                 reading.pool(),
                 BackupLimits.of(config.backup().bytesPerSecond()),
                 timer);
-        PeriodicTask.every(timer, BACKUP_CHECK_MILLIS, "check backups", backups::tick);
+        PeriodicTask.aligned(timer, BACKUP_CHECK_MILLIS, "check backups", backups::tick);
         UnarchivedLog unarchived = on.member().committedLog().unarchived();
         unarchived.limit(config.backup().unarchivedBytesMax());
         on.preGroup().monitoring().gauges().of(backups, unarchived);
@@ -332,22 +332,22 @@ public final class KvServer implements AutoCloseable {
                 membership::handle,
                 LOG::info);
         preGroup.history().whenNewIncarnation(readmissions::found);
-        PeriodicTask.every(on.timer(), ADMISSION_CHECK_MILLIS, "readmit members", readmissions::check);
+        PeriodicTask.aligned(on.timer(), ADMISSION_CHECK_MILLIS, "readmit members", readmissions::check);
     }
 
     private static void reviewDisk(CoreServices on, EarlierData earlier) {
         DiskReview review = on.preGroup().review();
-        PeriodicTask.every(
+        PeriodicTask.aligned(
                 on.timer(),
                 DiskReview.ASK_INTERVAL_MILLIS,
                 "ask whether this disk is current",
                 () -> review.askAgain(on.member(), on.faults()));
-        PeriodicTask.every(
+        PeriodicTask.aligned(
                 on.timer(),
                 ADMISSION_CHECK_MILLIS,
                 "record the history id",
                 () -> review.recordHistory(on.member(), on.preGroup().history().id()));
-        PeriodicTask.every(on.timer(), ADMISSION_CHECK_MILLIS, "review the earlier data", earlier::review);
+        PeriodicTask.aligned(on.timer(), ADMISSION_CHECK_MILLIS, "review the earlier data", earlier::review);
     }
 
     private void startHousekeeping(CoreServices on, WriteServices writing) {

@@ -8,14 +8,15 @@ import java.util.function.LongSupplier;
  * Log time is the last applied log time plus the leader's monotonic time since it became ready in its term. It
  * therefore stops during elections and is not affected by the wall clock.
  *
- * <p>The monotonic clock is not fully trusted either. It is sampled every 20 ms, and a step of more than
+ * <p>The monotonic clock is not fully trusted either. It is sampled every 20 ms while a lease, key or message has a
+ * deadline, and otherwise every 100 ms. A step of more than
  * {@link #STEP_MAX} between two samples is not counted at all: a process pause cannot be distinguished from a clock
  * jump, and counting a jump would expire leases early. Uncounted time only delays whatever expires by log time.
  *
  * <p>The clock runs only on a ready leader; followers never read it. Thread: any.
  */
 public final class LogClock {
-    /** The longest step between two samples that counts as elapsed time: ten times the sampling interval. */
+    /** The longest step between two samples that counts as elapsed time. */
     public static final Duration STEP_MAX = Duration.ofMillis(200);
 
     private static final long NANOS_PER_MS = 1_000_000;
@@ -44,8 +45,7 @@ public final class LogClock {
     }
 
     /**
-     * Samples the clock, and restarts it if the member has become a ready leader in a new term. Cheap; called every 20
-     * ms.
+     * Samples the clock, and restarts it if the member has become a ready leader in a new term.
      */
     public synchronized void observe(LogStatus status) {
         if (!status.leaderReady()) {

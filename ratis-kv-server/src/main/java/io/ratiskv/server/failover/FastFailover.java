@@ -115,16 +115,20 @@ public final class FastFailover {
         this.notBeforeNanos = nanoTime.getAsLong();
     }
 
-    /** Keeps a connection to the leader, if another member leads, and acts if it is refused. Never blocks. */
-    public void check() {
+    /**
+     * Keeps a connection to the leader, if another member leads, and acts if it is refused. Never blocks.
+     *
+     * @return whether this member is not known to follow a leader to which it is connected
+     */
+    public boolean check() {
         LogStatus status = leadership.status();
         if (status.role() != Role.FOLLOWER) {
-            return;
+            return true;
         }
         Peer last = lastLeader;
         if (last != null && last.memberId().equals(status.leaderId()) && others.connected(last)) {
             refused = null;
-            return;
+            return false;
         }
         Optional<Peer> leader = otherVoters(leadership.voters())
                 .filter(peer -> peer.memberId().equals(status.leaderId()))
@@ -133,6 +137,7 @@ public final class FastFailover {
         if (leader.isPresent() && !others.connected(leader.get()) && probing.compareAndSet(false, true)) {
             probe(leader.get(), status.term());
         }
+        return true;
     }
 
     private void probe(Peer leader, long term) {

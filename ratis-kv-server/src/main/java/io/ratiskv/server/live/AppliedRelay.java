@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 public final class AppliedRelay implements AppliedListener {
     public final EventRelay events = new EventRelay();
     private volatile Consumer<Permissions> usable = permissions -> {};
+    private volatile Runnable afterEntry = () -> {};
     private long index;
     private long revision;
     private @Nullable AppliedListener reads;
@@ -36,6 +37,12 @@ public final class AppliedRelay implements AppliedListener {
         if (reads != null) {
             reads.applied(appliedIndex, appliedRevision);
         }
+        afterEntry.run();
+    }
+
+    /** Sets an action that runs on the apply thread after each entry. It must not block. */
+    public void whenApplied(Runnable action) {
+        afterEntry = action;
     }
 
     public synchronized void relayTo(AppliedListener listener) {

@@ -98,6 +98,20 @@ public final class MemberFacts implements MemberAdmin {
         return CompletableFuture.supplyAsync(this::describe, reads);
     }
 
+    /** These fields are in memory, so no other thread has to wake up. */
+    @Override
+    public CompletableFuture<StatusResponse> briefStatus() {
+        return CompletableFuture.completedFuture(brief(member.log().status()).build());
+    }
+
+    private StatusResponse.Builder brief(LogStatus log) {
+        return StatusResponse.newBuilder()
+                .setMemberId(self.name())
+                .setAppliedIndex(log.appliedIndex())
+                .setLogFormatMax(logFormatMax)
+                .setSpace(space.message());
+    }
+
     @Override
     public CompletableFuture<StatusResponse> figures() {
         return status().thenCombine(
@@ -185,9 +199,8 @@ public final class MemberFacts implements MemberAdmin {
     private StatusResponse describe() {
         LogStatus log = member.log().status();
         SnapshotTaker.Figures snapshot = member.snapshots().last();
-        StatusResponse.Builder status = StatusResponse.newBuilder()
+        StatusResponse.Builder status = brief(log)
                 .setClusterId(clusterId)
-                .setMemberId(self.name())
                 .setVersion(Version.current())
                 .setRole(roleOf(log))
                 .setTerm(log.term())
@@ -196,15 +209,13 @@ public final class MemberFacts implements MemberAdmin {
                                 ? ""
                                 : MemberId.parse(log.leaderId()).name())
                 .setCommitIndex(log.commitIndex())
-                .setAppliedIndex(log.appliedIndex())
                 .setSnapshotIndex(snapshot.index())
                 .setSnapshotMicros(snapshot.durationMicros())
                 .setSnapshotPauseMicros(snapshot.pauseMicros())
                 .setWatches(watches.getAsInt())
-                .setLogFormatMax(logFormatMax)
                 .setUptimeMs((System.nanoTime() - startNanos) / 1_000_000);
         member.group().configuration().members().forEach(m -> status.addMembers(m.toMessage()));
-        status.addAllAlarms(space.alarms()).setSpace(space.message());
+        status.addAllAlarms(space.alarms());
         status.addAllAlarms(dataAlarms.get());
         status.setHistory(history()).addAllOtherHistories(history.otherHistories());
         status.addAllDifferences(comparison.differences());

@@ -64,6 +64,7 @@ final class MemberConnection {
     private final MemberDialer dialer;
     private final LongSupplier nanoTime;
     private final Alarm alarm;
+    private final Runnable onLoss;
     private final EventLoop loop;
     private final AtomicInteger open = new AtomicInteger();
     private final Map<Long, Question> questions = new HashMap<>();
@@ -92,8 +93,10 @@ final class MemberConnection {
             Introductions introductions,
             Limits limits,
             LongSupplier nanoTime,
-            Alarm alarm) {
+            Alarm alarm,
+            Runnable onLoss) {
         this.alarm = alarm;
+        this.onLoss = onLoss;
         this.loop = loop;
         this.dialer = dialer;
         this.peer = peer;
@@ -314,6 +317,7 @@ final class MemberConnection {
         lastFailureNanos = nanoTime.getAsLong();
         if (gone != null) {
             gone.close();
+            onLoss.run();
         }
         // For an address without a known member, the caller logs the outcome.
         if (!closed && !complained && !peer.memberId().isEmpty()) {

@@ -15,7 +15,6 @@ import io.ratiskv.protocol.StatusRequest;
 import io.ratiskv.protocol.StatusResponse;
 import io.ratiskv.protocol.TermRequest;
 import io.ratiskv.protocol.TermResponse;
-import io.ratiskv.server.command.LogFormat;
 import io.ratiskv.server.command.LogPosition;
 import io.ratiskv.server.consensus.FailoverState;
 import io.ratiskv.server.consensus.Leadership.Peer;
@@ -78,6 +77,7 @@ public final class MemberConnections implements TermProbe, AddressProbe, AutoClo
     private final Map<String, Temporary> temporary = new ConcurrentHashMap<>();
     private volatile Alarm alarm = Alarm.NONE;
     private volatile Introductions introductions = Introductions.NONE;
+    private volatile Runnable onLoss = () -> {};
     private volatile boolean closed;
 
     /**
@@ -163,16 +163,12 @@ public final class MemberConnections implements TermProbe, AddressProbe, AutoClo
         termOf(peer).exceptionally(away -> 0L);
     }
 
-    /** Asks for the newest log format that a member supports. A member that does not report one supports the oldest. */
-    public CompletableFuture<Integer> logFormatOf(Peer peer) {
-        return ask(peer, Request.newBuilder().setStatus(StatusRequest.getDefaultInstance()))
-                .thenApply(answer ->
-                        Math.max(LogFormat.OLDEST, status(peer, answer).getLogFormatMax()));
-    }
-
-    /** Asks for a member's status, which shows whether it has lost its log or is out of space. */
+    /** Asks for a member's applied index, space and newest log format. */
     public CompletableFuture<StatusResponse> statusOf(Peer peer) {
-        return ask(peer, Request.newBuilder().setStatus(StatusRequest.getDefaultInstance()))
+        return ask(
+                        peer,
+                        Request.newBuilder()
+                                .setStatus(StatusRequest.newBuilder().setBrief(true)))
                 .thenApply(answer -> status(peer, answer));
     }
 
@@ -251,6 +247,11 @@ public final class MemberConnections implements TermProbe, AddressProbe, AutoClo
         introductions = with;
     }
 
+    /** Sets an action that runs on a network thread when an established connection is lost. It must not block. */
+    public void whenLost(Runnable action) {
+        onLoss = action;
+    }
+
     /** Sets the alarm that calls {@link #tick}. */
     public void tickedBy(Alarm alarm) {
         this.alarm = alarm;
@@ -307,7 +308,16 @@ public final class MemberConnections implements TermProbe, AddressProbe, AutoClo
 
     private MemberConnection connection(Peer peer) {
         return new MemberConnection(
-                loops.group().next(), dialer, peer, clusterId, self, introductions, limits, nanoTime, this::due);
+                loops.group().next(),
+                dialer,
+                peer,
+                clusterId,
+                self,
+                introductions,
+                limits,
+                nanoTime,
+                this::due,
+                () -> onLoss.run());
     }
 
     private static long term(Peer peer, Response answer) {

@@ -61,7 +61,7 @@ public final class LeaseExpirer {
 
     /**
      * @param schedule must not block
-     * @param alarm has {@link #tick} run, in addition to every {@link #LOOK_EVERY}
+     * @param alarm has {@link #tick} run at a deadline
      */
     public LeaseExpirer(
             WriteBatcher writes,
@@ -78,11 +78,16 @@ public final class LeaseExpirer {
         this.alarm = alarm;
     }
 
-    /** Called every {@link #LOOK_EVERY}, and by the alarm. */
-    public void tick() {
+    /**
+     * Samples the log clock, and proposes a batch if one is due. Call it within {@link #LOOK_EVERY} of each applied
+     * entry, and often enough for the clock.
+     *
+     * @return whether there is a deadline, so that the next call must follow within {@link #LOOK_EVERY}
+     */
+    public boolean tick() {
         LogStatus now = status.get();
         if (!now.leaderReady()) {
-            return;
+            return false;
         }
         Schedule next = schedule.get();
         long time = clock.stamp(now);
@@ -100,6 +105,7 @@ public final class LeaseExpirer {
                     .thenCompose(WriteBatcher::passTime)
                     .whenComplete((applied, failure) -> settled(due, failure == null && applied));
         }
+        return deadline != Long.MAX_VALUE;
     }
 
     private void settled(boolean due, boolean applied) {

@@ -19,6 +19,11 @@ import java.util.concurrent.CompletableFuture;
 public interface MemberAdmin {
     CompletableFuture<StatusResponse> status();
 
+    /** At least those fields of {@link #status} that a leader polls. */
+    default CompletableFuture<StatusResponse> briefStatus() {
+        return status();
+    }
+
     /** Like {@link #status}, and also with the metrics and the failed readiness checks. */
     CompletableFuture<StatusResponse> figures();
 

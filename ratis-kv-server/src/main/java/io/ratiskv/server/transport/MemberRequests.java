@@ -4,6 +4,7 @@ import io.ratiskv.protocol.ErrorCode;
 import io.ratiskv.protocol.ReadIndexResponse;
 import io.ratiskv.protocol.Request;
 import io.ratiskv.protocol.Response;
+import io.ratiskv.protocol.StatusResponse;
 import io.ratiskv.protocol.TermRequest;
 import io.ratiskv.protocol.TermResponse;
 import io.ratiskv.server.access.Visibility;
@@ -17,6 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.BiConsumer;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -63,8 +65,10 @@ final class MemberRequests {
     private void status(Request request, long deadlineNanos, PendingReply reply) {
         MemberAdmin admin = services.admin();
         boolean figures = request.getStatus().getFigures();
+        Supplier<CompletableFuture<StatusResponse>> plain =
+                request.getStatus().getBrief() ? admin::briefStatus : admin::status;
         Runnable answerStatus =
-                () -> answer(figures ? admin.figures() : admin.status(), reply, Response.Builder::setStatus);
+                () -> answer(figures ? admin.figures() : plain.get(), reply, Response.Builder::setStatus);
         if (request.getStatus().getFresh()) {
             services.reads().whenFresh(0, deadlineNanos, answerStatus, reply::refused);
         } else {

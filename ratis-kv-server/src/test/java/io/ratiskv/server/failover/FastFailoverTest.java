@@ -46,9 +46,9 @@ class FastFailoverTest {
 
     @Test
     void a_connection_to_the_leader_is_made_ahead_of_its_loss_and_then_left_alone() {
-        failover.check();
+        assertThat(failover.check()).isTrue();
         assertThat(group.connected).containsExactly("n1");
-        failover.check();
+        assertThat(failover.check()).isFalse();
         assertThat(group.asked).containsExactly("n1");
         assertThat(stoodFor).isEmpty();
     }

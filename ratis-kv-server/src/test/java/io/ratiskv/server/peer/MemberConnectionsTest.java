@@ -92,6 +92,23 @@ class MemberConnectionsTest {
     }
 
     @Test
+    void a_lost_connection_is_reported_without_a_request_and_a_failed_attempt_is_not() throws Exception {
+        AtomicInteger losses = new AtomicInteger();
+        connections.whenLost(losses::incrementAndGet);
+        Peer peer;
+        try (TestMember member = member("n1", 0)) {
+            peer = peer("n1", member);
+            term(peer);
+            assertThat(losses).hasValue(0);
+        }
+        await().atMost(TestMember.soon()).until(() -> losses.get() == 1);
+        assertThat(connections.connected(peer)).isFalse();
+
+        assertThatThrownBy(() -> term(peer)).hasMessageContaining("n1");
+        assertThat(losses).hasValue(1);
+    }
+
+    @Test
     void a_member_that_is_gone_fails_fast_and_is_found_again_when_it_is_back() throws Exception {
         int port;
         try (TestMember member = member("n1", 0)) {

@@ -39,6 +39,15 @@ class LeaseExpirerTest {
     }
 
     @Test
+    void a_tick_reports_whether_there_is_a_deadline() {
+        cleanup = 60_000;
+        assertThat(expirer.tick()).isFalse();
+
+        deadline = 60_000;
+        assertThat(expirer.tick()).isTrue();
+    }
+
+    @Test
     void nothing_is_proposed_before_a_lease_is_due() {
         deadline = 1_100;
         passes(99);

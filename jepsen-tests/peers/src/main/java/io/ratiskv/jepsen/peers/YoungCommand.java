@@ -1,7 +1,5 @@
 package io.ratiskv.jepsen.peers;
 
-import java.util.Comparator;
-import java.util.concurrent.CopyOnWriteArrayList;
 import io.ratiskv.cli.bench.load.Data;
 import io.ratiskv.cli.bench.load.Target;
 import io.ratiskv.jepsen.cluster.ShippedPrograms;
@@ -18,12 +16,14 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
@@ -135,7 +135,12 @@ final class YoungCommand extends Benchmark {
         Table idleTable = Table.of("Idle members. CPU time excludes the JIT compiler's threads.", idling, versions);
         return writing.isEmpty()
                 ? List.of(idleTable)
-                : List.of(idleTable, Table.of("put:" + RATE + "/s. CPU time excludes the JIT compiler's threads.", writing, List.of()));
+                : List.of(
+                        idleTable,
+                        Table.of(
+                                "put:" + RATE + "/s. CPU time excludes the JIT compiler's threads.",
+                                writing,
+                                List.of()));
     }
 
     /** Starts the clusters together, because the figures of a JVM depend on its age. */
@@ -243,12 +248,14 @@ final class YoungCommand extends Benchmark {
         Sample takeWrites() throws Exception {
             CompletableFuture.allOf(latencies.toArray(CompletableFuture<?>[]::new))
                     .get(WRITE_SECONDS_MAX, TimeUnit.SECONDS);
-            long[] nanos = latencies.stream().mapToLong(CompletableFuture::join).sorted().toArray();
+            long[] nanos = latencies.stream()
+                    .mapToLong(CompletableFuture::join)
+                    .sorted()
+                    .toArray();
             latencies.clear();
             return labels.with(Metric.P50, nanos[nanos.length / 2] / 1e6)
                     .with(Metric.P99, nanos[nanos.length * 99 / 100] / 1e6)
-                    .with(Metric.CPU, cpuSecondsSinceLast() * 1e6 / nanos.length)
-                    ;
+                    .with(Metric.CPU, cpuSecondsSinceLast() * 1e6 / nanos.length);
         }
 
         double cpuSecondsSinceLast() throws IOException {
