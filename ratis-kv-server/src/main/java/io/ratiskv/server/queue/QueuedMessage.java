@@ -18,17 +18,16 @@ final class QueuedMessage {
     /** Blocked or delayed. */
     static final byte COLD_WAITING = 2;
 
-    static final Comparator<QueuedMessage> BY_ID = Comparator.comparingLong(message -> message.id);
+    // Each send makes about 60 comparisons. Composed comparators share their code, which the JVM then cannot inline.
+    static final Comparator<QueuedMessage> BY_ID = (a, b) -> Long.compare(a.id, b.id);
 
     /** In which messages are handed out: the greatest priority first, and then as they were sent. */
-    static final Comparator<QueuedMessage> BY_PRIORITY =
-            Comparator.<QueuedMessage>comparingInt(m -> -m.priority).thenComparing(BY_ID);
+    static final Comparator<QueuedMessage> BY_PRIORITY = (a, b) -> thenById(b.priority - a.priority, a, b);
 
-    static final Comparator<QueuedMessage> BY_GROUP =
-            Comparator.<QueuedMessage, String>comparing(m -> m.group).thenComparing(BY_ID);
+    static final Comparator<QueuedMessage> BY_GROUP = (a, b) -> thenById(a.group.compareTo(b.group), a, b);
 
     static final Comparator<QueuedMessage> BY_WAKE_TIME =
-            Comparator.<QueuedMessage>comparingLong(m -> m.wakeMillis).thenComparing(BY_ID);
+            (a, b) -> thenById(Long.compare(a.wakeMillis, b.wakeMillis), a, b);
 
     final long id;
     /** Of headers and body. */
@@ -90,6 +89,10 @@ final class QueuedMessage {
         this.bytes = bytes;
         this.priority = (byte) priority;
         this.group = group;
+    }
+
+    private static int thenById(int order, QueuedMessage a, QueuedMessage b) {
+        return order != 0 ? order : Long.compare(a.id, b.id);
     }
 
     /** The id under which its body is stored. */

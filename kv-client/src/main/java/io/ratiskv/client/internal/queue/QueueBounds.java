@@ -33,8 +33,10 @@ public final class QueueBounds {
         if (name.isEmpty()) {
             throw new InvalidArgumentException(field, "is empty");
         }
-        if (name.chars().anyMatch(Character::isISOControl)) {
-            throw new InvalidArgumentException(field, "has a control character");
+        for (int i = 0; i < name.length(); i++) {
+            if (Character.isISOControl(name.charAt(i))) {
+                throw new InvalidArgumentException(field, "has a control character");
+            }
         }
         atMost(field, bytes(name), NAME_BYTES_MAX);
         return name;
@@ -77,9 +79,11 @@ public final class QueueBounds {
 
     /** Returns the size as members count it: each header as a protobuf message with two fields. */
     public static int headersBytes(Map<String, String> headers) {
-        return headers.entrySet().stream()
-                .mapToInt(header -> fieldBytes(header.getKey()) + fieldBytes(header.getValue()))
-                .sum();
+        int bytes = 0;
+        for (Map.Entry<String, String> header : headers.entrySet()) {
+            bytes += fieldBytes(header.getKey()) + fieldBytes(header.getValue());
+        }
+        return bytes;
     }
 
     private static int fieldBytes(String text) {

@@ -49,6 +49,9 @@ public final class OutboxRows implements RelaySource<OutboxRows.Row> {
     /** The names and the framing of a message. */
     private static final int OVERHEAD_BYTES = 600;
 
+    /** Stands for malformed bytes, unless the text really has this character. */
+    private static final int REPLACEMENT_CHARACTER = 0xFFFD;
+
     private static final String SIZE = "COALESCE(OCTET_LENGTH(body), 0) + COALESCE(OCTET_LENGTH(options), 0)";
 
     private static final String UNBOUND = "it is sent again after a restore of the store, but the topic has no binding"
@@ -320,6 +323,10 @@ public final class OutboxRows implements RelaySource<OutboxRows.Row> {
     }
 
     private static String utf8(String column, Bytes text) {
+        String decoded = text.utf8();
+        if (decoded.indexOf(REPLACEMENT_CHARACTER) < 0) {
+            return decoded;
+        }
         try {
             return StandardCharsets.UTF_8.newDecoder().decode(text.asBuffer()).toString();
         } catch (CharacterCodingException e) {

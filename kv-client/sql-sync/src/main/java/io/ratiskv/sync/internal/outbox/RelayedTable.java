@@ -116,9 +116,9 @@ final class RelayedTable {
             List<RowId> fresh = part.stream()
                     .filter(row -> !row.isCopy() && !known.containsKey(row))
                     .toList();
-            if (!fresh.isEmpty()) {
+            for (String where : RelayTable.matching(session, fresh)) {
                 session.execute(insert + ", " + CONTENT + ") SELECT id, created_us, " + values + ", " + CONTENT
-                        + " FROM " + session.name(outbox.name()) + RelayTable.matching(fresh) + " ORDER BY id");
+                        + " FROM " + session.name(outbox.name()) + where + " ORDER BY id");
             }
             String repeated = known.values().stream()
                     .filter(entries ->
@@ -150,7 +150,11 @@ final class RelayedTable {
     /** Returns those copies of the rows with these first entries that are in the outbox table. */
     Set<RowId> waitingCopies(Session session, List<Entry> firsts) throws SQLException {
         List<RowId> copies = firsts.stream().map(Entry::copy).toList();
-        return copies.isEmpty() ? Set.of() : new HashSet<>(outbox.ids(session, RelayTable.matching(copies)));
+        Set<RowId> waiting = new HashSet<>();
+        for (String where : RelayTable.matching(session, copies)) {
+            waiting.addAll(outbox.ids(session, where));
+        }
+        return waiting;
     }
 
     /** Returns the lowest id of a branch above this one. */

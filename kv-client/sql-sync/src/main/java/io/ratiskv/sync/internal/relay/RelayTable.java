@@ -1,13 +1,15 @@
 package io.ratiskv.sync.internal.relay;
 
 import io.ratiskv.sync.internal.sql.Dialect;
+import io.ratiskv.sync.internal.sql.RowPairs;
 import io.ratiskv.sync.internal.sql.Session;
 import io.ratiskv.sync.internal.sql.TableName;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Collectors;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
 /** A table that a {@link RowRelay} empties. Its rows have the columns {@code id} and {@code created_us}. */
 public record RelayTable(TableName name) {
@@ -15,9 +17,6 @@ public record RelayTable(TableName name) {
 
     /** Bounds the cost of a status report. */
     private static final int COUNT_MAX = 1_000_000;
-
-    /** MariaDB turns a list of 1,000 values into a subquery, and the time for {@link #matching} grows quadratically. */
-    private static final int STATEMENT_ROWS_MAX = 500;
 
     public String createTable(Dialect dialect, String... furtherColumns) {
         List<String> columns = new ArrayList<>(List.of(
@@ -34,24 +33,35 @@ public record RelayTable(TableName name) {
     /** Deletes exactly these rows, and returns how many existed. */
     public int delete(Session session, List<RowId> rows) throws SQLException {
         int deleted = 0;
-        for (int from = 0; from < rows.size(); from += STATEMENT_ROWS_MAX) {
-            List<RowId> part = rows.subList(from, Math.min(rows.size(), from + STATEMENT_ROWS_MAX));
-            deleted += session.execute(session.dialect().deleteByKey(name) + matching(part));
+        for (String where : matching(session, rows)) {
+            deleted += session.execute(session.dialect().deleteByKey(name) + where);
         }
         return deleted;
     }
 
     boolean containsAll(Session session, List<RowId> rows) throws SQLException {
-        return rows.isEmpty()
-                || session.number("SELECT COUNT(*) FROM " + session.name(name) + matching(rows)) == rows.size();
+        long found = 0;
+        for (String where : matching(session, rows)) {
+            found += session.number("SELECT COUNT(*) FROM " + session.name(name) + where);
+        }
+        return found == rows.size();
     }
 
-    /** PostgreSQL would plan a list of pairs as one index scan for each pair. */
-    public static String matching(List<RowId> rows) {
-        return rows.stream().map(row -> Long.toString(row.id())).collect(Collectors.joining(",", " WHERE id IN (", ")"))
-                + rows.stream()
-                        .map(row -> " WHEN " + row.id() + " THEN " + row.createdMicros())
-                        .collect(Collectors.joining("", " AND created_us = CASE id", " END"));
+    /** Returns WHERE clauses that together select exactly these rows. Ids can repeat, as they do after a restore. */
+    public static List<String> matching(Session session, List<RowId> rows) {
+        List<String> clauses = new ArrayList<>();
+        SortedMap<Long, Long> part = new TreeMap<>();
+        for (RowId row : rows) {
+            if (part.size() == RowPairs.statementMax(session.dialect()) || part.containsKey(row.id())) {
+                clauses.add(" WHERE " + RowPairs.condition(session.dialect(), part));
+                part.clear();
+            }
+            part.put(row.id(), row.createdMicros());
+        }
+        if (!part.isEmpty()) {
+            clauses.add(" WHERE " + RowPairs.condition(session.dialect(), part));
+        }
+        return clauses;
     }
 
     /** Returns the ids of the rows that match, in the given order and up to its limit. */

@@ -339,8 +339,9 @@ public final class RowRelay<R> {
                 return Optional.empty();
             }
             Bookmark.State state = parts.bookmark().read(session);
+            // In a subquery, PostgreSQL computes the time once instead of for each row.
             List<Row<R>> rows = session.list(
-                    "SELECT " + session.dialect().nowMicros() + ", "
+                    "SELECT (SELECT " + session.dialect().nowMicros() + "), "
                             + session.dialect().readsUncommitted() + ", id, created_us, " + source.columns() + from
                             + " LIMIT " + limit,
                     row -> new Row<>(
