@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
@@ -47,7 +48,18 @@ final class Breakpoints {
         /** The database transaction has moved the bookmark, and holds its lock. */
         BEFORE_DELETE,
         BEFORE_DATABASE_COMMIT,
-        AFTER_DATABASE_COMMIT
+        AFTER_DATABASE_COMMIT,
+        /** A second thread reads the next rows of an outbox's backlog, while the first continues its round. */
+        DURING_READ_AHEAD,
+        /** Like {@link #AFTER_READ}, for rows that were read during the previous round. */
+        AFTER_READ_AHEAD;
+
+        static final List<Step> WITHOUT_BACKLOG =
+                Stream.of(values()).filter(step -> !step.needsBacklog()).toList();
+
+        boolean needsBacklog() {
+            return this == DURING_READ_AHEAD || this == AFTER_READ_AHEAD;
+        }
     }
 
     enum Fault {
@@ -63,6 +75,12 @@ final class Breakpoints {
     private final Path own;
     private final AtomicReference<@Nullable Thread> interrupted = new AtomicReference<>();
 
+    /** The thread that has last tried to commit a receipt. */
+    private volatile @Nullable Thread committer;
+
+    /** Whether the relay has read no rows itself since its latest commit of a receipt. */
+    private volatile boolean usesEarlierRead;
+
     Breakpoints(Path shared, Path own) {
         this.shared = shared;
         this.own = own;
@@ -77,8 +95,13 @@ final class Breakpoints {
             if (!(argument instanceof Txn txn) || txn.success().stream().noneMatch(Breakpoints::isReceipt)) {
                 return call.proceed();
             }
+            committer = Thread.currentThread();
+            if (usesEarlierRead) {
+                reach(Step.AFTER_READ_AHEAD, db);
+            }
             reach(Step.AFTER_READ, db);
             TxnResult result = (TxnResult) call.proceed();
+            usesEarlierRead = result.succeeded();
             if (result.succeeded()) {
                 reach(Step.AFTER_STORE_COMMIT, db);
             }
@@ -109,6 +132,9 @@ final class Breakpoints {
             return call.proceed();
         };
         return proxy(Connection.class, connection, (method, argument, call) -> {
+            if (argument instanceof String sql && sql.contains(" message_group, ") && sql.contains(" LIMIT ")) {
+                beforeRead(sql.contains(" OFFSET "), connection);
+            }
             if (method.equals("createStatement")) {
                 return proxy(Statement.class, call.proceed(), beforeDelete);
             }
@@ -120,6 +146,19 @@ final class Breakpoints {
             reach(Step.AFTER_DATABASE_COMMIT, connection);
             return null;
         });
+    }
+
+    private void beforeRead(boolean isAhead, Connection connection) throws IOException, SQLException {
+        if (!isAhead) {
+            usesEarlierRead = false;
+            return;
+        }
+        try {
+            reach(Step.DURING_READ_AHEAD, connection);
+        } finally {
+            // A thread that reads ahead ends with its read.
+            interrupted.compareAndSet(Thread.currentThread(), committer);
+        }
     }
 
     private void reach(Step step, KvClient db) throws IOException {

@@ -30,8 +30,8 @@ class RelayFaultsIT {
     void every_committed_message_arrives_once_and_in_order_while_relays_fail() throws Exception {
         // A pause within the database transaction would take the 10 s of its idle timeout.
         run(Engine.POSTGRESQL, "relays", (fault, step) -> switch (fault) {
-            case PAUSE -> step == Step.AFTER_READ || step == Step.AFTER_STORE_COMMIT;
-            case DISCONNECT -> true;
+            case PAUSE -> step == Step.AFTER_READ || step == Step.AFTER_STORE_COMMIT || step == Step.AFTER_READ_AHEAD;
+            case DISCONNECT -> step != Step.AFTER_READ_AHEAD;
             case KILL -> step == Step.AFTER_STORE_COMMIT || step == Step.BEFORE_DATABASE_COMMIT;
         });
     }
@@ -55,7 +55,12 @@ class RelayFaultsIT {
                     for (Fault fault : Fault.values()) {
                         for (Step step : Step.values()) {
                             if (isSelected.test(fault, step)) {
-                                relays.inject(fault, step, () -> awaitProgress(db, database, writers));
+                                relays.awaitReady();
+                                writers.keepBacklog(step.needsBacklog());
+                                relays.inject(fault, step, () -> {
+                                    writers.keepBacklog(false);
+                                    awaitProgress(db, database, writers);
+                                });
                             }
                         }
                     }

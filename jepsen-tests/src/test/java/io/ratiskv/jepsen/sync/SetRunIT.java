@@ -104,7 +104,7 @@ class SetRunIT {
         Map<String, Meanwhile> faults = serverFaults();
         for (Fault fault : Fault.values()) {
             String verb = fault.name().toLowerCase(Locale.ROOT);
-            faults.put(verb + " a capture", () -> inject(captures, fault, List.of(Step.values())));
+            faults.put(verb + " a capture", () -> inject(captures, fault, Step.WITHOUT_BACKLOG));
             faults.put(verb + " a follower", () -> inject(followers, fault, FOLLOWER_STEPS));
         }
         faults.put("kill both captures", captures::killAll);

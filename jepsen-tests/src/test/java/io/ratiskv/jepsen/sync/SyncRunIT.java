@@ -149,7 +149,7 @@ class SyncRunIT {
 
     /** Injects all kinds of faults in random order, again and again, and each at least once. */
     private void injectFaultsUntil(long endNanos) throws Exception {
-        List<Step> steps = List.of(Step.values());
+        List<Step> steps = Step.WITHOUT_BACKLOG;
         Map<String, Meanwhile> kinds = new LinkedHashMap<>();
         for (Fault fault : Fault.values()) {
             kinds.put(

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.StringJoiner;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
@@ -40,6 +41,9 @@ final class Writers implements AutoCloseable {
     private static final int PAUSE_MILLIS = 100;
     private static final int ROLLBACK_ONE_IN = 8;
 
+    /** More than a relay moves in three rounds. */
+    private static final int BACKLOG_ROWS = 3_500;
+
     private final String queue;
     private final DataSource pool;
     private final Outbox outbox;
@@ -49,6 +53,7 @@ final class Writers implements AutoCloseable {
     private final CountDownLatch closing = new CountDownLatch(1);
     private final ExecutorService threads = Executors.newFixedThreadPool(THREADS);
     private final List<Future<?>> running = new ArrayList<>();
+    private volatile boolean keepsBacklog;
 
     Writers(SyncDatabase database) throws SQLException {
         queue = database.name();
@@ -58,16 +63,22 @@ final class Writers implements AutoCloseable {
                 .mapToObj(group -> "(" + group + ", 0)")
                 .collect(Collectors.joining(", ", "INSERT INTO " + COUNTERS + " VALUES ", "")));
         for (int i = 0; i < THREADS; i++) {
+            boolean isFirst = i == 0;
             running.add(threads.submit(() -> {
                 while (!closing.await(PAUSE_MILLIS, TimeUnit.MILLISECONDS)) {
-                    transact(ThreadLocalRandom.current());
+                    transact(ThreadLocalRandom.current(), isFirst && keepsBacklog);
                 }
                 return null;
             }));
         }
     }
 
-    private void transact(Random random) throws InterruptedException {
+    /** Sets whether one writer refills the outbox with thousands of messages whenever it is nearly empty. */
+    void keepBacklog(boolean keeps) {
+        keepsBacklog = keeps;
+    }
+
+    private void transact(Random random, boolean refills) throws InterruptedException {
         List<Send> sends = new ArrayList<>();
         Outcome outcome = Outcome.ROLLED_BACK;
         try (Connection sql = pool.getConnection();
@@ -80,6 +91,9 @@ final class Writers implements AutoCloseable {
                 Send send = new Send(group, position, ids.incrementAndGet());
                 sends.add(send);
                 outbox.send(sql, Message.to(queue).group("g" + group).body(send.body()));
+            }
+            if (refills && SyncDatabase.number(sql, "SELECT COUNT(*) FROM kv_outbox") < BACKLOG_ROWS / 10) {
+                sendBacklog(statement, sends);
             }
             changeRow(statement, random);
             TimeUnit.MILLISECONDS.sleep(random.nextInt(OPEN_MILLIS_MAX));
@@ -96,6 +110,19 @@ final class Writers implements AutoCloseable {
         for (Send send : sends) {
             history.record(send, outcome);
         }
+    }
+
+    /** Continues the group of these sends, and adds to them. */
+    private void sendBacklog(Statement statement, List<Send> sends) throws SQLException {
+        Send last = sends.get(sends.size() - 1);
+        StringJoiner insert = new StringJoiner(", ", "INSERT INTO kv_outbox (destination, message_group, body) VALUES ", "");
+        for (int i = 1; i <= BACKLOG_ROWS; i++) {
+            Send send = new Send(last.group(), last.position() + i, ids.incrementAndGet());
+            sends.add(send);
+            insert.add("('" + queue + "', 'g" + send.group() + "', '" + send.body() + "')");
+        }
+        statement.execute("UPDATE " + COUNTERS + " SET amount = amount + " + BACKLOG_ROWS + " WHERE id = " + last.group());
+        statement.execute(insert.toString());
     }
 
     /** A row whose key has changed is never written again, so no later write can hide that this one was lost. */

@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * A job that runs in this process, on two daemon threads: one moves the data, and one measures the backlog and reports
- * it to the store. The job retries after every failure until it is closed. Changes of its state are logged to the
+ * it to the store. An outbox with a backlog reads ahead on a third. The job retries after every failure until it is closed. Changes of its state are logged to the
  * {@link System.Logger} named {@code io.ratiskv.sync}. Thread-safe.
  */
 public final class RunningJob implements AutoCloseable {

@@ -110,8 +110,8 @@ public final class OutboxCommand extends ClusterBenchmark {
 
     @Override
     protected List<Table> measure() throws Exception {
-        // A writer that sends for transaction-outbox holds two connections, and a relay borrows up to two.
-        int connections = 2 * writers + gruelboxThreads + 2;
+        // A writer that sends for transaction-outbox holds two connections, and a relay borrows up to three.
+        int connections = 2 * writers + gruelboxThreads + 3;
         Duration warmUp = timing().warmUp();
         try (BenchCluster cluster = start("outbox", defaultSize(), UnaryOperator.identity());
                 KvClient store = KvClient.builder()

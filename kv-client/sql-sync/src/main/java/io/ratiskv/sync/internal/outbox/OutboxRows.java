@@ -38,7 +38,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The table of an outbox: inserts messages as rows, and turns rows into messages for the relay. Inserts are thread-safe. */
+/** The table of an outbox: inserts messages as rows, and turns rows into messages for the relay. Thread-safe. */
 public final class OutboxRows implements RelaySource<OutboxRows.Row> {
     /** Larger rows are fetched one by one, so that the query of a round returns about 8 MiB at most. */
     private static final int INLINE_BYTES_MAX = 8 * 1024;
@@ -92,9 +92,6 @@ public final class OutboxRows implements RelaySource<OutboxRows.Row> {
 
     /** Below log format 7, the store cannot refuse a message for lack of a binding. */
     private volatile long checksBindingsUntilNanos = System.nanoTime();
-
-    /** Only the relay's thread uses this. */
-    private boolean batchRequiresBinding;
 
     private OutboxRows(Dialect dialect, RelayTable table, String databaseName, OutboxSettings outbox, Store store) {
         this.store = store;
@@ -212,7 +209,6 @@ public final class OutboxRows implements RelaySource<OutboxRows.Row> {
         Map<String, Boolean> unbound = new HashMap<>();
         long bytes = 0;
         boolean checksBindings = checksBindings();
-        batchRequiresBinding = false;
         for (Queued<Row> queued : rows) {
             Row row = queued.content();
             bytes += row.size() + OVERHEAD_BYTES;
@@ -235,7 +231,6 @@ public final class OutboxRows implements RelaySource<OutboxRows.Row> {
                 break;
             }
             boolean storeChecks = requiresBinding && !checksBindings;
-            batchRequiresBinding |= storeChecks;
             items.add(item(queued, payload, nowMicros, origins.get(queued.id()), positions, storeChecks));
         }
         return new Batch(items, List.of());
@@ -256,11 +251,19 @@ public final class OutboxRows implements RelaySource<OutboxRows.Row> {
     }
 
     @Override
-    public boolean fallBack() {
-        if (batchRequiresBinding) {
+    public boolean fallBack(List<Queued<Row>> rows) {
+        boolean isCause = outbox.requiresBinding()
+                && !checksBindings()
+                && rows.stream().anyMatch(row -> row.content().isTopic());
+        if (isCause) {
             checksBindingsUntilNanos = System.nanoTime() + FALLBACK.toNanos();
         }
-        return batchRequiresBinding;
+        return isCause;
+    }
+
+    @Override
+    public boolean loadsAhead() {
+        return true;
     }
 
     @Override

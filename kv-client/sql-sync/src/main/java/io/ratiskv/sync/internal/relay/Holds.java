@@ -111,6 +111,10 @@ public final class Holds {
                 .findFirst();
     }
 
+    synchronized boolean isEmpty() {
+        return holds.isEmpty();
+    }
+
     synchronized boolean isRejected(Lane lane) {
         Hold hold = holds.get(lane);
         return hold != null && !hold.reason().isEmpty();

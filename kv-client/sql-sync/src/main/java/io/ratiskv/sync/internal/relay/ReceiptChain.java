@@ -38,6 +38,12 @@ public final class ReceiptChain {
 
     private static final System.Logger LOG = System.getLogger("io.ratiskv.sync");
 
+    private enum Completion {
+        NOT_MOVED,
+        INTACT,
+        ROWS_MISSING
+    }
+
     private final KvClient db;
     private final Database database;
     private final String job;
@@ -53,6 +59,9 @@ public final class ReceiptChain {
     private @Nullable Receipt appended;
 
     private long appendedRevision;
+
+    /** The latest receipt that this instance has completed, and found all rows of. */
+    private long intactRevision;
 
     /** @param prefix see {@link Receipt#prefix} */
     public ReceiptChain(
@@ -192,12 +201,17 @@ public final class ReceiptChain {
         return appendedRevision;
     }
 
+    /** Returns whether this instance has also completed that receipt, and found no sign of a rewind. */
+    boolean isAppendedIntact() {
+        return intactRevision == appendedRevision;
+    }
+
     /** Moves the bookmark past a receipt and deletes its rows, unless another process has done so. */
     private void complete(Receipt receipt, long revision) throws SQLException {
         Database.Action keepRows = retention.completion(receipt, revision);
-        boolean isRewind = database.transaction(session -> {
+        Completion completion = database.transaction(session -> {
             if (!retention.move(session, bookmark, receipt, revision)) {
-                return false;
+                return Completion.NOT_MOVED;
             }
             keepRows.run(session);
             boolean isIntact =
@@ -206,9 +220,11 @@ public final class ReceiptChain {
             if (!isIntact || receipt.isRestart()) {
                 bookmark.countRewind(session);
             }
-            return !isIntact;
+            return isIntact ? Completion.INTACT : Completion.ROWS_MISSING;
         });
-        if (isRewind) {
+        if (completion == Completion.INTACT) {
+            intactRevision = revision;
+        } else if (completion == Completion.ROWS_MISSING) {
             warnOfLostCommits();
         }
     }

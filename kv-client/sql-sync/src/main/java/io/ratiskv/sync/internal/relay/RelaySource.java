@@ -75,11 +75,19 @@ public interface RelaySource<R> {
     boolean isIdempotent();
 
     /**
-     * Notes that the store's log format lacks something that the latest batch used.
+     * Returns whether a batch may be loaded on another thread while the previous one is committed. Its operations must
+     * then depend only on its rows.
+     */
+    default boolean loadsAhead() {
+        return false;
+    }
+
+    /**
+     * Notes that the store's log format lacks something that one of these rows may have used.
      *
      * @return whether the next batch will do without it
      */
-    default boolean fallBack() {
+    default boolean fallBack(List<Queued<R>> rows) {
         return false;
     }
 }

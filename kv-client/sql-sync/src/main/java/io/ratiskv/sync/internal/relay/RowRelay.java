@@ -18,6 +18,7 @@ import io.ratiskv.sync.internal.sql.Session;
 import io.ratiskv.sync.internal.state.Bookmark;
 import java.lang.System.Logger.Level;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -39,6 +40,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>There is no cursor, so a transaction that commits late cannot be skipped. Of several processes that read the same
  * rows, only one passes step 2, and any of them can perform step 3.
+ *
+ * <p>While an outbox has a backlog, step 1 of the next round overlaps steps 2 and 3. It skips as many rows as this
+ * round has, and is valid only if those were this round's rows. Steps 2 and 3 never overlap: a bookmark that is two
+ * receipts behind means that the database has lost commits.
  *
  * <p>One thread calls the methods of an instance.
  */
@@ -106,7 +111,17 @@ public final class RowRelay<R> {
     private record Row<R>(long nowMicros, boolean isDirty, RelaySource.Queued<R> queued) {}
 
     /** @param rows at least one */
-    private record Read<R>(Bookmark.State bookmark, List<Row<R>> rows) {}
+    private record Read<R>(Bookmark.State bookmark, List<Row<R>> rows) {
+        List<RelaySource.Queued<R>> queued() {
+            return rows.stream().map(Row::queued).toList();
+        }
+
+        long nowMicros() {
+            return rows.get(0).nowMicros();
+        }
+    }
+
+    private record Loaded<R>(Read<R> read, RelaySource.Batch batch) {}
 
     private final Parts parts;
     private final RelaySource<R> source;
@@ -114,6 +129,9 @@ public final class RowRelay<R> {
     private final Holds holds;
     private int lastRows;
     private boolean isIdle;
+
+    /** What the previous round has read ahead. No lane is held while there is any. */
+    private @Nullable Loaded<R> next;
 
     /** Lower while the rows are large, because InnoDB reads a whole body to determine its length. */
     private int rowsMax = FIRST_ROWS_MAX;
@@ -126,6 +144,7 @@ public final class RowRelay<R> {
     }
 
     public void reconcile() throws SQLException {
+        next = null;
         parts.chain().reconcile(source.isIdempotent());
     }
 
@@ -213,7 +232,9 @@ public final class RowRelay<R> {
     }
 
     private Outcome round(Holds.@Nullable Lane lane) throws SQLException {
-        Read<R> read = read(lane).orElse(null);
+        Loaded<R> early = next;
+        next = null;
+        Read<R> read = early != null ? early.read() : read(lane).orElse(null);
         if (lane == null) {
             isIdle = read == null;
         }
@@ -226,7 +247,7 @@ public final class RowRelay<R> {
         if (!read.bookmark().definition().equals(parts.definition())) {
             return Outcome.REDEFINED;
         }
-        List<RelaySource.Queued<R>> rows = read.rows().stream().map(Row::queued).toList();
+        List<RelaySource.Queued<R>> rows = read.queued();
         Optional<RestoreWatch> admitted = source.isIdempotent()
                 ? Optional.of(RestoreWatch.NONE)
                 : parts.chain()
@@ -238,7 +259,7 @@ public final class RowRelay<R> {
             return Outcome.CONTENDED;
         }
         RestoreWatch watch = admitted.get();
-        RelaySource.Batch batch = source.load(rows, read.rows().get(0).nowMicros());
+        RelaySource.Batch batch = early != null ? early.batch() : source.load(rows, read.nowMicros());
         if (batch.items().isEmpty()) {
             return batch.isRedefined() ? Outcome.REDEFINED : Outcome.CONTENDED;
         }
@@ -252,6 +273,77 @@ public final class RowRelay<R> {
                 .mapToLong(RelaySource.Item::bytes)
                 .sum();
         rowsMax = (int) Math.min(OPERATIONS_MAX, 2 + 2L * RelaySource.BATCH_BYTES_MAX * size / Math.max(1, bytes));
+        // Of several relays, only the one that has won the previous round is likely to win the next.
+        boolean readsAhead = isFull
+                && size == rows.size()
+                && source.loadsAhead()
+                && holds.isEmpty()
+                && parts.chain().appendedRevision() > 0
+                && parts.chain().appendedRevision() == read.bookmark().revision();
+        if (!readsAhead) {
+            // Rows that were read ahead are not all that are waiting by now.
+            return send(lane, read, watch, batch, size, isFull || early != null);
+        }
+        int limit = rowsMax;
+        try (ReadAhead<Optional<Loaded<R>>> ahead = ReadAhead.start(() -> loadAfter(read, limit))) {
+            Outcome outcome = send(null, read, watch, batch, size, true);
+            Optional<Loaded<R>> following = ahead.await();
+            ReceiptChain chain = parts.chain();
+            if (outcome == Outcome.MORE && holds.isEmpty() && lastRows == size && chain.isAppendedIntact()) {
+                next = following
+                        .map(loaded -> at(chain.appendedRevision(), loaded))
+                        .orElse(null);
+            }
+            return outcome;
+        }
+    }
+
+    /**
+     * Reads and loads the rows that follow those of a round in progress. Starting after the round's highest id instead
+     * would miss a transaction that has committed late, and send a later message of its group first. Thread: any.
+     *
+     * @return empty unless the round's last row still has as many rows before it. They are the same rows if the round
+     *     later finds all of its own
+     */
+    private Optional<Loaded<R>> loadAfter(Read<R> current, int limit) throws SQLException {
+        int last = current.rows().size() - 1;
+        Read<R> found = read(Holds.Filter.ALL, false, "LIMIT " + (limit + 1) + " OFFSET " + last)
+                .orElse(null);
+        if (found == null
+                || found.rows().size() == 1
+                || found.bookmark().revision() != current.bookmark().revision()
+                || !found.queued().get(0).id().equals(current.queued().get(last).id())) {
+            return Optional.empty();
+        }
+        Read<R> read = new Read<>(
+                found.bookmark(), found.rows().subList(1, found.rows().size()));
+        return Optional.of(new Loaded<>(read, source.load(read.queued(), read.nowMicros())));
+    }
+
+    /** Returns the rows as they would have been read once the bookmark had moved to this receipt. */
+    private static <R> Loaded<R> at(long revision, Loaded<R> loaded) {
+        Bookmark.State before = loaded.read().bookmark();
+        Bookmark.State moved = new Bookmark.State(
+                revision,
+                before.definition(),
+                before.rewinds(),
+                before.repairsDue(),
+                Duration.ZERO,
+                before.nowMicros());
+        return new Loaded<>(new Read<>(moved, loaded.read().rows()), loaded.batch());
+    }
+
+    /** Commits as many of the first {@code sendable} rows as the store accepts, or holds the first. */
+    private Outcome send(
+            Holds.@Nullable Lane lane,
+            Read<R> read,
+            RestoreWatch watch,
+            RelaySource.Batch batch,
+            int sendable,
+            boolean hasMore)
+            throws SQLException {
+        List<RelaySource.Queued<R>> rows = read.queued();
+        int size = sendable;
         boolean deduplicates = true;
         while (true) {
             try {
@@ -270,7 +362,7 @@ public final class RowRelay<R> {
                     | InvalidRequestException
                     | QuotaExceededException
                     | ProtocolMismatchException e) {
-                if (e instanceof ProtocolMismatchException && source.fallBack()) {
+                if (e instanceof ProtocolMismatchException && source.fallBack(rows.subList(0, size))) {
                     return Outcome.CONTENDED;
                 }
                 if (size > 1) {
@@ -299,7 +391,7 @@ public final class RowRelay<R> {
         if (lane != null) {
             holds.accept(lane);
         }
-        return lane != null || size < rows.size() || isFull ? Outcome.MORE : Outcome.DRAINED;
+        return lane != null || size < rows.size() || hasMore ? Outcome.MORE : Outcome.DRAINED;
     }
 
     private static List<Op> withoutMessageIds(List<Op> operations) {
@@ -324,18 +416,21 @@ public final class RowRelay<R> {
         }
     }
 
+    private Optional<Read<R>> read(Holds.@Nullable Lane lane) throws SQLException {
+        int limit = lane != null && holds.isRejected(lane) ? 1 : rowsMax;
+        return read(holds.filter(lane), lane == null && isIdle, "LIMIT " + limit);
+    }
+
     /**
      * Each statement reads one table. Otherwise it could hold the lock on one while it waits for the other, and
      * deadlock with a restore. Without a transaction, an idle relay costs the database one statement for each step.
      */
-    private Optional<Read<R>> read(Holds.@Nullable Lane lane) throws SQLException {
-        Holds.Filter filter = holds.filter(lane);
+    private Optional<Read<R>> read(Holds.Filter filter, boolean expectsNone, String limit) throws SQLException {
         Object[] parameters = filter.parameters().toArray();
-        int limit = lane != null && holds.isRejected(lane) ? 1 : rowsMax;
         Database.Work<Optional<Read<R>>> query = session -> {
             String from =
                     " FROM " + session.name(parts.table().name()) + " WHERE " + filter.condition() + " ORDER BY id";
-            if (lane == null && isIdle && !session.any("SELECT 1" + from + " LIMIT 1", parameters)) {
+            if (expectsNone && !session.any("SELECT 1" + from + " LIMIT 1", parameters)) {
                 return Optional.empty();
             }
             Bookmark.State state = parts.bookmark().read(session);
@@ -343,7 +438,7 @@ public final class RowRelay<R> {
             List<Row<R>> rows = session.list(
                     "SELECT (SELECT " + session.dialect().nowMicros() + "), "
                             + session.dialect().readsUncommitted() + ", id, created_us, " + source.columns() + from
-                            + " LIMIT " + limit,
+                            + " " + limit,
                     row -> new Row<>(
                             row.getLong(1),
                             row.getBoolean(2),
@@ -390,7 +485,7 @@ public final class RowRelay<R> {
         // MySQL's time is that of the statement's start, which can precede a row that the statement sees.
         long micros = ids.stream()
                 .mapToLong(RowId::createdMicros)
-                .reduce(read.rows().get(0).nowMicros(), Math::max);
+                .reduce(read.nowMicros(), Math::max);
         if (chain.append(revision, chain.receipt(revision, micros, ids, witness, watch), operations, source.guards())) {
             return true;
         }
