@@ -115,13 +115,15 @@ final class Writers implements AutoCloseable {
     /** Continues the group of these sends, and adds to them. */
     private void sendBacklog(Statement statement, List<Send> sends) throws SQLException {
         Send last = sends.get(sends.size() - 1);
-        StringJoiner insert = new StringJoiner(", ", "INSERT INTO kv_outbox (destination, message_group, body) VALUES ", "");
+        StringJoiner insert =
+                new StringJoiner(", ", "INSERT INTO kv_outbox (destination, message_group, body) VALUES ", "");
         for (int i = 1; i <= BACKLOG_ROWS; i++) {
             Send send = new Send(last.group(), last.position() + i, ids.incrementAndGet());
             sends.add(send);
             insert.add("('" + queue + "', 'g" + send.group() + "', '" + send.body() + "')");
         }
-        statement.execute("UPDATE " + COUNTERS + " SET amount = amount + " + BACKLOG_ROWS + " WHERE id = " + last.group());
+        statement.execute(
+                "UPDATE " + COUNTERS + " SET amount = amount + " + BACKLOG_ROWS + " WHERE id = " + last.group());
         statement.execute(insert.toString());
     }
 

@@ -54,7 +54,8 @@ final class OutboxReadAheadIT {
         shop = fixture.database(engine);
         outbox = Outbox.withoutRelay(OutboxTable.of(shop.name(), shop.pool()));
         fixture.db().queues().declare(QueueSpec.of(shop.name()));
-        DataSource pool = proxy(DataSource.class, (self, borrow, none) -> observed(shop.pool().getConnection()));
+        DataSource pool = proxy(
+                DataSource.class, (self, borrow, none) -> observed(shop.pool().getConnection()));
         KvClient db = proxy(KvClient.class, (self, method, arguments) -> {
             if (commitAwaitsReadAhead
                     && method.getName().equals("txn")
@@ -106,7 +107,8 @@ final class OutboxReadAheadIT {
     private void insert(List<String> bodies) throws SQLException {
         shop.execute(bodies.stream()
                 .map(body -> "('" + shop.name() + "', 'g', '" + body + "')")
-                .collect(Collectors.joining(",", "INSERT INTO kv_outbox (destination, message_group, body) VALUES ", "")));
+                .collect(Collectors.joining(
+                        ",", "INSERT INTO kv_outbox (destination, message_group, body) VALUES ", "")));
     }
 
     /** Runs the first round, and then the second, whose commit waits until the relay has read ahead. */
@@ -130,7 +132,9 @@ final class OutboxReadAheadIT {
         List<QueuedMessage> page = fixture.db().queues().peek(shop.name(), 0, 1_000);
         while (!page.isEmpty()) {
             page.forEach(message -> bodies.add(message.sent().bodyText()));
-            page = fixture.db().queues().peek(shop.name(), page.get(page.size() - 1).id(), 1_000);
+            page = fixture.db()
+                    .queues()
+                    .peek(shop.name(), page.get(page.size() - 1).id(), 1_000);
         }
         return bodies;
     }
@@ -219,11 +223,16 @@ final class OutboxReadAheadIT {
         insert(numbers(0, 4));
         shop.execute("UPDATE kv_outbox SET created_us = 10 * id");
         List<RowId> rows = List.of(
-                new RowId(4, 40), new RowId(1, 20), new RowId(2, 10), new RowId(3, 31), new RowId(3, 30), new RowId(3, 32));
+                new RowId(4, 40),
+                new RowId(1, 20),
+                new RowId(2, 10),
+                new RowId(3, 31),
+                new RowId(3, 30),
+                new RowId(3, 32));
 
         int deleted = new Database(shop.pool())
-                .transaction(session -> new RelayTable(session.dialect().resolve(session, "", "kv_outbox"))
-                        .delete(session, rows));
+                .transaction(session ->
+                        new RelayTable(session.dialect().resolve(session, "", "kv_outbox")).delete(session, rows));
 
         assertThat(deleted).isEqualTo(2);
         assertThat(drain()).containsExactly("0", "1");

@@ -483,9 +483,7 @@ public final class RowRelay<R> {
         ReceiptChain chain = parts.chain();
         long revision = read.bookmark().revision();
         // MySQL's time is that of the statement's start, which can precede a row that the statement sees.
-        long micros = ids.stream()
-                .mapToLong(RowId::createdMicros)
-                .reduce(read.nowMicros(), Math::max);
+        long micros = ids.stream().mapToLong(RowId::createdMicros).reduce(read.nowMicros(), Math::max);
         if (chain.append(revision, chain.receipt(revision, micros, ids, witness, watch), operations, source.guards())) {
             return true;
         }
