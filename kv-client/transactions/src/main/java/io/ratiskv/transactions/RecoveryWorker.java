@@ -28,6 +28,7 @@ import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -83,7 +84,9 @@ final class RecoveryWorker implements AutoCloseable {
 
     private final Thread thread;
     private final ThreadPoolExecutor assistants;
-    private volatile @Nullable WatchHandle watch;
+    /** Guarded by {@code this}. */
+    private @Nullable WatchHandle watch;
+
     private @Nullable Connection connection;
     /** The kind of failure that has been logged since the last successful sweep. */
     private @Nullable Class<?> failure;
@@ -173,6 +176,7 @@ final class RecoveryWorker implements AutoCloseable {
     void prepared(BranchName branch) {
         own.computeIfAbsent(branch.transaction(), any -> ConcurrentHashMap.newKeySet())
                 .add(branch);
+        watch();
     }
 
     private void run() {
@@ -232,37 +236,53 @@ final class RecoveryWorker implements AutoCloseable {
         }
     }
 
-    private void watch() {
-        if (watch == null) {
-            watch = store.watch(
-                    Watch.prefix(keys.branches(database.name()))
-                            .onlyPuts()
-                            .resumingWhenDenied()
-                            .named("transactions " + database.name()),
-                    new WatchListener() {
-                        @Override
-                        public void told(WatchItem item) {
-                            if (item instanceof WatchItem.Changes changes) {
-                                changes.events().stream()
-                                        .map(Event::keyValue)
-                                        .filter(pendingRecord -> own.containsKey(Keys.idOf(pendingRecord.keyText())))
-                                        .forEach(decided::offer);
-                                if (decided.size() > 1) {
-                                    assistants.execute(RecoveryWorker.this::assist);
-                                }
-                            }
-                        }
+    /**
+     * Starts to watch for decisions. The first branch does that, because a process that only starts transactions would
+     * receive each of its own decisions, and need none. The snapshot has those that were made while the watch opened.
+     */
+    private synchronized void watch() {
+        if (watch != null || closed) {
+            return;
+        }
+        Watch records = Watch.prefix(keys.branches(database.name()))
+                .fromSnapshot()
+                .onlyPuts()
+                .resumingWhenDenied()
+                .named("transactions " + database.name());
+        try {
+            watch = store.watch(records, new WatchListener() {
+                @Override
+                public void told(WatchItem item) {
+                    if (item instanceof WatchItem.Snapshot state) {
+                        enqueueOwn(state.entries().stream());
+                    } else if (item instanceof WatchItem.Changes changes) {
+                        enqueueOwn(changes.events().stream().map(Event::keyValue));
+                    }
+                }
 
-                        @Override
-                        public void ended(Optional<Throwable> reason) {
-                            if (!closed) {
-                                Transactions.LOG.log(
-                                        Level.WARNING,
-                                        "decisions for database '" + database.name() + "' are only found by sweeps",
-                                        reason.orElse(null));
-                            }
-                        }
-                    });
+                @Override
+                public void ended(Optional<Throwable> reason) {
+                    logMissingWatch(reason.orElse(null));
+                }
+            });
+        } catch (KvException e) {
+            logMissingWatch(e);
+        }
+    }
+
+    private void enqueueOwn(Stream<KeyValue> pendingRecords) {
+        pendingRecords
+                .filter(pendingRecord -> own.containsKey(Keys.idOf(pendingRecord.keyText())))
+                .forEach(decided::offer);
+        if (decided.size() > 1) {
+            assistants.execute(this::assist);
+        }
+    }
+
+    private void logMissingWatch(@Nullable Throwable reason) {
+        if (!closed) {
+            Transactions.LOG.log(
+                    Level.WARNING, "decisions for database '" + database.name() + "' are only found by sweeps", reason);
         }
     }
 
@@ -332,7 +352,6 @@ final class RecoveryWorker implements AutoCloseable {
     private void sweep() throws SQLException {
         // Drop the overdue branches: another instance has finished them, or a sweep will.
         own.values().removeIf(branches -> branches.stream().allMatch(BranchName::isOverdue));
-        watch();
         boolean isUsed;
         try {
             isUsed = openIfUsed();
@@ -448,8 +467,11 @@ final class RecoveryWorker implements AutoCloseable {
 
     /** Asks the thread to stop, and does not wait for it. */
     void stop() {
-        closed = true;
-        WatchHandle open = watch;
+        WatchHandle open;
+        synchronized (this) {
+            closed = true;
+            open = watch;
+        }
         if (open != null) {
             open.close();
         }

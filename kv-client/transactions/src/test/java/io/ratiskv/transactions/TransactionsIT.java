@@ -7,6 +7,7 @@ import com.zaxxer.hikari.HikariDataSource;
 import io.ratiskv.client.Add;
 import io.ratiskv.client.Consume;
 import io.ratiskv.client.Deliveries;
+import io.ratiskv.client.KvClient;
 import io.ratiskv.client.Message;
 import io.ratiskv.client.NoBindingException;
 import io.ratiskv.client.OutOfBoundsException;
@@ -15,6 +16,12 @@ import io.ratiskv.client.Range;
 import io.ratiskv.client.ReceivedMessage;
 import io.ratiskv.client.Settlement;
 import io.ratiskv.client.Unrouted;
+import io.ratiskv.client.Watch;
+import io.ratiskv.client.WatchHandle;
+import io.ratiskv.client.WatchListener;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
@@ -22,6 +29,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
@@ -200,6 +208,63 @@ class TransactionsIT extends DatabaseFixture {
         });
         assertThat(databases.amounts()).isEqualTo("90 110");
         assertThat(databases.prepared()).isZero();
+    }
+
+    @Test
+    void a_service_watches_for_decisions_from_its_first_call_on_and_misses_none_while_the_watch_opens()
+            throws Exception {
+        List<Runnable> opening = new CopyOnWriteArrayList<>();
+        CompletableFuture<WatchHandle> opened = new CompletableFuture<>();
+        KvClient slow = intercepted(KvClient.class, (method, args) -> {
+            if (!method.getName().equals("watch") || args.length != 2) {
+                return method.invoke(db, args);
+            }
+            opening.add(() -> opened.complete(db.watch((Watch) args[0], (WatchListener) args[1])));
+            return intercepted(
+                    WatchHandle.class, (call, given) -> opened.isDone() ? call.invoke(opened.get(), given) : null);
+        });
+        DataSource pool = databases.create("called");
+        Transactions.Timing noSweeps = new Transactions.Timing(Duration.ofHours(1), Duration.ofHours(1));
+        try (Transactions called =
+                new Transactions(slow, Namespace.DEFAULT, "shop", TransactionMetrics.NONE, noSweeps)) {
+            DataSource source = jta(called).database("called", pool);
+            called.run(t -> {
+                Databases.add(source, 1);
+                t.put("own", "yes");
+            });
+            assertThat(opening).isEmpty();
+
+            CompletableFuture<String> id = new CompletableFuture<>();
+            FutureTask<Boolean> root = new FutureTask<>(() -> tx.call(t -> {
+                id.complete(t.id());
+                t.vote(called.join(t.header(), joined -> {
+                            Databases.add(source, 10);
+                            return true;
+                        })
+                        .vote());
+                return true;
+            }));
+            new Thread(root).start();
+            await().until(() -> root.isDone() || (id.isDone() && tx.outcome(id.get()) == TransactionOutcome.COMMITTED));
+            assertThat(opening).hasSize(1);
+            opening.get(0).run();
+            root.get();
+            assertThat(Databases.one(pool, "SELECT amount FROM account")).isEqualTo("111");
+        }
+    }
+
+    private interface Calls {
+        Object call(Method method, Object[] args) throws Exception;
+    }
+
+    private static <T> T intercepted(Class<T> type, Calls calls) {
+        return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, (self, method, args) -> {
+            try {
+                return calls.call(method, args);
+            } catch (InvocationTargetException e) {
+                throw e.getCause();
+            }
+        }));
     }
 
     @Test
