@@ -525,6 +525,30 @@ final class MysqlBranchesIT extends DatabaseFixture {
         assertThat(databases.amounts()).isEqualTo("90 100");
     }
 
+    /** Auto-commit off and on, four XA statements, the update, a savepoint and its rollback, and two checks. */
+    @Test
+    void a_branch_with_one_update_sends_at_most_eleven_statements() throws SQLException {
+        long before = statementsOfSession();
+        long ofCounting = statementsOfSession() - before;
+        tx.run(t -> {
+            try (Connection connection = orders.getConnection();
+                    Statement statement = connection.createStatement()) {
+                statement.executeUpdate("UPDATE account SET amount = amount - 10");
+            }
+            t.put("counted", "yes");
+        });
+        assertThat(statementsOfSession() - before - 2 * ofCounting).isBetween(1L, 11L);
+    }
+
+    private long statementsOfSession() throws SQLException {
+        try (Connection connection = pool.getConnection();
+                Statement statement = connection.createStatement();
+                ResultSet row = statement.executeQuery("SHOW SESSION STATUS LIKE 'Questions'")) {
+            row.next();
+            return row.getLong(2);
+        }
+    }
+
     @Test
     void a_primary_that_is_demoted_before_the_decision_does_not_finish_its_branch() throws SQLException {
         DataSource source = databases.create("demoted");

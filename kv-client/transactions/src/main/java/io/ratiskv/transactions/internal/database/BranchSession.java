@@ -34,7 +34,6 @@ public final class BranchSession {
     private final SharedSession sql;
     private final SessionSettings settings;
     private final boolean poolAutoCommit;
-    private final boolean poolReadOnly;
     private volatile @Nullable Statement running;
 
     /** The transaction's timeout no longer closes the connection. */
@@ -49,7 +48,6 @@ public final class BranchSession {
         this.sql = sql;
         this.settings = new SessionSettings(sql);
         this.poolAutoCommit = connection.getAutoCommit();
-        this.poolReadOnly = connection.isReadOnly();
         if (poolAutoCommit) {
             connection.setAutoCommit(false);
         }
@@ -80,10 +78,6 @@ public final class BranchSession {
 
     public boolean poolAutoCommit() {
         return poolAutoCommit;
-    }
-
-    public boolean poolReadOnly() {
-        return poolReadOnly;
     }
 
     /** @param statement null when it has ended */

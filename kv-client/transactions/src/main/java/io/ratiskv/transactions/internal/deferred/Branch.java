@@ -50,6 +50,7 @@ public final class Branch implements Participant {
     private final List<BranchConnection> open = new ArrayList<>();
     private volatile @Nullable BranchSession session;
     private volatile boolean expired;
+    private boolean poolReadOnly;
 
     /** What local transactions have committed. */
     private Work work = Work.NONE;
@@ -107,11 +108,22 @@ public final class Branch implements Participant {
         }
         checkRoute(false);
         if (session == null) {
-            session = BranchSession.borrow(database, parent == null ? name : null);
+            session = borrow();
         }
-        BranchConnection connection = new BranchConnection(this, session());
+        BranchConnection connection = new BranchConnection(this, session(), poolReadOnly);
         open.add(connection);
         return connection.proxy();
+    }
+
+    private BranchSession borrow() throws SQLException {
+        BranchSession borrowed = BranchSession.borrow(database, parent == null ? name : null);
+        try {
+            poolReadOnly = borrowed.connection().isReadOnly();
+            return borrowed;
+        } catch (SQLException | RuntimeException e) {
+            borrowed.release();
+            throw e;
+        }
     }
 
     /** Call this when a connection is opened, and again before its first statement. */

@@ -51,12 +51,12 @@ final class BranchConnection implements InvocationHandler, JdbcProxy.Owner {
 
     private boolean closed;
 
-    BranchConnection(Branch branch, BranchSession session) {
+    BranchConnection(Branch branch, BranchSession session, boolean readOnly) {
         this.branch = branch;
         this.session = session;
         this.scope = branch.scopes().open();
         this.autoCommit = session.poolAutoCommit();
-        this.readOnly = session.poolReadOnly();
+        this.readOnly = readOnly;
         this.proxy = (Connection) Proxy.newProxyInstance(
                 BranchConnection.class.getClassLoader(), new Class<?>[] {Connection.class}, this);
     }
