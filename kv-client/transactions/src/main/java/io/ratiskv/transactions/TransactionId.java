@@ -13,6 +13,7 @@ import java.util.regex.Pattern;
 record TransactionId(long process, long number) {
     static final String PATTERN = "[0-9a-f]{1,16}-[0-9a-f]{10}";
     private static final Pattern TEXT = Pattern.compile("([0-9a-f]{1,16})-([0-9a-f]{10})");
+    private static final int NUMBER_DIGITS = 10;
 
     static TransactionId parse(String text) {
         Matcher parts = TEXT.matcher(text);
@@ -27,7 +28,9 @@ record TransactionId(long process, long number) {
     }
 
     String numberText() {
-        return String.format("%010x", number);
+        // Not String.format, which is slow: a commit formats dozens of IDs.
+        String digits = Long.toHexString(number);
+        return "0".repeat(Math.max(0, NUMBER_DIGITS - digits.length())) + digits;
     }
 
     @Override

@@ -188,14 +188,14 @@ final class PostgresDialect implements Dialect {
     /** Fails on a standby, which is read-only, and on any other server, where the text for the time is not a number. */
     private String insert(String row, String state) throws SQLException {
         Identity identity = database.accepted();
-        return "INSERT INTO " + identity.inbox() + " (id, state, changed_ms) SELECT " + literal(row) + ", '" + state
+        return "INSERT INTO " + identity.inbox() + " (id, state, changed_ms) VALUES (" + literal(row) + ", '" + state
                 + "', (CASE WHEN " + isAt(identity) + " THEN '" + System.currentTimeMillis() + "' ELSE '" + WRONG_SERVER
-                + "' END)::bigint FROM pg_control_system()";
+                + "' END)::bigint)";
     }
 
-    /** A condition on the row of {@code pg_control_system()}. */
+    /** A condition without a {@code FROM} clause, which the server would have to plan for every branch. */
     private static String isAt(Identity identity) {
-        return "system_identifier::text = " + literal(identity.server()) + " AND current_database() = "
+        return "(pg_control_system()).system_identifier = " + literal(identity.server()) + " AND current_database() = "
                 + literal(identity.database());
     }
 
@@ -331,7 +331,7 @@ final class PostgresDialect implements Dialect {
         Identity identity = database.accepted();
         // Other instances do the same; none waits for another.
         String delete = "DELETE FROM " + identity.inbox() + " WHERE (SELECT " + isAt(identity)
-                + " FROM pg_control_system()) AND id IN (SELECT id FROM " + identity.inbox() + " WHERE "
+                + ") AND id IN (SELECT id FROM " + identity.inbox() + " WHERE "
                 + OF_TRANSACTIONS
                 + " AND changed_ms < " + beforeMillis + " LIMIT " + Database.FORGOTTEN_MAX
                 + " FOR UPDATE SKIP LOCKED)";
