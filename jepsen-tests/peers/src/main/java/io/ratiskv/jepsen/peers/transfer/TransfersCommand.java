@@ -82,6 +82,9 @@ public final class TransfersCommand extends Benchmark {
             description = "Maximum time to wait for recovery after the crash.")
     private int settleSeconds = 120;
 
+    @Option(names = "--no-recovery", description = "Measure only the throughput, without the crash and the recovery.")
+    private boolean skipsRecovery;
+
     private final List<Sample> throughput = new ArrayList<>();
     private final List<Sample> recovery = new ArrayList<>();
 
@@ -111,15 +114,25 @@ public final class TransfersCommand extends Benchmark {
 
     @Override
     protected List<Table> measure() throws Exception {
-        try (LocalCluster cluster = LocalCluster.start(
-                ClusterSpec.named("transfers").root(directory()).productionJvm(MEMBER_HEAP))) {
-            for (String manager : managers) {
-                measure(manager, manager.equals(OURS) ? cluster.endpoints() : "", cluster.directory());
+        for (String manager : managers) {
+            if (manager.equals(OURS)) {
+                // Members use CPU time even when they are idle, so they do not run beside the other manager.
+                try (LocalCluster cluster = LocalCluster.start(
+                        ClusterSpec.named("transfers").root(directory()).productionJvm(MEMBER_HEAP))) {
+                    measure(manager, cluster.endpoints(), cluster.directory());
+                }
+            } else {
+                Path directory = directory().toAbsolutePath().resolve("transfers-" + manager);
+                Directories.delete(directory);
+                measure(manager, "", directory);
             }
         }
-        return List.of(
-                Table.of("Transfers between two " + kind.title() + " databases.", throughput, List.of()),
-                Table.of("Recovery after the coordinator crashes and loses its disk.", recovery, List.of()));
+        Table speed = Table.of("Transfers between two " + kind.title() + " databases.", throughput, List.of());
+        return skipsRecovery
+                ? List.of(speed)
+                : List.of(
+                        speed,
+                        Table.of("Recovery after the coordinator crashes and loses its disk.", recovery, List.of()));
     }
 
     /** Measures one manager. {@code members} is empty if the manager keeps its own log. */
@@ -137,6 +150,9 @@ public final class TransfersCommand extends Benchmark {
                     second,
                     outstanding.stream().map(String::valueOf).collect(Collectors.joining(",")));
             awaitResults(manager, process);
+            if (skipsRecovery) {
+                return;
+            }
 
             // The process keeps transferring. Let it reach full concurrency again before the kill.
             TimeUnit.SECONDS.sleep(1);
