@@ -36,6 +36,13 @@ public record ServerJvm(String classPath, String heap, List<String> javaOptions,
 
     private static final String MAIN_CLASS = "io.ratiskv.server.KvServerMain";
 
+    private static final List<String> COMPILE_THRESHOLDS = List.of(
+            "-XX:Tier0InvokeNotifyFreqLog=5",
+            "-XX:Tier3InvocationThreshold=60",
+            "-XX:Tier3InvokeNotifyFreqLog=8",
+            "-XX:Tier4InvocationThreshold=600",
+            "-XX:Tier4MinInvocationThreshold=200",
+            "-XX:Tier4CompileThreshold=2000");
     private static final int FIRST_HEAP_MIB = 192;
 
     private static final Path HUGE_PAGES = Path.of("/sys/kernel/mm/transparent_hugepage/enabled");
@@ -119,6 +126,9 @@ public record ServerJvm(String classPath, String heap, List<String> javaOptions,
         line.add("-XX:MaxNewSize=96m");
         line.addAll(List.of("-XX:MaxInlineLevel=6", "-XX:InlineSmallCode=1000", "-XX:FreqInlineSize=150"));
         line.add("-XX:Tier3LoadFeedback=10000");
+        if (!javaOptions.contains("-XX:TieredStopAtLevel=1")) { // That option asks for as little compiling as possible.
+            line.addAll(COMPILE_THRESHOLDS);
+        }
         // As in bin/ratis-kv-server of a release. The JVM does not start if the initial heap exceeds the maximum.
         if (!isSmallerThan(heap, FIRST_HEAP_MIB) && javaOptions.stream().noneMatch(ServerJvm::boundsHeap)) {
             line.add("-Xms" + FIRST_HEAP_MIB + "m");

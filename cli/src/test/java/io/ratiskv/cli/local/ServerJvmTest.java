@@ -48,6 +48,12 @@ final class ServerJvmTest {
     }
 
     @Test
+    void members_without_the_optimizing_compiler_keep_the_default_compile_thresholds() {
+        assertThat(new ServerJvm("server.jar", "512m", List.of("-XX:TieredStopAtLevel=1"), List.of()).java(List.of()))
+                .noneMatch(option -> option.contains("Threshold"));
+    }
+
+    @Test
     void huge_pages_are_not_requested_on_a_system_without_them(@TempDir Path directory) {
         assertThat(ServerJvm.hugePages(directory.resolve("missing"))).isEmpty();
     }
