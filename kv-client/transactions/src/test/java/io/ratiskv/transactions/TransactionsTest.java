@@ -140,7 +140,7 @@ final class TransactionsTest {
                 CompletableFuture.runAsync(() -> tx.run(t -> {})).get(5, TimeUnit.SECONDS);
             } while (!isWaiting);
             isBack.countDown();
-            await().untilAsserted(() -> tx.run(t -> t.put("later", "7")));
+            await().ignoreException(RolledBackException.class).untilAsserted(() -> tx.run(t -> t.put("later", "7")));
         } finally {
             isBack.countDown();
         }
