@@ -428,15 +428,20 @@ spec:
             runbook_url: docs/alerts.md#ratiskvstorestalls
     - name: ratis-kv-backup
       rules:
-        # Fires only if backups were ever made: a member reports 0 until one of its backups is complete. The range
-        # covers members that are down for a while. If you back up less often than daily, raise the threshold.
+        # A member reports 0 until one of its backups is complete, so only a job's --metrics file shows that it has
+        # never succeeded. The range of 7d covers members that are down for a while. If you back up less often than
+        # daily, raise the thresholds.
         - alert: RatisKvBackupTooOld
-          expr: time() - (max by (job) (max_over_time(ratiskv_backup_last_streamed_seconds[7d])) > 0) > 26 * 3600
+          expr: |
+            time() - (max by (job) (max_over_time(ratiskv_backup_last_streamed_seconds[7d])) > 0) > 26 * 3600
+            or (max_over_time(ratiskv_backup_last_success_timestamp_seconds[26h]) == 0
+              and ratiskv_backup_last_success_timestamp_seconds
+              and ratiskv_backup_last_success_timestamp_seconds offset 26h)
           for: 15m
           labels:
             severity: warning
           annotations:
-            summary: "The last backup of {{ $labels.job }} was completed {{ $value | humanizeDuration }} ago."
+            summary: "{{ if $value }}The last backup of {{ $labels.job }} was completed {{ $value | humanizeDuration }} ago{{ else }}The backup job on {{ $labels.instance }} has not succeeded for 26 hours{{ end }}."
             runbook_url: docs/alerts.md#ratiskvbackuptooold
     # Archivers and standbys report these metrics, so the rules are silent where none has run.
     - name: ratis-kv-archive

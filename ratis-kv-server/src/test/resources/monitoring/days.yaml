@@ -109,6 +109,30 @@ tests:
       - expr: *firing
         eval_time: 29h
         exp_samples: []
+  - name: a backup job fails from the start, and then succeeds
+    interval: 4m
+    input_series:
+      - {series: 'ratiskv_backup_last_streamed_seconds{job="kv", instance="n1"}', values: '0x449 108000x29'}
+      - {series: 'ratiskv_backup_last_success_timestamp_seconds{job="node", instance="b"}', values: '0x449 108000x29'}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 25h
+        exp_samples: []
+      - expr: *firing
+        eval_time: 28h
+        exp_samples:
+          - {labels: '{alertname="RatisKvBackupTooOld"}', value: 1}
+      - expr: *firing
+        eval_time: 31h
+        exp_samples: []
+    alert_rule_test:
+      - alertname: RatisKvBackupTooOld
+        eval_time: 28h
+        exp_alerts:
+          - exp_labels: {job: node, instance: b, severity: warning}
+            exp_annotations:
+              summary: The backup job on b has not succeeded for 26 hours.
+              runbook_url: docs/alerts.md#ratiskvbackuptooold
   - name: a revocation list is not replaced in time
     interval: 4m
     input_series:

@@ -29,8 +29,8 @@ class MonitoringTest {
     /** Reported by the processes that run sync jobs, not by members; SyncMetricNamesTest of cli checks these names. */
     private static final String SYNC_PREFIX = "ratis_kv_sync_";
 
-    /** Reported by archivers, standbys and links; the manual lists these names. */
-    private static final Pattern OF_COMMANDS = Pattern.compile("ratiskv_(archive|standby|link)_[a-z_]+");
+    /** Reported by archivers, standbys, links and backup jobs; the manual lists these names. */
+    private static final Pattern OF_COMMANDS = Pattern.compile("ratiskv_(archive|standby|link|backup)_[a-z_]+");
 
     private static final Set<String> TARGET_LABELS = Set.of("job", "instance", "le", "quantile", "area");
 

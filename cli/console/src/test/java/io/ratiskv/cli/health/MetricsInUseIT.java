@@ -451,6 +451,8 @@ final class MetricsInUseIT {
         unseen.removeIf(name -> name.startsWith("ratis_kv_sync_"));
         // Archivers, standbys and links report these: StandbyIT, QueueLinkIT.
         unseen.removeIf(name -> name.matches("ratiskv_(archive|standby|link)_.*"));
+        // Backup jobs report this: BackupDirectoryTest.
+        unseen.remove("ratiskv_backup_last_success_timestamp_seconds");
         unseen.removeAll(MOVED);
         assertThat(unseen).isEmpty();
     }
