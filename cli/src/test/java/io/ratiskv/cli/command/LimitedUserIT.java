@@ -194,6 +194,26 @@ final class LimitedUserIT {
     }
 
     @Test
+    void a_redrive_warns_only_if_a_group_has_continued_without_its_dead_letter() {
+        succeed("shop", "queue define shop.states --failures-max 1");
+        assertThat(redriveOfFailed("plain")).doesNotContain("warning");
+        assertThat(redriveOfFailed("--group 7 old")).contains("warning: in shop.states,", "--hold-groups");
+
+        succeed("shop", "queue define shop.states --hold-groups");
+        assertThat(redriveOfFailed("--group 7 old")).doesNotContain("warning");
+        succeed("shop", "queue delete shop.states");
+    }
+
+    private static String redriveOfFailed(String message) {
+        succeed("shop", "queue send shop.states " + message);
+        as("shop", "queue take shop.states --messages 1 --exec false");
+        String output = as("shop", "queue redrive shop.states.dead").output();
+        assertThat(output).contains("sent back 1 message");
+        succeed("shop", "queue purge shop.states");
+        return output;
+    }
+
+    @Test
     void a_withheld_queue_is_explained_to_its_reader_and_shown_to_the_operator() {
         succeed("admin", "role grant news receive news");
         succeed("admin", "user grant-role shop news");

@@ -1,5 +1,7 @@
 package io.ratiskv.cli.command.queue;
 
+import static java.util.stream.Collectors.toCollection;
+
 import io.ratiskv.cli.command.common.CommandGroup;
 import io.ratiskv.cli.command.common.ConnectedCommand;
 import io.ratiskv.cli.output.Format;
@@ -7,10 +9,16 @@ import io.ratiskv.cli.output.Row;
 import io.ratiskv.cli.session.ExitCode;
 import io.ratiskv.cli.session.Session;
 import io.ratiskv.client.KvClient;
+import io.ratiskv.client.Message;
+import io.ratiskv.client.PermissionDeniedException;
 import io.ratiskv.client.QueueInfo;
+import io.ratiskv.client.QueuedMessage;
 import io.ratiskv.client.Queues;
 import io.ratiskv.protocol.units.Units;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -183,6 +191,8 @@ public final class QueueCommand extends CommandGroup {
             footerHeading = "%nExamples:%n",
             footer = {"  kvctl queue redrive orders.dead", "  kvctl queue redrive orders.dead --id 17"})
     static final class Redrive extends OfOne {
+        private static final int PAGE = 1000;
+
         @Mixin
         private One one = new One();
 
@@ -192,7 +202,37 @@ public final class QueueCommand extends CommandGroup {
 
         @Override
         int run(Queues queues) {
-            return did("sent back", one.id == null ? queues.redrive(name) : queues.redrive(name, one.id) ? 1 : 0);
+            Optional<String> warning = orderWarning(queues);
+            long moved = one.id == null ? queues.redrive(name) : queues.redrive(name, one.id) ? 1 : 0;
+            if (moved > 0) {
+                warning.ifPresent(session.console()::note);
+            }
+            return did("sent back", moved);
+        }
+
+        /** Reads only the first page of dead letters, because their queue can be large. */
+        private Optional<String> orderWarning(Queues queues) {
+            List<QueuedMessage> letters;
+            try {
+                letters = one.id == null ? queues.peek(name, 0, PAGE) : queues.peek(name, Math.max(1, one.id) - 1, 1);
+            } catch (PermissionDeniedException denied) {
+                return Optional.of("the order of groups was not checked: " + denied.getMessage());
+            }
+            Set<String> unordered = letters.stream()
+                    .map(QueuedMessage::sent)
+                    .filter(message -> !message.group().isEmpty())
+                    .map(Message::queue)
+                    .collect(toCollection(TreeSet::new));
+            if (!unordered.isEmpty()) {
+                queues.list().stream()
+                        .filter(queue -> queue.spec().holdsGroups())
+                        .forEach(queue -> unordered.remove(queue.name()));
+            }
+            return unordered.isEmpty()
+                    ? Optional.empty()
+                    : Optional.of("warning: in " + String.join(", ", unordered) + ", later messages of their groups may"
+                            + " have overtaken the redriven ones; if order matters, check their effects, and use"
+                            + " 'kvctl queue define' with --hold-groups");
         }
     }
 
