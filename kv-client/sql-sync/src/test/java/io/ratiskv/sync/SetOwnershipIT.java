@@ -1,9 +1,14 @@
 package io.ratiskv.sync;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ratiskv.sync.internal.state.JobKeys;
+import java.io.ByteArrayOutputStream;
 import java.util.List;
+import java.util.logging.Logger;
+import java.util.logging.SimpleFormatter;
+import java.util.logging.StreamHandler;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -11,6 +16,28 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 final class SetOwnershipIT {
     @RegisterExtension
     final SyncFixture fixture = new SyncFixture();
+
+    @Test
+    void the_takeover_of_an_empty_table_after_the_first_load_is_logged_once() throws Exception {
+        ByteArrayOutputStream log = new ByteArrayOutputStream();
+        StreamHandler handler = new StreamHandler(log, new SimpleFormatter());
+        Logger logger = Logger.getLogger("io.ratiskv.sync");
+        logger.addHandler(handler);
+        try {
+            SyncedSet set = SyncedSet.shop(fixture, Engine.POSTGRESQL);
+            set.both("CREATE TABLE audit (id INT PRIMARY KEY)").copyAfterMigration();
+            set.commit("INSERT INTO audit VALUES (1)");
+            set.copyAfterMigration();
+        } finally {
+            logger.removeHandler(handler);
+            handler.close();
+        }
+
+        assertThat(log.toString(UTF_8).lines().filter(line -> line.contains("takes over table")))
+                .singleElement()
+                .asString()
+                .contains("audit", "exclude it");
+    }
 
     @Test
     void an_own_table_is_not_taken_over_because_the_source_has_its_ids() throws Exception {

@@ -17,6 +17,7 @@ import io.ratiskv.sync.internal.state.CreationPolicy;
 import io.ratiskv.sync.internal.state.JobKeys;
 import io.ratiskv.sync.internal.state.StoreCalls;
 import io.ratiskv.sync.internal.verify.TableComparison;
+import java.lang.System.Logger.Level;
 import java.sql.SQLException;
 import java.util.HashSet;
 import java.util.List;
@@ -25,6 +26,8 @@ import java.util.Set;
 
 /** Makes sure that the follower of a set writes only its own database and tables, and only from its own source. */
 record CopyOwnership(KvClient db, Database database, FollowSetSettings follow, SetKeys keys) {
+    private static final System.Logger LOG = System.getLogger("io.ratiskv.sync");
+
     CopyState openState(boolean takesOver) throws SQLException {
         String anchor = JobKeys.followerKey(follow.name());
         CreationPolicy creation = takesOver
@@ -95,6 +98,17 @@ record CopyOwnership(KvClient db, Database database, FollowSetSettings follow, S
         }
         FilledTables claimed = owned.claiming(unowned);
         claimed.write(db, follow.name());
+        // A table that was migrated for the copy cannot be told from an empty one of the application.
+        if (!takesOver && row.revision() > 0) {
+            for (CopiedTable table : unowned) {
+                LOG.log(
+                        Level.WARNING,
+                        "follower {0} takes over table {1}, and will overwrite or delete the rows of other writers;"
+                                + " if the table belongs to the application, exclude it and delete the copied rows",
+                        follow.name(),
+                        table.name());
+            }
+        }
         return claimed;
     }
 
