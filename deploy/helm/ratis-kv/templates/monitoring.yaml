@@ -77,7 +77,7 @@ spec:
 {{- $job := printf "%s-backup" (include "ratis-kv.name" .) }}
 {{- $selector := printf "{namespace=%q, cronjob=%q}" .Release.Namespace $job }}
 ---
-# The CronJob exports no metrics, so RatisKvBackupTooOld is silent until it has succeeded once. This rule needs kube-state-metrics.
+# The CronJob exports no metrics, so RatisKvBackupTooOld needs a first success. This rule needs kube-state-metrics.
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule
 metadata:
