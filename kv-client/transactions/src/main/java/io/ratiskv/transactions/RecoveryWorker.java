@@ -87,6 +87,10 @@ final class RecoveryWorker implements AutoCloseable {
     /** Guarded by {@code this}. */
     private @Nullable WatchHandle watch;
 
+    private volatile boolean watching;
+    /** Whether the end of a watch has been logged, and no other watch has worked since. */
+    private volatile boolean watchMissing;
+
     private @Nullable Connection connection;
     /** The kind of failure that has been logged since the last successful sweep. */
     private @Nullable Class<?> failure;
@@ -239,11 +243,13 @@ final class RecoveryWorker implements AutoCloseable {
     /**
      * Starts to watch for decisions. The first branch does that, because a process that only starts transactions would
      * receive each of its own decisions, and need none. The snapshot has those that were made while the watch opened.
+     * If the watch is refused or ends, the next branch starts another.
      */
     private synchronized void watch() {
-        if (watch != null || closed) {
+        if (watching || closed) {
             return;
         }
+        watching = true;
         Watch records = Watch.prefix(keys.branches(database.name()))
                 .fromSnapshot()
                 .onlyPuts()
@@ -253,7 +259,10 @@ final class RecoveryWorker implements AutoCloseable {
             watch = store.watch(records, new WatchListener() {
                 @Override
                 public void told(WatchItem item) {
+                    watchMissing = false;
                     if (item instanceof WatchItem.Snapshot state) {
+                        enqueueOwn(state.entries().stream());
+                    } else if (item instanceof WatchItem.Reset state) {
                         enqueueOwn(state.entries().stream());
                     } else if (item instanceof WatchItem.Changes changes) {
                         enqueueOwn(changes.events().stream().map(Event::keyValue));
@@ -262,11 +271,11 @@ final class RecoveryWorker implements AutoCloseable {
 
                 @Override
                 public void ended(Optional<Throwable> reason) {
-                    logMissingWatch(reason.orElse(null));
+                    watchEnded(reason.orElse(null));
                 }
             });
         } catch (KvException e) {
-            logMissingWatch(e);
+            watchEnded(e);
         }
     }
 
@@ -279,8 +288,10 @@ final class RecoveryWorker implements AutoCloseable {
         }
     }
 
-    private void logMissingWatch(@Nullable Throwable reason) {
-        if (!closed) {
+    private void watchEnded(@Nullable Throwable reason) {
+        watching = false;
+        if (!closed && !watchMissing) {
+            watchMissing = true;
             Transactions.LOG.log(
                     Level.WARNING, "decisions for database '" + database.name() + "' are only found by sweeps", reason);
         }

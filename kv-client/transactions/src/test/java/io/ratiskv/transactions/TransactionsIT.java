@@ -27,6 +27,7 @@ import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -250,6 +251,40 @@ class TransactionsIT extends DatabaseFixture {
             opening.get(0).run();
             root.get();
             assertThat(Databases.one(pool, "SELECT amount FROM account")).isEqualTo("111");
+        }
+    }
+
+    @Test
+    void the_next_call_opens_the_watch_for_decisions_again_if_it_has_ended() throws Exception {
+        List<WatchListener> listeners = new CopyOnWriteArrayList<>();
+        KvClient observed = intercepted(KvClient.class, (method, args) -> {
+            if (method.getName().equals("watch") && args.length == 2) {
+                listeners.add((WatchListener) args[1]);
+            }
+            return method.invoke(db, args);
+        });
+        try (Transactions called = new Transactions(
+                observed,
+                Namespace.DEFAULT,
+                "shop",
+                TransactionMetrics.NONE,
+                new Transactions.Timing(Duration.ofHours(1), Duration.ofHours(1)))) {
+            DataSource source = jta(called).database("called", databases.create("called"));
+            Callable<Boolean> call = () -> tx.call(t -> {
+                t.vote(called.join(t.header(), joined -> {
+                            Databases.add(source, 1);
+                            return true;
+                        })
+                        .vote());
+                return true;
+            });
+            call.call();
+            call.call();
+            assertThat(listeners).hasSize(1);
+
+            listeners.get(0).ended(Optional.of(new IllegalStateException("too many watches")));
+            call.call();
+            assertThat(listeners).hasSize(2);
         }
     }
 

@@ -169,10 +169,8 @@ public final class QueueView {
     /** Those that have dead letters or are withheld first, and then those with the most messages. */
     public List<QueueInfo> largest(int limit) {
         return queues.after("").stream()
-                .sorted(Comparator.<MessageQueue>comparingInt(queue -> queue.deadLetters() > 0
-                                        || !withheldTopics(queue.id.name()).isEmpty()
-                                ? 0
-                                : 1)
+                .sorted(Comparator.<MessageQueue>comparingInt(
+                                queue -> queue.deadLetters() > 0 || withheld.isWithheld(queue.id.name()) ? 0 : 1)
                         .thenComparingInt(queue -> -queue.messages())
                         .thenComparing(queue -> queue.id.name()))
                 .limit(limit)

@@ -157,6 +157,10 @@ final class WithheldQueues {
         return keysOf(queue).stream().map(Key::topic).distinct().toList();
     }
 
+    boolean isWithheld(String queue) {
+        return !keysOf(queue).isEmpty();
+    }
+
     private NavigableSet<Key> keysOf(String queue) {
         return byQueue.getOrDefault(queue, Collections.emptyNavigableSet());
     }
