@@ -20,8 +20,10 @@ import java.util.function.Supplier;
 
 /** Puts a light, steady load on the services, and records what they report. Each activity makes one call at a time. */
 final class Customers implements AutoCloseable {
-    private static final Duration PAUSE = Duration.ofMillis(1_500);
-    private static final Duration APPROVAL_DELAY = Duration.ofSeconds(3);
+    /** A system then takes about a third of a core, most of it for the table sets. */
+    private static final Duration PAUSE = Duration.ofSeconds(4);
+
+    private static final Duration APPROVAL_DELAY = Duration.ofSeconds(2);
 
     /** A call that has ended. Without the status 200, or 409 for a transfer, its outcome is unknown. */
     record Call(int amount, Response response, Instant started, Instant ended) {}

@@ -15,9 +15,14 @@ import java.util.Map;
  *
  * @param name of the service, its database and its user
  * @param url the JDBC URL, without the user
+ * @param queries the connection for queries, which ends with the server
  */
-record Database(String name, String url) {
+record Database(String name, String url, Connection queries) {
     private static final int TIMEOUT_SECONDS = (int) Await.LIMIT.toSeconds();
+
+    static Database open(String name, String url) throws SQLException {
+        return new Database(name, url, DriverManager.getConnection(url, name, ""));
+    }
 
     boolean isPostgres() {
         return url.startsWith("jdbc:postgresql:");
@@ -29,7 +34,8 @@ record Database(String name, String url) {
      * @throws Finding if it fails
      */
     void migrate(String script) {
-        try (Connection connection = connect();
+        String options = isPostgres() ? "" : "?allowMultiQueries=true";
+        try (Connection connection = DriverManager.getConnection(url + options, name, "");
                 Statement statement = connection.createStatement()) {
             connection.setAutoCommit(false);
             statement.setQueryTimeout(TIMEOUT_SECONDS);
@@ -42,8 +48,7 @@ record Database(String name, String url) {
 
     /** Returns the rows of a query, with their values as text. */
     List<List<String>> rows(String query) {
-        try (Connection connection = connect();
-                Statement statement = connection.createStatement()) {
+        try (Statement statement = queries.createStatement()) {
             statement.setQueryTimeout(TIMEOUT_SECONDS);
             List<List<String>> rows = new ArrayList<>();
             ResultSet result = statement.executeQuery(query);
@@ -65,9 +70,5 @@ record Database(String name, String url) {
         Map<Integer, String> values = new HashMap<>();
         rows(query).forEach(row -> values.put(Integer.parseInt(row.get(0)), row.get(1)));
         return values;
-    }
-
-    private Connection connect() throws SQLException {
-        return DriverManager.getConnection(url + (isPostgres() ? "" : "?allowMultiQueries=true"), name, "");
     }
 }

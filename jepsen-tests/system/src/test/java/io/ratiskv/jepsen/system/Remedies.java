@@ -1,7 +1,9 @@
 package io.ratiskv.jepsen.system;
 
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -18,6 +20,7 @@ final class Remedies {
     private final Path syncFile;
     private final Database orders;
     private final Database billing;
+    private final Map<String, Instant> lastRuns = new HashMap<>();
 
     Remedies(Cluster cluster, Path syncFile, Database orders, Database billing) {
         this.cluster = cluster;
@@ -30,6 +33,12 @@ final class Remedies {
     boolean apply(String message) {
         Matcher command = SYNC_COMMAND.matcher(message);
         if (command.find()) {
+            // The job, doctor and the other jobs of a set all print the same remedy.
+            Instant now = Instant.now();
+            if (lastRuns.getOrDefault(command.group(1), Instant.MIN).isAfter(now.minusSeconds(10))) {
+                return false;
+            }
+            lastRuns.put(command.group(1), now);
             List<String> words = new ArrayList<>(List.of(command.group(1).split(" ")));
             words.set(words.indexOf("FILE"), syncFile.toString());
             return succeeds(words.toArray(String[]::new));

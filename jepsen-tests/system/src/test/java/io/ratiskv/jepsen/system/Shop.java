@@ -100,10 +100,10 @@ final class Shop implements Application {
             ratis-kv.transactions.group=shop
             ratis-kv.transactions.jta=true
             ratis-kv.transactions.databases.SELF=dataSource
-            ratis-kv.sync.capture-sets.SELF-tables.exclude=inbox
+            ratis-kv.sync.capture-sets.SELF-tables.exclude=inbox,orders,payments,shipments,transfers
             ratis-kv.sync.follow-sets.SELF-mirror.source=PEER-tables
             ratis-kv.sync.follow-sets.SELF-mirror.schema=mirror
-            ratis-kv.sync.follow-sets.SELF-mirror.exclude=transfers,payments,visits_*,tmp_*
+            ratis-kv.sync.follow-sets.SELF-mirror.exclude=visits_*,tmp_*
             """;
 
     private static final String ORDERS_PROPERTIES = """
@@ -126,12 +126,11 @@ final class Shop implements Application {
             outboxes:
               orders-outbox: {database: orders, keep-relayed: 1d}
             capture-sets:
-              orders-tables: {database: orders, exclude: [inbox]}
-              billing-tables: {database: billing, exclude: [inbox]}
+              orders-tables: {database: orders, exclude: &own [inbox, orders, payments, shipments, transfers]}
+              billing-tables: {database: billing, exclude: *own}
             follow-sets:
-              orders-mirror: {database: orders, source: billing-tables, schema: mirror, exclude: &unused
-                [transfers, payments, "visits_*", "tmp_*"]}
-              billing-mirror: {database: billing, source: orders-tables, schema: mirror, exclude: *unused}
+              orders-mirror: {database: orders, source: billing-tables, schema: mirror, exclude: ["visits_*", "tmp_*"]}
+              billing-mirror: {database: billing, source: orders-tables, schema: mirror, exclude: ["visits_*", "tmp_*"]}
             """;
 
     private final Cluster cluster;
@@ -182,7 +181,7 @@ final class Shop implements Application {
         PostgresServer server = PostgresServer.start(50);
         resources.push(server);
         server.execute("CREATE USER orders", "CREATE DATABASE orders OWNER orders");
-        return new Database("orders", "jdbc:postgresql://127.0.0.1:" + server.port() + "/orders");
+        return Database.open("orders", "jdbc:postgresql://127.0.0.1:" + server.port() + "/orders");
     }
 
     private Database startMysql() throws IOException, InterruptedException, SQLException {
@@ -196,7 +195,7 @@ final class Shop implements Application {
                 "GRANT ALL ON billing.* TO billing",
                 "GRANT ALL ON mirror.* TO billing WITH GRANT OPTION",
                 "GRANT PROCESS, XA_RECOVER_ADMIN ON *.* TO billing");
-        return new Database("billing", "jdbc:mysql://127.0.0.1:" + server.port() + "/billing");
+        return Database.open("billing", "jdbc:mysql://127.0.0.1:" + server.port() + "/billing");
     }
 
     private void install(Database postgres, Database mysql) throws IOException {
@@ -206,8 +205,8 @@ final class Shop implements Application {
         TextFiles.write(reportFile, "");
         configure(orders, billing, postgres, ORDERS_GRANTS, ORDERS_PROPERTIES);
         configure(billing, orders, mysql, BILLING_GRANTS, BILLING_PROPERTIES);
-        addSchema(orders, postgres, mysql, Map.of("wallets", "*", "orders", "*", "visits", "*"));
-        addSchema(billing, mysql, postgres, Map.of("accounts", "*", "shipments", "*"));
+        addSchema(orders, postgres, mysql, Map.of("wallets", "*", "visits", "*"));
+        addSchema(billing, mysql, postgres, Map.of("accounts", "*"));
         books = new Books(schemas, customers, orders, reportFile);
         remedies = new Remedies(cluster, syncFile, postgres, mysql);
     }
@@ -275,13 +274,19 @@ final class Shop implements Application {
 
     /** Stops the service that works under the lock, without a replacement, and then starts it again. */
     private void closeAndStart() {
-        Service service = TextFiles.read(reportFile).endsWith(" orders\n") ? orders : billing;
+        String earlier = lastReportLine();
+        Await.until("the next report to begin", () -> !lastReportLine().equals(earlier));
+        Service service = lastReportLine().endsWith(" orders") ? orders : billing;
         journal.note("stop " + service.name());
         try {
             service.stop();
         } finally {
             deploy(service);
         }
+    }
+
+    private String lastReportLine() {
+        return TextFiles.read(reportFile).lines().reduce("", (earlier, later) -> later);
     }
 
     /** Billing comes first, because it binds the queue of the topic to which orders sends. */

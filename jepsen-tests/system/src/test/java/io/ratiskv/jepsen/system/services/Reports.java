@@ -19,7 +19,7 @@ import org.springframework.boot.ApplicationRunner;
 import org.springframework.boot.SpringApplication;
 
 /**
- * Appends reports to a file that all instances of both services share, under a lock. A report takes two seconds, and
+ * Appends reports to a file that all instances of both services share, under a lock. A report takes four seconds, and
  * is always completed, also at shutdown. Each line has the holder's fencing token and its service.
  */
 final class Reports implements ApplicationRunner {
@@ -61,7 +61,7 @@ final class Reports implements ApplicationRunner {
 
     private Path write(Fence fence) throws IOException {
         for (int line = 0; line < LINES; line++) {
-            spend(200);
+            spend(400);
             Files.writeString(file, fence.token() + " " + service + "\n", CREATE, APPEND);
         }
         return file;
