@@ -3,9 +3,9 @@ package io.ratiskv.jepsen.system;
 import io.ratiskv.jepsen.system.Application.Violation;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.HashSet;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
-import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
@@ -29,6 +29,9 @@ final class Judge {
 
     /** The number of looks at what is red within the limit. Each starts a JVM. */
     private static final int LOOKS = 12;
+
+    /** A message can return for a new cause, as when sagas become stuck one after another. */
+    private static final int REMEDIES_MAX = 3;
 
     /** What the judge observes, and its only means to intervene. */
     interface Subject {
@@ -54,14 +57,14 @@ final class Judge {
 
     /**
      * Judges a system whose changes have stopped: the invariants must come to hold, and nothing may stay red. Each
-     * remedy that a message prints is applied once, and starts the limit again.
+     * remedy that a message prints is applied, and starts the limit again.
      *
      * @throws Finding otherwise
      */
     void awaitGreen() {
         Instant time = Instant.now();
         Instant deadline = time.plus(limit);
-        Set<String> remedied = new HashSet<>();
+        List<String> remedied = new ArrayList<>();
         while (true) {
             boolean isLast = Instant.now().isAfter(deadline);
             Instant nextLook = Instant.now().plus(limit.dividedBy(LOOKS));
@@ -74,7 +77,7 @@ final class Judge {
             for (String message : red) {
                 // Ages and counts change while the problem stays the same.
                 String problem = message.replaceAll("\\d+", "");
-                if (!remedied.contains(problem) && subject.remedy(message)) {
+                if (Collections.frequency(remedied, problem) < REMEDIES_MAX && subject.remedy(message)) {
                     journal.note("applied the remedy of: " + message);
                     remedied.add(problem);
                     deadline = Instant.now().plus(limit);

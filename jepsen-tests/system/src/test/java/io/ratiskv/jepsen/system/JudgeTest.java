@@ -72,7 +72,7 @@ class JudgeTest {
     }
 
     @Test
-    void a_remedy_without_effect_is_applied_once_although_the_numbers_in_its_message_change() {
+    void a_remedy_without_effect_is_given_up_although_the_numbers_in_its_message_change() {
         List<String> applied = new ArrayList<>();
         messages.add(BLOCKED);
         remedies = message -> {
@@ -81,7 +81,7 @@ class JudgeTest {
         };
 
         assertThatThrownBy(judge()::awaitGreen).hasMessageStartingWith("stuck");
-        assertThat(applied).containsExactly(BLOCKED);
+        assertThat(applied).hasSize(3).startsWith(BLOCKED);
     }
 
     private Judge judge() {
