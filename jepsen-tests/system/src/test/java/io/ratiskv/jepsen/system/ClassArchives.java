@@ -1,8 +1,15 @@
 package io.ratiskv.jepsen.system;
 
+import static java.nio.file.StandardOpenOption.CREATE;
+import static java.nio.file.StandardOpenOption.WRITE;
+
 import io.ratiskv.jepsen.cluster.Directories;
 import io.ratiskv.jepsen.cluster.ServerProcess;
 import java.io.File;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.channels.FileChannel;
+import java.nio.channels.FileLock;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -42,8 +49,14 @@ final class ClassArchives {
     /** Creates the missing archives. Call it when the processes have done their typical work. */
     static void create() {
         RECORDING.forEach((lists, classPath) -> {
-            if (!Files.exists(archive(classPath))) {
-                dump(lists, classPath);
+            // A concurrent run may be creating the same one.
+            try (FileChannel file = FileChannel.open(DIRECTORY.resolve("lock"), CREATE, WRITE);
+                    FileLock lock = file.lock()) {
+                if (!Files.exists(archive(classPath))) {
+                    dump(lists, classPath);
+                }
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
             }
         });
         RECORDING.clear();

@@ -105,6 +105,10 @@ final class SecuredCluster implements Cluster, AutoCloseable {
         return "http://127.0.0.1:" + ports.get(1) + "/metrics";
     }
 
+    boolean isRestored() {
+        return generation > 1;
+    }
+
     Path directory() {
         return directory;
     }

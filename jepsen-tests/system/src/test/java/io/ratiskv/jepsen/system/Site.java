@@ -112,13 +112,18 @@ final class Site implements Judge.Subject, AutoCloseable {
         warnings.addAll(doctor());
         for (JsonNode alert : monitoring().alerts()) {
             JsonNode labels = alert.path("labels");
-            // The manual says to silence the alerts of an archive whose cluster has been replaced.
-            if (labels.path("cluster").asString(cluster.id()).equals(cluster.id())) {
+            if (!isSilenced(labels)) {
                 warnings.add("alert " + labels.path("alertname").asString() + ": "
                         + alert.path("annotations").path("summary").asString());
             }
         }
         return warnings;
+    }
+
+    /** After a restore, the former cluster's archive has stopped on purpose, and jobs report the known loss. */
+    private boolean isSilenced(JsonNode labels) {
+        return !labels.path("cluster").asString(cluster.id()).equals(cluster.id())
+                || (cluster.isRestored() && labels.path("alertname").asString().equals("RatisKvSyncRewind"));
     }
 
     private List<String> doctor() {

@@ -128,6 +128,7 @@ final class StoreProcedures {
         cluster.restartArchiver();
         site.application().reconnect(restored);
         if (pauses) {
+            cluster.kvctl().run("restore", "report");
             cluster.kvctl().run("restore", "accept");
         }
         site.application().finishRestore();

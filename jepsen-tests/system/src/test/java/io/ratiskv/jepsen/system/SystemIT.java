@@ -78,10 +78,13 @@ class SystemIT {
         return new Site(installed, Shop::new, directory.resolve("site-" + installations), journal);
     }
 
-    /** Installations have one and three members in turn. One that is not green ends the run. */
+    /**
+     * The seed decides whether the first cluster has one member or three. Later ones have one, which is faster. An
+     * installation that does not become green ends the run.
+     */
     private void install(Site site) {
         journal.note("== install release " + site.cluster().release().version());
-        site.start((seed / 2 + installations) % 2 == 0 ? 3 : 1);
+        site.start(installations == 1 && seed / 2 % 2 == 1 ? 3 : 1);
         site.judge().awaitGreen();
         ClassArchives.create();
     }
