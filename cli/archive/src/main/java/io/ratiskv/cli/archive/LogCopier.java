@@ -123,6 +123,10 @@ final class LogCopier {
                 break;
             }
         } while (next <= goal.mark().index() && bytes < PIECE_BYTES);
+        if (entries.stream().anyMatch(entry -> entry.data().isEmpty())) {
+            // The members may have changed. If the piece ends with such an entry, only they identify the cluster.
+            readMembers();
+        }
         return write(last, entries, evenIfIdle);
     }
 

@@ -311,6 +311,20 @@ final class ArchiveTest {
     }
 
     @Test
+    void the_archive_continues_when_all_members_are_replaced_within_seconds() throws Exception {
+        archive(1);
+        LogCopier running = copier();
+        running.step(false);
+        cluster.changeMembers("n1", "n2", "n3", "n4");
+        running.step(false);
+        cluster.changeMembers("n4");
+
+        archive(1);
+
+        assertThat(restore(RestorePoint.LATEST).state).isEqualTo(cluster.state());
+    }
+
+    @Test
     void storage_without_conditional_writes_and_an_archive_that_disappears_are_refused() throws Exception {
         archive(1);
         LogCopier running = copier();

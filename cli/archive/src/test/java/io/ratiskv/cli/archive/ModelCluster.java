@@ -55,6 +55,17 @@ final class ModelCluster implements ArchivedCluster, ArchiveSource, InstantSourc
         now += 1;
     }
 
+    /** Changes the membership, which takes an entry without data. */
+    void changeMembers(String... members) {
+        firstKept.keySet().stream()
+                .filter(name -> !List.of(members).contains(name))
+                .forEach(down::add);
+        firstKept.clear();
+        List.of(members).forEach(name -> firstKept.put(name, 0L));
+        log.add(new Entry(log.size(), 1, 0, Bytes.EMPTY));
+        states.add(after(state(), log.get(log.size() - 1)));
+    }
+
     static Mark after(Mark state, Entry entry) {
         return entry.data().isEmpty()
                 ? new Mark(entry.index(), state.revision(), state.stateHash())
