@@ -46,7 +46,7 @@ class PressureIT {
     private static final ByteString MEGABYTE = ByteString.copyFrom(new byte[1 << 20]);
     private static final String USED = "ratiskv_gateway_memory_used_bytes";
 
-    /** The watches that read; {@code -Dpressure.watches=10000} gives the figure in docs/internals/benchmarking.md. */
+    /** The number of watches that are read. */
     private static final int READERS = Integer.getInteger("pressure.watches", 1000);
 
     private static LocalCluster cluster;
