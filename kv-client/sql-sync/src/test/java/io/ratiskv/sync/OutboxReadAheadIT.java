@@ -1,5 +1,7 @@
 package io.ratiskv.sync;
 
+import static io.ratiskv.sync.Proxies.invoke;
+import static io.ratiskv.sync.Proxies.proxy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -13,10 +15,6 @@ import io.ratiskv.sync.internal.outbox.OutboxWorker;
 import io.ratiskv.sync.internal.relay.RelayTable;
 import io.ratiskv.sync.internal.relay.RowId;
 import io.ratiskv.sync.internal.sql.Database;
-import java.lang.reflect.InvocationHandler;
-import java.lang.reflect.InvocationTargetException;
-import java.lang.reflect.Method;
-import java.lang.reflect.Proxy;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -46,6 +44,7 @@ final class OutboxReadAheadIT {
     private final Semaphore readsAhead = new Semaphore(0);
     private volatile Executable beforeReadAhead = () -> {};
     private boolean commitAwaitsReadAhead;
+    private long nanoTime;
     private TestDatabase shop;
     private Outbox outbox;
     private OutboxWorker worker;
@@ -68,7 +67,7 @@ final class OutboxReadAheadIT {
             return invoke(fixture.db(), method, arguments);
         });
         worker = fixture.closeLater(new OutboxWorker(
-                db, OutboxTable.of(shop.name(), pool).keepRelayed(retention).settings()));
+                db, OutboxTable.of(shop.name(), pool).keepRelayed(retention).settings(), () -> nanoTime));
     }
 
     private Connection observed(Connection connection) {
@@ -86,18 +85,6 @@ final class OutboxReadAheadIT {
             }
             return invoke(connection, method, arguments);
         });
-    }
-
-    private static <T> T proxy(Class<T> type, InvocationHandler handler) {
-        return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
-    }
-
-    private static Object invoke(Object target, Method method, Object[] arguments) throws Throwable {
-        try {
-            return method.invoke(target, arguments);
-        } catch (InvocationTargetException e) {
-            throw e.getTargetException();
-        }
     }
 
     private static List<String> numbers(int from, int to) {
@@ -163,6 +150,18 @@ final class OutboxReadAheadIT {
         assertThat(reads).containsExactly("in turn", "ahead");
         assertThat(queued()).isEqualTo(numbers(0, ROWS));
         assertThat(shop.count("kv_relayed_" + shop.name())).isEqualTo(ROWS);
+    }
+
+    @Test
+    void a_row_that_is_discarded_during_a_slow_round_is_not_sent() throws Exception {
+        prepare(Engine.POSTGRESQL, Duration.ZERO);
+        insert(numbers(0, ROWS));
+        runTwoRounds();
+
+        shop.execute("DELETE FROM kv_outbox WHERE body = '1299'");
+        nanoTime += TimeUnit.SECONDS.toNanos(2);
+
+        assertThat(drain()).isEqualTo(numbers(0, ROWS - 1));
     }
 
     /** The deletion leaves the round's last row at the offset that it had. */

@@ -128,7 +128,7 @@ final class PostgresCatalogIT {
     }
 
     @Test
-    void a_type_that_contains_object_ids_is_captured_with_a_note_and_refused_by_followers() throws Exception {
+    void a_type_that_contains_object_ids_is_copied_with_a_note() throws Exception {
         SyncedSet set = new SyncedSet(fixture, Engine.POSTGRESQL, Engine.POSTGRESQL)
                 .both(
                         "CREATE DOMAIN lo AS oid",
@@ -143,11 +143,18 @@ final class PostgresCatalogIT {
         Readiness capture = set.sync.check(set.captureSet(), List.of());
         assertThat(capture.problems()).isEmpty();
         assertThat(String.join("\n", capture.notes())).contains(references).doesNotContain("sizes");
-        set.relay();
-        Follow plain = Follow.of("plain", set.target.pool()).prefix("plain/").toTable("documents");
-        for (Job follower : List.of(plain, set.followSet())) {
-            assertThat(String.join("\n", set.sync.check(follower)))
-                    .contains("object ids", "exclude-columns")
+        set.copy().assertEqual(List.of("documents"));
+
+        set.target.execute("CREATE TABLE plain (LIKE documents INCLUDING ALL)");
+        fixture.db().put(set.target.name() + "/1", "{\"id\":1,\"pages\":\"{7,8}\"}");
+        Follow follow = Follow.of(set.target.name() + "_plain", set.target.pool())
+                .prefix(set.target.name() + "/")
+                .toTable("plain");
+        SteppedJob plain = SteppedJob.of(fixture, follow).load();
+        assertThat(set.target.rows("SELECT CAST(pages AS text) FROM plain")).containsExactly("{7,8}");
+        for (SteppedJob follower : List.of(plain, set.follower())) {
+            assertThat(String.join("\n", follower.notes()))
+                    .contains("object ids")
                     .contains(references)
                     .doesNotContain("sizes");
         }

@@ -12,6 +12,7 @@ import java.sql.Connection;
 import java.sql.SQLTimeoutException;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -28,6 +29,19 @@ final class SetConsistencyIT {
 
     @RegisterExtension
     final SyncFixture fixture = new SyncFixture();
+
+    @Test
+    void a_wait_for_a_position_that_is_reached_borrows_one_connection_for_two_statements() throws Exception {
+        SyncedSet set = SyncedSet.shop(fixture, Engine.POSTGRESQL);
+        Position position = set.relay();
+        set.copy();
+        List<String> calls = new CopyOnWriteArrayList<>();
+        DataSource pool = Proxies.observed(set.target.pool(), calls::add);
+
+        TableSync.await(FollowSet.of(set.target.name(), pool, set.source.name()), position, Duration.ZERO);
+
+        assertThat(calls).containsOnlyOnce(Proxies.BORROW).hasSize(3);
+    }
 
     @ParameterizedTest
     @EnumSource(

@@ -1,13 +1,24 @@
 package io.ratiskv.sync;
 
+import static io.ratiskv.sync.Proxies.observed;
 import static io.ratiskv.sync.SyncFixture.eventually;
 import static io.ratiskv.sync.SyncedSet.SHOP_TABLES;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
+import io.ratiskv.client.Delete;
+import io.ratiskv.client.Op;
+import io.ratiskv.client.Txn;
 import io.ratiskv.sync.internal.job.Worker;
 import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+import javax.sql.DataSource;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -16,6 +27,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** The follower of a set writes the first commits of a pass before their marker has arrived. */
 final class SetLargeStepsIT {
     private static final String ORDER = "INSERT INTO orders VALUES (11, 2, 4)";
+    private static final String ORDER_VALUE = "{\"id\":11,\"customer\":2,\"total\":4}";
     private static final String ITEM = "INSERT INTO items VALUES (110, 11, 1, 4)";
 
     @RegisterExtension
@@ -24,7 +36,7 @@ final class SetLargeStepsIT {
     @Test
     void rows_are_written_before_their_marker_and_become_visible_with_it() throws Exception {
         SyncedSet set = shopThatCountsInsertedOrders();
-        relayWithoutMarker(set, ORDER, "orders/11", "{\"id\":11,\"customer\":2,\"total\":4}");
+        relayWithoutMarker(set, ORDER, "orders/11", ORDER_VALUE);
         FutureTask<SteppedJob> follower = new FutureTask<>(() ->
                 set.follower().until(() -> assertThat(set.target.count("items")).isEqualTo(4)));
         new Thread(follower).start();
@@ -41,13 +53,77 @@ final class SetLargeStepsIT {
     @Test
     void the_transaction_is_rolled_back_if_the_marker_is_late_and_its_rows_are_written_again() throws Exception {
         SyncedSet set = shopThatCountsInsertedOrders();
-        relayWithoutMarker(set, ORDER, "orders/11", "{\"id\":11,\"customer\":2,\"total\":4}");
+        relayWithoutMarker(set, ORDER, "orders/11", ORDER_VALUE);
 
         set.follower().until(() -> assertThat(insertedOrders(set)).isEqualTo(1));
 
         assertThat(set.target.rows("SELECT id FROM orders")).containsExactly("10");
         set.copy().assertEqual(SHOP_TABLES);
         assertThat(insertedOrders(set)).isEqualTo(2);
+    }
+
+    @Test
+    void the_transaction_is_rolled_back_if_changes_keep_arriving_slowly_without_a_marker() throws Exception {
+        SyncedSet set = shopThatCountsInsertedOrders();
+        relayWithoutMarker(set, ORDER, "orders/11", ORDER_VALUE);
+        FutureTask<SteppedJob> follower = new FutureTask<>(
+                () -> set.follower().until(() -> assertThat(insertedOrders(set)).isEqualTo(1)));
+        new Thread(follower).start();
+
+        await().pollInterval(Duration.ofMillis(200))
+                .atMost(Duration.ofSeconds(20))
+                .until(() -> {
+                    fixture.db().put(key(set, "orders/11"), ORDER_VALUE);
+                    return follower.isDone();
+                });
+
+        follower.get();
+        set.copy().assertEqual(SHOP_TABLES);
+    }
+
+    @Test
+    void a_follower_whose_pool_has_no_connection_to_spare_waits_for_the_marker() throws Exception {
+        SyncedSet set = shopThatCountsInsertedOrders();
+        List<String> calls = new CopyOnWriteArrayList<>();
+        followThrough(set, observed(set.target.newPool(config -> config.setMaximumPoolSize(1)), calls::add));
+        calls.clear();
+        relayWithoutMarker(set, ORDER, "orders/11", ORDER_VALUE);
+
+        set.follower().until(() -> assertThat(calls).anyMatch(call -> call.endsWith("FOR UPDATE")));
+        calls.clear();
+        set.follower().step();
+
+        assertThat(insertedOrders(set)).isZero();
+        assertThat(calls).as("the calls of the next step").noneMatch(call -> call.endsWith("FOR UPDATE"));
+        set.copy().assertEqual(SHOP_TABLES);
+        assertThat(insertedOrders(set)).isEqualTo(1);
+    }
+
+    /** The deleted rows count toward a part's memory. Each part causes the next, so they cannot arrive together. */
+    @Test
+    void one_transaction_writes_several_parts_that_do_not_fit_into_memory() throws Exception {
+        SyncedSet set = new SyncedSet(fixture, Engine.POSTGRESQL, Engine.POSTGRESQL)
+                .both("CREATE TABLE files (id INT PRIMARY KEY, body TEXT)");
+        set.commit("INSERT INTO files SELECT generate_series(0, 40), 'small'");
+        AtomicInteger stages = new AtomicInteger();
+        followThrough(set, observed(set.target.pool(), call -> {
+            if (!call.startsWith("CREATE TEMPORARY TABLE")) {
+                return;
+            }
+            if (stages.incrementAndGet() == 1) {
+                deleteFilesWithoutMarker(set, 20, 40);
+            } else {
+                set.commit("DELETE FROM files WHERE id < 40");
+                set.relay();
+            }
+        }));
+        set.target.execute("UPDATE files SET body = repeat('x', 900000) WHERE id < 40");
+
+        deleteFilesWithoutMarker(set, 0, 20);
+        set.follower().until(() -> assertThat(set.target.count("files")).isEqualTo(1));
+
+        assertThat(stages).hasValue(2);
+        set.copy().assertEqual(List.of("files"));
     }
 
     @ParameterizedTest
@@ -66,6 +142,22 @@ final class SetLargeStepsIT {
         set.copy().assertEqual(SHOP_TABLES);
     }
 
+    private static void followThrough(SyncedSet set, DataSource pool) throws SQLException {
+        set.following(follow -> FollowSet.of(follow.name(), pool, set.source.name()))
+                .copy();
+    }
+
+    private void deleteFilesWithoutMarker(SyncedSet set, int from, int to) {
+        fixture.db()
+                .txn(Txn.of(IntStream.range(from, to)
+                        .mapToObj(id -> Delete.key(key(set, "files/" + id)))
+                        .toArray(Op[]::new)));
+    }
+
+    private static String key(SyncedSet set, String row) {
+        return "tables/" + set.source.name() + "/" + row;
+    }
+
     /** A rollback does not undo the count. */
     private SyncedSet shopThatCountsInsertedOrders() throws Exception {
         SyncedSet set = SyncedSet.shop(fixture, Engine.POSTGRESQL);
@@ -81,11 +173,11 @@ final class SetLargeStepsIT {
     }
 
     /** Does what an early commit of a pass does, so that no later pass writes the key again. */
-    private void relayWithoutMarker(SyncedSet set, String insert, String key, String value) throws SQLException {
+    private void relayWithoutMarker(SyncedSet set, String insert, String row, String value) throws SQLException {
         String changes = "kv_changes_" + set.source.name();
         set.commit(insert);
         set.commit("DELETE FROM " + changes + " WHERE id = "
                 + set.source.rows("SELECT MAX(id) FROM " + changes).get(0));
-        fixture.db().put("tables/" + set.source.name() + "/" + key, value);
+        fixture.db().put(key(set, row), value);
     }
 }

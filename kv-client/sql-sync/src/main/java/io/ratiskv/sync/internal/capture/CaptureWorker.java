@@ -164,7 +164,8 @@ public final class CaptureWorker implements VerifiableWorker {
                     requestRepair(bookmark);
                     inspection.expire();
                 }),
-                memory);
+                memory,
+                System::nanoTime);
         relay.reconcile();
         columns.requireKept(plan);
         record(columns, plan);

@@ -71,6 +71,9 @@ public record FieldMapping(
             rules.notes().addSentence(Strictness.inheritedNote(settings.name()));
         }
         settings.ignored().forEach(field -> rules.notes().add(FieldNotes.Topic.IGNORED, field));
+        columns.stream()
+                .filter(Column::hasObjectIds)
+                .forEach(column -> rules.notes().addSentence(column.objectIdsNote(table.name())));
         rules.source().ifPresent(source -> {
             try {
                 mapping.assign(namesOf(source.fields()));

@@ -34,6 +34,7 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -44,6 +45,7 @@ public final class OutboxWorker implements Worker {
     private final OutboxSettings defined;
     private final RestorePause restorePause;
     private final Database database;
+    private final LongSupplier nanoTime;
     private final RowRelay.Memory memory = new RowRelay.Memory();
     private final Ticker reconciliation = new Ticker(INSPECTION_INTERVAL);
     private final Ticker watch = new Ticker(INSPECTION_INTERVAL);
@@ -59,7 +61,12 @@ public final class OutboxWorker implements Worker {
     private volatile Supplier<List<String>> relayNotes = List::of;
 
     public OutboxWorker(KvClient db, OutboxSettings outbox) {
+        this(db, outbox, System::nanoTime);
+    }
+
+    public OutboxWorker(KvClient db, OutboxSettings outbox, LongSupplier nanoTime) {
         this.db = db;
+        this.nanoTime = nanoTime;
         this.defined = outbox;
         this.outbox = outbox;
         this.restorePause = new RestorePause(db, outbox.name());
@@ -119,7 +126,10 @@ public final class OutboxWorker implements Worker {
                 ? OutboxRetention.open(db, outbox, bookmark, rows.table(), OutboxRetention.creation(db, outbox))
                 : new UnkeptRows(db, database, outbox.name(), bookmark);
         relay = new RowRelay<>(
-                new RowRelay.Parts(database, bookmark, rows.table(), chain(rows, bookmark), ""), rows, memory);
+                new RowRelay.Parts(database, bookmark, rows.table(), chain(rows, bookmark), ""),
+                rows,
+                memory,
+                nanoTime);
         reconciliation.expire();
         watch.expire();
         pruning.expire();

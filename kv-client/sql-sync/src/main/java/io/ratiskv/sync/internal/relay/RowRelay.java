@@ -25,6 +25,7 @@ import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -74,6 +75,9 @@ public final class RowRelay<R> {
     private static final long SLOW_QUERY_PAUSE_MAX_MILLIS = 5_000;
 
     private static final long LANE_BUDGET_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+
+    /** Rows that were read ahead have the delays and times to live of that moment, and may have been discarded since. */
+    private static final long AHEAD_AGE_MAX_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /** Keeps the id of a message that is sent again without it. The RabbitMQ bridge reads it. */
     private static final String MESSAGE_ID_HEADER = "ratis-kv.message-id";
@@ -127,16 +131,22 @@ public final class RowRelay<R> {
     private final RelaySource<R> source;
     private final Memory memory;
     private final Holds holds;
+    private final LongSupplier nanoTime;
     private int lastRows;
     private boolean isIdle;
 
     /** What the previous round has read ahead. No lane is held while there is any. */
     private @Nullable Loaded<R> next;
 
+    /** When the read of {@link #next} began. */
+    private long nextNanos;
+
     /** Lower while the rows are large, because InnoDB reads a whole body to determine its length. */
     private int rowsMax = FIRST_ROWS_MAX;
 
-    public RowRelay(Parts parts, RelaySource<R> source, Memory memory) {
+    /** @param nanoTime measures the age of the rows that were read ahead */
+    public RowRelay(Parts parts, RelaySource<R> source, Memory memory, LongSupplier nanoTime) {
+        this.nanoTime = nanoTime;
         this.parts = parts;
         this.source = source;
         this.memory = memory;
@@ -232,7 +242,7 @@ public final class RowRelay<R> {
     }
 
     private Outcome round(Holds.@Nullable Lane lane) throws SQLException {
-        Loaded<R> early = next;
+        Loaded<R> early = nanoTime.getAsLong() - nextNanos < AHEAD_AGE_MAX_NANOS ? next : null;
         next = null;
         Read<R> read = early != null ? early.read() : read(lane).orElse(null);
         if (lane == null) {
@@ -285,6 +295,7 @@ public final class RowRelay<R> {
             return send(lane, read, watch, batch, size, isFull || early != null);
         }
         int limit = rowsMax;
+        nextNanos = nanoTime.getAsLong();
         try (ReadAhead<Optional<Loaded<R>>> ahead = ReadAhead.start(() -> loadAfter(read, limit))) {
             Outcome outcome = send(null, read, watch, batch, size, true);
             Optional<Loaded<R>> following = ahead.await();
@@ -310,6 +321,8 @@ public final class RowRelay<R> {
         Read<R> found = read(Holds.Filter.ALL, false, "LIMIT " + (limit + 1) + " OFFSET " + last)
                 .orElse(null);
         if (found == null
+                // Loading can take positions, which an abandoned read must not do.
+                || Thread.currentThread().isInterrupted()
                 || found.rows().size() == 1
                 || found.bookmark().revision() != current.bookmark().revision()
                 || !found.queued().get(0).id().equals(current.queued().get(last).id())) {

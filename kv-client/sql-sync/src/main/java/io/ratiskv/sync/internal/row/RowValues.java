@@ -46,8 +46,6 @@ public record RowValues(Dialect dialect, List<Column> columns) {
             if (column.kind() == Kind.UNSUPPORTED) {
                 problems.add(subject + " has the unsupported type " + column.type()
                         + "; list the job's columns without it, or in a set, name it in the setting exclude-columns");
-            } else if (isTarget && column.hasObjectIds()) {
-                problems.add(column.objectIdsDefect(table.name()));
             } else if (isTarget && column.generated()) {
                 problems.add(subject + " is generated; remove it from the job's columns");
             }

@@ -103,8 +103,7 @@ public final class SchemaCatalog {
 
     /** Returns the name of a job's own table in a schema, or in the session's default schema if that is empty. */
     public static TableName ownTable(Session session, String schemaOrEmpty, String name) throws SQLException {
-        // An existing name would be found anywhere in the search path.
-        return session.dialect().resolve(session, schemaOrEmpty, "kv_").sibling(name);
+        return session.dialect().qualify(session, schemaOrEmpty, name);
     }
 
     /** Looks at the schema again, and returns the names of its tables. */

@@ -92,11 +92,10 @@ public record Column(
         return new Column(name, type, kind, size, scale, folds, nullable, hasDefault, generated, isEnum, typeId, true);
     }
 
-    /** Returns why a follower must not write a column that {@link #hasObjectIds}, with the remedy. */
-    public String objectIdsDefect(TableName table) {
-        return "column " + name + " of table " + table + " has the type " + type + ", whose object ids would refer to"
-                + " nothing or to other objects, because large objects are not copied; list the job's columns without"
-                + " it, or in a set, name it in the setting exclude-columns";
+    /** Returns the note of a follower that writes a column that {@link #hasObjectIds}. */
+    public String objectIdsNote(TableName table) {
+        return "column " + name + " of table " + table + " has object ids, which are copied as numbers; in this"
+                + " database, they refer to nothing or to other objects, because large objects are not copied";
     }
 
     boolean isUuidAsBinary() {

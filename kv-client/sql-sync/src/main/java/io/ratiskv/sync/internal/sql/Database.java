@@ -12,7 +12,8 @@ import javax.sql.DataSource;
 
 /**
  * Runs work on connections from the application's pool. A connection is borrowed for one piece of work only, so a job
- * never occupies one while it waits for the store. Every statement has a timeout. Thread-safe.
+ * occupies none while it waits for the store. The exceptions belong to sets: a pass that takes several commits, and a
+ * follower that catches up or writes a large step. Every statement has a timeout. Thread-safe.
  */
 public final class Database {
     /** Longer than the server-side timeouts, so that it expires only if the server is unreachable. */

@@ -93,7 +93,12 @@ public sealed interface Dialect permits PostgresDialect, MysqlDialect {
     String databaseName(Session session) throws SQLException;
 
     /** Qualifies a name as an unqualified statement would. The table need not exist. */
-    TableName resolve(Session session, String schemaOrEmpty, String name) throws SQLException;
+    default TableName resolve(Session session, String schemaOrEmpty, String name) throws SQLException {
+        return qualify(session, schemaOrEmpty, name);
+    }
+
+    /** Qualifies a name as CREATE TABLE would, whatever tables the rest of the search path has. */
+    TableName qualify(Session session, String schemaOrEmpty, String name) throws SQLException;
 
     /** Returns the table's definition; empty if it does not exist or the user cannot see it. */
     Optional<TableInfo> describe(Session session, TableName table) throws SQLException;

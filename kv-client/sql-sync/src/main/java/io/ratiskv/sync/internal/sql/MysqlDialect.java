@@ -140,7 +140,7 @@ final class MysqlDialect implements Dialect {
     }
 
     @Override
-    public TableName resolve(Session session, String schemaOrEmpty, String name) throws SQLException {
+    public TableName qualify(Session session, String schemaOrEmpty, String name) throws SQLException {
         if (!schemaOrEmpty.isEmpty()) {
             return new TableName(schemaOrEmpty, name);
         }

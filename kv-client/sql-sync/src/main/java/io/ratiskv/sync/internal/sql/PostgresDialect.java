@@ -136,9 +136,11 @@ final class PostgresDialect implements Dialect {
                 row -> new TableName(row.getString(1), row.getString(2)),
                 given,
                 given.toLowerCase(Locale.ROOT));
-        if (existing.isPresent()) {
-            return existing.get();
-        }
+        return existing.isPresent() ? existing.get() : qualify(session, schemaOrEmpty, name);
+    }
+
+    @Override
+    public TableName qualify(Session session, String schemaOrEmpty, String name) throws SQLException {
         if (!schemaOrEmpty.isEmpty()) {
             return new TableName(schemaOrEmpty, name);
         }

@@ -92,6 +92,10 @@ public final class SchemaVersions {
             "SELECT event_object_table n, CONCAT_WS(' ', trigger_name, created) d FROM information_schema.triggers"
                     + " WHERE event_object_schema = ?");
 
+    /**
+     * The server's counters of DDL statements cannot replace this: they rise when a statement begins, and nothing
+     * changes when it takes effect, which can be hours later.
+     */
     private static final String MYSQL_DIGEST = MYSQL_DETAILS.stream()
             .map(query -> "(SELECT BIT_XOR(CAST(CONV(LEFT(SHA2(CONCAT(HEX(n), ' ', HEX(d)), 256), 16), 16, 10)"
                     + " AS UNSIGNED)) FROM (" + query + ") details)")

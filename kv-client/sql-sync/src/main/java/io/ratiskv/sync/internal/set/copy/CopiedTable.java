@@ -114,7 +114,7 @@ public final class CopiedTable {
                         + " cannot be copied; use a type like the source's"
                         + (isKey ? "" : ", or name the column in the job's setting exclude-columns"));
             } else if (column.hasObjectIds()) {
-                problems.add(column.objectIdsDefect(info.name()));
+                notes.add(column.objectIdsNote(info.name()));
             }
             mappings.add(mapping);
         }

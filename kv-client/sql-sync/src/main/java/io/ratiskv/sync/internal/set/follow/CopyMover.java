@@ -3,6 +3,7 @@ package io.ratiskv.sync.internal.set.follow;
 import io.ratiskv.client.Bytes;
 import io.ratiskv.client.KvClient;
 import io.ratiskv.sync.internal.JobBlockedException;
+import io.ratiskv.sync.internal.job.JobThreads;
 import io.ratiskv.sync.internal.job.Ticker;
 import io.ratiskv.sync.internal.set.Marker;
 import io.ratiskv.sync.internal.set.SetKeys;
@@ -16,6 +17,7 @@ import io.ratiskv.sync.internal.sql.Session;
 import io.ratiskv.sync.internal.sql.TableName;
 import java.lang.System.Logger.Level;
 import java.sql.SQLException;
+import java.sql.SQLTransientException;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
@@ -24,6 +26,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.LongConsumer;
 import java.util.stream.Stream;
 
@@ -34,11 +40,17 @@ import java.util.stream.Stream;
  * @param progress receives the number of rows and keys of each compared chunk
  */
 record CopyMover(KvClient db, Database database, FollowSetSettings follow, SetKeys keys, LongConsumer progress) {
-    /** The wait for further changes within a transaction; well below {@link Dialect#IDLE_TIMEOUT_SECONDS}. */
-    private static final Duration SILENCE_MAX = Duration.ofSeconds(3);
+    /** The wait for further changes within a transaction, whose locks delay migrations and the readers behind them. */
+    private static final Duration SILENCE_MAX = Duration.ofSeconds(1);
 
-    /** The wait for a marker within a transaction. A capture that cannot keep up writes none. */
-    private static final Duration AHEAD_MAX = Duration.ofMinutes(5);
+    /** The sum of those waits. */
+    private static final Duration WAITING_MAX = Duration.ofSeconds(5);
+
+    /** The time until the marker, including that of writing. A capture that cannot keep up writes none. */
+    private static final Duration AHEAD_MAX = Duration.ofSeconds(30);
+
+    /** Usually enough for a pool to open a connection. */
+    private static final int SPARE_WAIT_MILLIS = 250;
 
     /** Returns false if the changes do not lead from the copy's state to the marker. */
     boolean apply(CopyState copy, CopyPlan plan, StreamedChanges changes, Marker marker) throws SQLException {
@@ -61,8 +73,8 @@ record CopyMover(KvClient db, Database database, FollowSetSettings follow, SetKe
 
     /**
      * Writes the changes of a large step while they arrive, and commits them with their marker. It rolls back if the
-     * marker is late or does not fit, or if the target rejects a part, as it does a child before its parent. The changes
-     * are then {@linkplain StreamedChanges#isPartial partial}. It takes none if another process has moved the copy.
+     * marker is late or does not fit, if the pool has no connection to spare, or if the target rejects a part, as it does
+     * a child before its parent. If it has taken changes by then, they are {@linkplain StreamedChanges#isPartial partial}.
      */
     void applyAhead(CopyState copy, CopyPlan plan, StreamedChanges changes) throws SQLException {
         try {
@@ -94,15 +106,22 @@ record CopyMover(KvClient db, Database database, FollowSetSettings follow, SetKe
         Ticker limit = new Ticker(AHEAD_MAX);
         Ticker silence = new Ticker(SILENCE_MAX);
         limit.restart();
+        long waitedNanos = 0;
         while (changes.marker().isEmpty()) {
+            // The capture may need a connection of the same pool to relay the rest.
+            if (!hasSpareConnection()) {
+                return false;
+            }
             if (changes.awaitsMarker()) {
                 CopyWriter.write(session, plan, changes.take());
                 silence.restart();
             }
-            if (silence.isDue() || limit.isDue()) {
+            if (silence.isDue() || waitedNanos > WAITING_MAX.toNanos() || limit.isDue()) {
                 return false;
             }
+            long start = System.nanoTime();
             changes.receive();
+            waitedNanos += System.nanoTime() - start;
         }
         Marker marker = changes.marker().orElseThrow();
         if (!plan.fits(marker) || !row.source().equals(marker.position().source())) {
@@ -111,6 +130,29 @@ record CopyMover(KvClient db, Database database, FollowSetSettings follow, SetKe
         // The commit checks the deferred constraints of all parts.
         CopyWriter.allowLongStatements(session);
         return move(session, copy, row, plan, changes, marker);
+    }
+
+    /**
+     * Returns whether the pool lends a further connection promptly. A data source tells that only by lending one,
+     * so another thread borrows and returns it.
+     */
+    private boolean hasSpareConnection() throws SQLException {
+        FutureTask<Boolean> borrow = new FutureTask<>(() -> {
+            follow.pool().getConnection().close();
+            return true;
+        });
+        JobThreads.create(Thread.currentThread().getName() + "-spare", borrow).start();
+        try {
+            return borrow.get(SPARE_WAIT_MILLIS, TimeUnit.MILLISECONDS);
+        } catch (TimeoutException | ExecutionException e) {
+            System.getLogger("io.ratiskv.sync").log(Level.DEBUG, "the pool has no connection to spare", e);
+            return false;
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new SQLTransientException("interrupted while waiting for a connection", e);
+        } finally {
+            borrow.cancel(true);
+        }
     }
 
     private static boolean move(

@@ -13,6 +13,7 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Waits until the copy of a set includes a position. It holds a connection only while it reads the {@link CopyState}.
@@ -48,9 +49,9 @@ public final class PositionWait {
         Database database = new Database(follow.pool());
         long start = System.nanoTime();
         long untroubled = start;
-        CopyState state = database.autoCommit(session -> CopyState.of(session, follow));
+        Poll poll = new Poll(follow);
         while (true) {
-            Optional<CopyState.Row> found = database.autoCommit(session -> read(session, state));
+            Optional<CopyState.Row> found = database.autoCommit(poll);
             String source = found.map(CopyState.Row::source).orElse("");
             if (source.equals(position.source()) && found.orElseThrow().number() >= position.number()) {
                 return;
@@ -83,15 +84,28 @@ public final class PositionWait {
         }
     }
 
-    private static Optional<CopyState.Row> read(Session session, CopyState state) throws SQLException {
-        try {
-            return state.find(session);
-        } catch (SQLException e) {
-            // The follower may be about to create its table.
-            if (Dialect.isSetupError(e) && !OwnTables.exists(session, state.table())) {
-                return Optional.empty();
+    /** Reads the follower's row. Only the first run resolves the name of its table. */
+    private static final class Poll implements Database.Work<Optional<CopyState.Row>> {
+        private final FollowSetSettings follow;
+        private @Nullable CopyState resolved;
+
+        Poll(FollowSetSettings follow) {
+            this.follow = follow;
+        }
+
+        @Override
+        public Optional<CopyState.Row> run(Session session) throws SQLException {
+            CopyState state = resolved != null ? resolved : CopyState.of(session, follow);
+            resolved = state;
+            try {
+                return state.find(session);
+            } catch (SQLException e) {
+                // The follower may be about to create its table.
+                if (Dialect.isSetupError(e) && !OwnTables.exists(session, state.table())) {
+                    return Optional.empty();
+                }
+                throw e;
             }
-            throw e;
         }
     }
 

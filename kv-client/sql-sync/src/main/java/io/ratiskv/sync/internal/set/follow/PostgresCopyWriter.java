@@ -57,6 +57,15 @@ final class PostgresCopyWriter extends CopyWriter {
         super(session, plan);
     }
 
+    /** The transaction can write further parts of its step, each with a writer of its own. */
+    @Override
+    void write(RowsToWrite rows) throws SQLException {
+        super.write(rows);
+        if (hasStage) {
+            session.execute("DROP TABLE " + STAGE);
+        }
+    }
+
     @Override
     void spill(List<RowEdit> some) throws SQLException {
         if (!hasStage) {

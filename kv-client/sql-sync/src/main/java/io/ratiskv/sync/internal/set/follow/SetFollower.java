@@ -206,7 +206,9 @@ public final class SetFollower implements VerifiableWorker {
                     aheadRetry.restart();
                     return new AwaitingMarker(changes.applied());
                 }
-                aheadRetry.expire();
+                if (changes.applied() > before) {
+                    aheadRetry.expire();
+                }
             }
         } catch (CompactedException e) {
             return new AwaitingMarker(changes.applied());
