@@ -20,7 +20,7 @@ import java.util.function.Supplier;
 
 /** Puts a light, steady load on the services, and records what they report. Each activity makes one call at a time. */
 final class Customers implements AutoCloseable {
-    /** A system then takes about a third of a core, most of it for the table sets. */
+    /** Keeps the processor time of a run low; each write costs a pass of a table set. */
     private static final Duration PAUSE = Duration.ofSeconds(4);
 
     private static final Duration APPROVAL_DELAY = Duration.ofSeconds(2);
