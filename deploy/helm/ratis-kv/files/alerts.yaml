@@ -446,9 +446,15 @@ spec:
     # Archivers and standbys report these metrics, so the rules are silent where none has run.
     - name: ratis-kv-archive
       rules:
-        # The range covers an archiver that has died. One that has never archived anything reports 0.
+        # The range covers an archiver that has died. One that has never archived anything reports 0. Until it has
+        # connected, it has no cluster name; such past samples count only if no archiver of the job has had one.
         - alert: RatisKvArchiveStale
-          expr: time() - max by (job, cluster) (max_over_time(ratiskv_archive_complete_timestamp_seconds[7d])) > 300
+          expr: |
+            time() - max by (job, cluster) (
+              max_over_time(ratiskv_archive_complete_timestamp_seconds{cluster!=""}[7d])
+              or on (job) max_over_time(ratiskv_archive_complete_timestamp_seconds[7d])
+              or ratiskv_archive_complete_timestamp_seconds
+            ) > 300
           for: 5m
           labels:
             severity: critical
@@ -465,7 +471,7 @@ spec:
             runbook_url: docs/alerts.md#ratiskvarchivegap
         # The range keeps a restart of the archiver from resetting the alert.
         - alert: RatisKvArchiveNotRestorable
-          expr: max by (job, cluster) (max_over_time(ratiskv_archive_restorable[15m])) == 0
+          expr: max by (job, cluster) (max_over_time(ratiskv_archive_restorable{cluster!=""}[15m])) == 0
           for: 1h
           labels:
             severity: critical
@@ -483,7 +489,7 @@ spec:
         # A read-back has a day from when it is due. The ranges keep a restart of the archiver from resetting the alert.
         - alert: RatisKvArchiveNotVerified
           expr: |
-            time() - max by (job, cluster) (max_over_time(ratiskv_archive_verified_timestamp_seconds[1h]))
+            time() - max by (job, cluster) (max_over_time(ratiskv_archive_verified_timestamp_seconds{cluster!=""}[1h]))
             > min by (job, cluster) (min_over_time(ratiskv_archive_verify_interval_seconds[1h]))
           for: 24h
           labels:

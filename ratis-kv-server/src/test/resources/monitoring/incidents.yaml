@@ -874,6 +874,24 @@ tests:
       - expr: *firing
         eval_time: 35m
         exp_samples: []
+  - name: an archiver is scraped before it knows the name of its cluster
+    interval: 1m
+    input_series:
+      - {series: 'ratiskv_archive_complete_timestamp_seconds{job="archiver", instance="a1"}', values: '0 stale'}
+      - {series: 'ratiskv_archive_complete_timestamp_seconds{job="archiver", instance="a1", cluster="shop"}', values: '_ 60+60x29'}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 25m
+        exp_samples: []
+  - name: an archiver dies without ever having reached its cluster
+    interval: 1m
+    input_series:
+      - {series: 'ratiskv_archive_complete_timestamp_seconds{job="archiver", instance="a1"}', values: '0 0 stale'}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 25m
+        exp_samples:
+          - {labels: '{alertname="RatisKvArchiveStale"}', value: 1}
   - name: a new archiver never reaches its target
     interval: 1m
     input_series:
