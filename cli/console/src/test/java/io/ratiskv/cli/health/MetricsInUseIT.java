@@ -80,6 +80,8 @@ final class MetricsInUseIT {
             "ratiskv_audit_lost_events_total",
             "ratiskv_certificate_refused_handshakes_total",
             "ratiskv_certificate_revocation_list_remaining_seconds",
+            // Nor grants: WithheldQueuesTest.
+            "ratiskv_queue_withheld_messages",
             // Nor users: QuotasIT of jepsen-tests.
             "ratiskv_quota_refused_requests_total",
             "ratiskv_quota_used_ratio",
