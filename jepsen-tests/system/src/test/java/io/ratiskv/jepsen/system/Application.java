@@ -8,7 +8,7 @@ import java.util.Map;
 /**
  * The services, their databases and their load, as the operator and the judge see them. One thread calls all methods.
  * Any of them may throw a {@link Finding}. After damage that no remedy repairs, the run closes the application and the
- * cluster, and creates both anew.
+ * cluster, and creates both again.
  */
 interface Application extends AutoCloseable {
     /** Creates an application that is not started yet. */

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Timeout;
 
 /**
  * Applies the manual's procedures to a running system in a seeded order, and lets the {@link Judge} examine it after
- * each. A finding does not end the run: the system is installed anew, and the schedule continues. The module's README
+ * each. A finding does not end the run: the system is reinstalled, and the schedule continues. jepsen-tests/README.md
  * describes the properties.
  */
 @Tag("soak")
