@@ -13,6 +13,11 @@ public interface ArchivedCluster {
     /** The current members; needs a majority. */
     List<Member> members();
 
+    /** The id of the cluster's history; empty if the members do not report one. Needs a majority. */
+    default String historyId() {
+        return "";
+    }
+
     ArchiveSource source();
 
     /** Whether a member keeps its log for an archive. Members of release 0.3 do not tell. */
@@ -48,6 +53,11 @@ public interface ArchivedCluster {
             @Override
             public List<Member> members() {
                 return admin.members();
+            }
+
+            @Override
+            public String historyId() {
+                return admin.history().id();
             }
 
             @Override

@@ -18,6 +18,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,6 +45,7 @@ final class LogCopier {
     private final Consumer<String> notes;
     private volatile Tail tail;
     private volatile List<Member> members = List.of();
+    private String historyId = "";
     private long membersReadAt;
     private String endpoint = "";
     /** The mark that the next pieces lead to. */
@@ -124,7 +126,8 @@ final class LogCopier {
             }
         } while (next <= goal.mark().index() && bytes < PIECE_BYTES);
         if (entries.stream().anyMatch(entry -> entry.data().isEmpty())) {
-            // The members may have changed. If the piece ends with such an entry, only they identify the cluster.
+            // The members may have changed. If the piece ends with such an entry, only they identify a cluster
+            // without a history id.
             readMembers();
         }
         return write(last, entries, evenIfIdle);
@@ -259,11 +262,15 @@ final class LogCopier {
     }
 
     private void readMembers() {
-        members = cluster.members();
+        // If the cluster changes between the calls, the former one's history must not vouch for the new members.
+        List<Member> current = cluster.members();
+        historyId = cluster.historyId();
+        members = current;
         membersReadAt = clock.millis();
     }
 
     private Set<String> incarnations() {
-        return members.stream().map(Member::incarnation).collect(Collectors.toSet());
+        Stream<String> history = historyId.isEmpty() ? Stream.empty() : Stream.of("history:" + historyId);
+        return Stream.concat(members.stream().map(Member::incarnation), history).collect(Collectors.toSet());
     }
 }

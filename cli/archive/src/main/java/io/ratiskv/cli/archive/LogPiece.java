@@ -24,7 +24,8 @@ import java.util.zip.CRC32C;
  * @param complete the newest mark so far
  * @param gap the newest gap before this piece
  * @param logBytes the size of all entries so far
- * @param incarnations those of the cluster's members, by which the cluster is recognized
+ * @param incarnations those of the cluster's members, and {@code history:ID} if it has a history id; the cluster is
+ *     recognized by any of them
  */
 public record LogPiece(
         long number,

@@ -325,6 +325,22 @@ final class ArchiveTest {
     }
 
     @Test
+    void the_history_id_identifies_a_cluster_whose_members_were_all_replaced_while_the_archiver_was_stopped()
+            throws Exception {
+        cluster.historyId = "original";
+        archive(1);
+        cluster.changeMembers("n4");
+        cluster.purge("n4");
+
+        cluster.historyId = "restored";
+        assertThatThrownBy(() -> archive(0)).hasMessageContaining("this is not the cluster");
+
+        cluster.historyId = "original";
+        archive(1);
+        assertThat(restore(RestorePoint.LATEST).state).isEqualTo(cluster.state());
+    }
+
+    @Test
     void storage_without_conditional_writes_and_an_archive_that_disappears_are_refused() throws Exception {
         archive(1);
         LogCopier running = copier();

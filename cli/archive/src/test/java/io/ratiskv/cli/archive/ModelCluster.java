@@ -28,6 +28,7 @@ final class ModelCluster implements ArchivedCluster, ArchiveSource, InstantSourc
     final List<Mark> states = new CopyOnWriteArrayList<>(List.of(new Mark(0, 1, 0)));
     String id = "shop";
     String incarnation = "first";
+    String historyId = "";
     long now = Instant.parse("2026-03-02T14:00:00Z").toEpochMilli();
     long leaderSkew;
     int chunkEntries = 3;
@@ -100,6 +101,11 @@ final class ModelCluster implements ArchivedCluster, ArchiveSource, InstantSourc
         return firstKept.keySet().stream()
                 .map(name -> new Member(name, "", name, name + incarnation))
                 .toList();
+    }
+
+    @Override
+    public String historyId() {
+        return historyId;
     }
 
     @Override
