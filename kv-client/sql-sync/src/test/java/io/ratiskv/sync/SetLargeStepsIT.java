@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The follower of a set writes the first commits of a pass before their marker has arrived. */
 final class SetLargeStepsIT {
@@ -48,6 +49,25 @@ final class SetLargeStepsIT {
         set.relay();
         follower.get(1, TimeUnit.MINUTES);
         set.assertEqual(SHOP_TABLES);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"a", "a, b"})
+    void a_step_that_fills_a_small_table_does_not_scan_it_for_each_row(String key) throws Exception {
+        int rows = 8_000;
+        SyncedSet set = new SyncedSet(fixture, Engine.POSTGRESQL, Engine.POSTGRESQL)
+                .both("CREATE TABLE lines (a INT, b INT, PRIMARY KEY (" + key + ")) WITH (autovacuum_enabled = off)");
+        set.commit("INSERT INTO lines VALUES (1, 1)");
+        set.copy();
+        set.target.execute("ANALYZE lines");
+
+        set.commit("INSERT INTO lines SELECT n, n FROM generate_series(2, " + rows + ") n");
+        set.copy();
+
+        String statistics =
+                "SELECT seq_tup_read FROM pg_stat_user_tables WHERE relid = 'lines'::regclass AND n_tup_ins >= " + rows;
+        eventually(() -> assertThat(set.target.rows(statistics)).hasSize(1));
+        assertThat(Long.parseLong(set.target.rows(statistics).get(0))).isLessThan(100L * rows);
     }
 
     @Test
