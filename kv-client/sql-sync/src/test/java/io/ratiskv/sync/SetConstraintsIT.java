@@ -171,6 +171,20 @@ final class SetConstraintsIT {
                 .containsExactly("2|100", "3|101", "4|102");
     }
 
+    @Test
+    void the_check_notes_a_cascade_into_a_table_of_the_application() throws Exception {
+        SyncedSet set = new SyncedSet(fixture, Engine.POSTGRESQL, Engine.POSTGRESQL)
+                .both("CREATE TABLE films (id INT PRIMARY KEY)");
+        set.target.execute("CREATE TABLE reviews (film INT REFERENCES films ON DELETE CASCADE)");
+        set.target.execute("CREATE TABLE rentals (film INT REFERENCES films)");
+
+        assertThat(set.sync.check(set.followSet(), List.of(set.captureSet())).notes())
+                .filteredOn(note -> note.contains("deletes or changes rows"))
+                .singleElement()
+                .asString()
+                .contains("reviews");
+    }
+
     @OnEachServer
     void a_violated_target_only_constraint_blocks_all_tables_and_fails_await(Engine engine) throws Exception {
         SyncedSet set = new SyncedSet(fixture, engine, engine)

@@ -22,6 +22,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.postgresql.ds.PGSimpleDataSource;
 
 /** Recovery with what only PostgreSQL has: schemas in a database, roles, standbys, and branches of release 0.2. */
 final class PostgresRecoveryIT extends RecoveryFixture {
@@ -88,6 +89,47 @@ final class PostgresRecoveryIT extends RecoveryFixture {
             });
             assertThat(amount(second.dataSource())).isEqualTo(120);
         }
+    }
+
+    @Test
+    void a_service_warns_of_an_asynchronous_replica_and_works_if_it_may_not_see_replicas() throws Exception {
+        try (PostgresServer primary = PostgresServer.start(20)) {
+            primary.execute("CREATE USER limited");
+            useNewDatabase(primary, "single", "SELECT 1");
+            try (PostgresServer replica = primary.startReplica()) {
+                await().until(() -> one(primary.dataSource(), "SELECT count(*) FROM pg_stat_replication")
+                        .equals("1"));
+                useNewDatabase(primary, "lagging", "SELECT 1");
+                useNewDatabase(primary, "hidden", "REVOKE ALL ON pg_stat_replication FROM PUBLIC");
+                primary.execute("ALTER SYSTEM SET synchronous_standby_names = '*'", "SELECT pg_reload_conf()");
+                await().until(() -> one(primary.dataSource(), "SHOW synchronous_standby_names")
+                        .equals("*"));
+                useNewDatabase(primary, "mirrored", "SELECT 1");
+            }
+        }
+
+        assertThat(List.of("single", "lagging", "hidden", "mirrored"))
+                .filteredOn(name -> isLogged("WARNING", "'" + name + "' has an asynchronous replica"))
+                .containsExactly("lagging");
+    }
+
+    /** Runs the setup as the administrator, and then a global transaction as the user {@code limited}. */
+    private void useNewDatabase(PostgresServer on, String name, String setup) throws Exception {
+        on.execute("CREATE DATABASE " + name + " OWNER limited");
+        PGSimpleDataSource pool = new PGSimpleDataSource();
+        pool.setUrl(on.url());
+        pool.setDatabaseName(name);
+        execute(pool, setup);
+        pool.setUser("limited");
+        execute(pool, ACCOUNT);
+        try (Transactions service = instance()) {
+            DataSource source = jta(service).database(name, pool);
+            service.run(t -> {
+                update(source, DEPOSIT);
+                t.put(name, "");
+            });
+        }
+        assertThat(amount(pool)).isEqualTo(110);
     }
 
     @Test

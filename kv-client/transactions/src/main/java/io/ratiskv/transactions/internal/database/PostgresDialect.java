@@ -2,6 +2,7 @@ package io.ratiskv.transactions.internal.database;
 
 import io.ratiskv.transactions.internal.database.Sessions.Restore;
 import io.ratiskv.transactions.internal.jdbc.Participant;
+import java.lang.System.Logger.Level;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -19,12 +20,20 @@ import org.jspecify.annotations.Nullable;
  * so the check of the server is part of the statement that depends on it.
  */
 final class PostgresDialect implements Dialect {
+    private static final System.Logger LOG = System.getLogger("io.ratiskv.transactions");
+
     /** The longest wait for the lock that creating the index needs; prepared transactions hold a conflicting lock. */
     private static final Duration INDEX_WAIT_MAX = Duration.ofMillis(500);
 
     /** One row: where the statement runs. */
     private static final String SERVER = "(SELECT system_identifier::text AS server, current_database()::text AS db,"
             + " pg_is_in_recovery() AS standby FROM pg_control_system()) here";
+
+    /** Whether commits wait for none of the connected physical replicas. Only privileged users see sync_state. */
+    private static final String REPLICATES_ASYNCHRONOUSLY = """
+            (current_setting('synchronous_standby_names') = '' OR current_setting('synchronous_commit') IN ('off', 'local'))
+            AND EXISTS (SELECT FROM pg_stat_replication r WHERE application_name NOT IN ('pg_basebackup', 'pg_receivewal')
+                AND NOT EXISTS (SELECT FROM pg_replication_slots WHERE active_pid = r.pid AND slot_type = 'logical'))""";
 
     /** Appears in the error of an insert on the wrong server, in every language of the server's messages. */
     private static final String WRONG_SERVER = "kv-wrong-server";
@@ -101,9 +110,28 @@ final class PostgresDialect implements Dialect {
         }
         String id =
                 one(statement, "SELECT answer, state, changed_ms FROM " + table + " WHERE id = '" + IDENTITY_ROW + "'");
-        return id.isEmpty()
-                ? Optional.empty()
-                : Optional.of(new Identity(id, here.get(0), here.get(1), table, here.get(2)));
+        if (id.isEmpty()) {
+            return Optional.empty();
+        }
+        warnOfAsynchronousReplicas(statement);
+        return Optional.of(new Identity(id, here.get(0), here.get(1), table, here.get(2)));
+    }
+
+    /** It is no error, because a replica may serve only reads. A server may hide the views that show replicas. */
+    private void warnOfAsynchronousReplicas(Statement statement) throws SQLException {
+        statement.execute("SAVEPOINT kv_replicas");
+        try {
+            if (isTrue(statement, REPLICATES_ASYNCHRONOUSLY)) {
+                LOG.log(
+                        Level.WARNING,
+                        "database '" + name + "' has an asynchronous replica. A failover to it can lose this database's"
+                                + " part of committed global transactions: set synchronous_standby_names and"
+                                + " synchronous_commit=on, or never promote it");
+            }
+        } catch (SQLException e) {
+            LOG.log(Level.INFO, "the replicas of database '" + name + "' were not examined: " + e.getMessage());
+            statement.execute("ROLLBACK TO SAVEPOINT kv_replicas");
+        }
     }
 
     private static void checkServerSettings(Statement statement) throws SQLException {

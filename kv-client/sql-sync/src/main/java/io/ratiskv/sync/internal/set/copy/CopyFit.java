@@ -8,6 +8,7 @@ import io.ratiskv.sync.internal.sql.Column;
 import io.ratiskv.sync.internal.sql.ForeignKey;
 import io.ratiskv.sync.internal.sql.Kind;
 import io.ratiskv.sync.internal.sql.Session;
+import io.ratiskv.sync.internal.sql.SetDialect;
 import io.ratiskv.sync.internal.sql.TableName;
 import io.ratiskv.sync.internal.sql.UniqueIndex;
 import java.sql.SQLException;
@@ -43,7 +44,7 @@ public final class CopyFit {
                         + " copied column; drop it then, or list the table's columns without that one");
             }
         }
-        plan.foreignKeys().forEach(key -> checkForeignKey(plan, key, checks));
+        plan.foreignKeys().forEach(key -> checkForeignKey(session, plan, key, checks));
         noteConstraints(plan, checks);
     }
 
@@ -160,7 +161,7 @@ public final class CopyFit {
         }
     }
 
-    private static void checkForeignKey(CopyPlan plan, ForeignKey key, SetupChecks checks) {
+    private static void checkForeignKey(Session session, CopyPlan plan, ForeignKey key, SetupChecks checks) {
         Optional<CopiedTable> child = plan.table(key.child());
         Optional<CopiedTable> parent = plan.table(key.parent());
         boolean isImplied = child.isPresent()
@@ -170,7 +171,13 @@ public final class CopyFit {
                                         .name()
                                         .equals(parent.get().source().name())
                                 && other.columns().equals(sourceNames(child.get(), key.columns())));
-        if (!isImplied) {
+        if (child.isEmpty()
+                && key.onDelete().changesChildren()
+                && SetDialect.of(session.dialect()).isPostgres()) {
+            checks.note("the foreign key " + key.name() + " deletes or changes rows of your own table " + key.child()
+                    + " when the follower deletes a row of " + key.parent()
+                    + "; to keep them, use ON DELETE NO ACTION");
+        } else if (!isImplied) {
             checks.note(onlyTarget("foreign key " + key.name(), key.child()));
         }
     }
