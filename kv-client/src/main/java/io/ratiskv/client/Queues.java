@@ -66,7 +66,8 @@ public interface Queues {
     boolean purge(String queue, long id);
 
     /**
-     * Moves dead letters back to their original queues and positions, and resets their failure counts.
+     * Moves dead letters back to their original queues and positions, and resets their failure counts. Unless a dead
+     * letter {@linkplain QueueSpec#holdsGroups holds its group}, newer messages of that group may have been handled.
      *
      * @param deadLetterQueue see {@link QueueSpec#deadLetterQueue}
      * @return the number of moved messages

@@ -11,6 +11,7 @@ public final class MemberMetrics {
     public final SampledGauge keptWrites;
     public final SampledGauge history;
     public final SampledGauge otherHistories;
+    public final SampledGauge soleFounder;
     public final SampledGauge unacceptedRestore;
     public final SampledGauge wallClock;
     public final Count slowRequests;
@@ -39,6 +40,11 @@ public final class MemberMetrics {
                 "other_histories",
                 Unit.MEMBERS,
                 "Members of another cluster of the same name that were in contact within the last 30 s.");
+        soleFounder = meters.gauge(
+                SUBSYSTEM,
+                "sole_founder",
+                Unit.STATE,
+                "Whether this member's settings let it found a cluster alone on an empty directory.");
         unacceptedRestore = meters.gauge(
                 SUBSYSTEM, "unaccepted_restore", Unit.STATE, "Whether a restore waits for 'kvctl restore accept'.");
         wallClock = meters.gauge(

@@ -31,6 +31,8 @@ public record MemberMonitoring(
     public static MemberMonitoring of(ServerConfig config) {
         ServerMetrics metrics =
                 new ServerMetrics(config.cluster().id(), config.member().id(), Version.current());
+        metrics.member.soleFounder.when(
+                () -> config.cluster().bootstrap() && config.cluster().members().size() <= 1);
         SlowLog slow = new SlowLog(
                 config.member().id(),
                 config.log().slowOperation(),

@@ -46,6 +46,11 @@ public record RestrictionFindings(List<Finding> found, List<Finding> notExamined
         List<MetricsText> metrics =
                 reports.stream().flatMap(report -> report.metrics().stream()).toList();
         RestrictionFindings all = new RestrictionFindings(new ArrayList<>(deletions(metrics)), new ArrayList<>());
+        for (MemberReport report : reports) {
+            report.metrics()
+                    .flatMap(own -> soleFounder(report.member(), own, leader.voters()))
+                    .ifPresent(all.found::add);
+        }
         all.examine("the enforcement of roles was", "a login", () -> security(db));
         all.examine("archives were", "'backup'", () -> {
             boolean isArchived =
@@ -89,6 +94,18 @@ public record RestrictionFindings(List<Finding> found, List<Finding> notExamined
                         "see docs/operate/security.md"));
     }
 
+    /** Finds a member that still has the settings with which it has founded the cluster before that grew. */
+    static Optional<Finding> soleFounder(String member, MetricsText metrics, List<String> voters) {
+        return voters.size() > 1
+                        && metrics.value("ratiskv_member_sole_founder_state").orElse(0) == 1
+                ? Optional.of(new Finding(
+                        Severity.NOTE,
+                        member,
+                        "it is alone in its cluster.peers, so it can found a second cluster if it loses its disk",
+                        "set its cluster.bootstrap=false, and restart it"))
+                : Optional.empty();
+    }
+
     /** For a cluster without an archive. */
     static List<Finding> backups(List<MetricsText> members, Instant now) {
         double latest = max(members, "ratiskv_backup_last_streamed_seconds");
@@ -124,7 +141,8 @@ public record RestrictionFindings(List<Finding> found, List<Finding> notExamined
                 new Rule<>(
                         queue -> !queue.holdsGroups() && nonEmpty.contains(queue.deadLetterQueue()),
                         "the dead-letter queue has messages, and their groups continue without them, out of order",
-                        "redrive or purge them; if order matters, use 'kvctl queue define' with --hold-groups"),
+                        "check their groups before you redrive or purge them, because they would follow newer messages;"
+                                + " 'kvctl queue define' with --hold-groups keeps the order for future dead letters"),
                 new Rule<>(
                         queue -> queue.overflow() == Overflow.OLDEST_DELETED
                                 || (queue.overflow() == Overflow.OLDEST_DEAD && holdsDeadLetters(queue)),

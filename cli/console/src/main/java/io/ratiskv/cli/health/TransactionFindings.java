@@ -145,7 +145,7 @@ public final class TransactionFindings {
         found(
                 Severity.CRITICAL,
                 "database " + database + " contradicts the decision of " + entries.size() + " transactions, the first "
-                        + first + ": their branches were completed manually",
+                        + first + ": their branches were completed manually, or lost in a failover or restore",
                 "'kvctl tx show " + first + "" + option
                         + "' shows the decision: repair the data, then run 'kvctl tx settle " + first + "" + option
                         + "'; 'kvctl tx list" + option + "' lists all of them");

@@ -55,6 +55,19 @@ final class RestrictionFindingsTest {
     }
 
     @Test
+    void a_sole_founder_is_noted_once_the_cluster_has_grown() {
+        MetricsText founder = MetricsText.parse("ratiskv_member_sole_founder_state 1.0\n");
+        MetricsText added = MetricsText.parse("ratiskv_member_sole_founder_state 0.0\n");
+        List<String> grown = List.of("n1", "n2", "n3");
+
+        assertThat(RestrictionFindings.soleFounder("n1", founder, grown).map(Finding::severity))
+                .contains(Severity.NOTE);
+        assertThat(RestrictionFindings.soleFounder("n1", founder, List.of("n1")))
+                .isEmpty();
+        assertThat(RestrictionFindings.soleFounder("n2", added, grown)).isEmpty();
+    }
+
+    @Test
     void many_queues_share_one_short_finding() {
         List<QueueInfo> queues = IntStream.range(0, 10_000)
                 .mapToObj(i -> queue(spec("q" + i).timeToLive(DAY), 0))

@@ -67,7 +67,8 @@ function RedriveAll({queue, onDone}) {
         const isSure = await confirmed({
             title: 'Redrive all dead letters?',
             text: html`<p>Every message in <strong><${Visible} text=${queue} /></strong> returns to its original position in its
-                source queue, and its failure count is reset. If the cause has not been fixed, the messages will fail again.</p>`,
+                source queue, and its failure count is reset. If the cause has not been fixed, the messages will fail again.</p>
+                <p>Unless a dead letter holds its group, newer messages of that group may have been handled before it.</p>`,
             action: 'Redrive all',
         });
         if (isSure) {
