@@ -29,8 +29,11 @@ interface Application extends AutoCloseable {
      */
     void start();
 
-    /** Returns the procedures of the application's own, such as migrations. It is called before {@link #start}. */
-    List<Procedure> procedures();
+    /** Returns the procedures that stop and start services. It is called before {@link #start}. */
+    List<Procedure> deployments();
+
+    /** Returns the procedures that change the schemas. It is called before {@link #start}. */
+    List<Procedure> migrations();
 
     /** Redeploys the services with the libraries of this release, as the upgrade notes say. */
     void upgrade(Release release);

@@ -2,9 +2,14 @@ package io.ratiskv.jepsen.system;
 
 import java.util.List;
 import java.util.Random;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** The procedures of the manual's page "Operations". Each leaves one, three or five members. */
 final class MemberProcedures {
+    private static final Pattern SECOND_CLUSTER =
+            Pattern.compile("two clusters have one name \\(.*?history \\w+ on (\\w+)[;)]");
+
     private final SecuredCluster cluster;
 
     MemberProcedures(SecuredCluster cluster) {
@@ -18,7 +23,7 @@ final class MemberProcedures {
                 new Procedure("replace", random -> replace(any(several(), random))),
                 new Procedure("replace-all", random -> several().forEach(this::replace)),
                 new Procedure("wipe", random -> wipe(any(several(), random))),
-                new Procedure("wipe-founder", random -> wipe(founder())),
+                new Procedure("wipe-founder", this::wipeFounder),
                 new Procedure("rolling-restart", random -> rollingRestart()));
     }
 
@@ -97,9 +102,37 @@ final class MemberProcedures {
         member.setDiskAside();
         cluster.start(member);
         member.awaitReady();
-        Await.until(
-                "kvctl check to confirm that " + member.name() + " has the cluster's data",
-                () -> cluster.kvctl().attempt("check").code() == 0);
+        Await.until("kvctl check to confirm " + member.name() + "'s data, or to report its second cluster", () -> {
+            Kvctl.Result check = cluster.kvctl().attempt("check");
+            return check.code() == 0
+                    || (member.isFounder()
+                            && SECOND_CLUSTER.matcher(check.text()).find());
+        });
+    }
+
+    /** The founder has kept its first settings. Half of the time, the others do not reach it before it decides. */
+    private void wipeFounder(Random random) {
+        Member founder = founder();
+        if (!cluster.release().is04()) {
+            founder.set("cluster.founder-wait", random.nextBoolean() ? "0s" : "3s");
+        }
+        wipe(founder);
+    }
+
+    /** Follows "Two clusters have one name" if the message reports that, and returns whether it does. */
+    boolean remedy(String message) {
+        Matcher report = SECOND_CLUSTER.matcher(message);
+        if (!report.find()) {
+            return false;
+        }
+        for (Member member : cluster.members()) {
+            if (member.name().equals(report.group(1))) {
+                cluster.stop(member);
+                member.set("cluster.bootstrap", "false");
+                wipe(member);
+            }
+        }
+        return true;
     }
 
     void rollingRestart() {

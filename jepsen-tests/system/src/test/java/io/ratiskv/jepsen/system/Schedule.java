@@ -8,36 +8,62 @@ import java.util.SplittableRandom;
 
 /**
  * The order of the procedures, which depends only on the seed and the names: the prelude, and then endless rounds, each
- * with every other procedure once.
+ * with every other procedure once. The first round begins with the seed's <em>share</em> of the procedures. The shares
+ * of the seeds 1 to 5, 6 to 10 and so on add up to a round, so these runs cover it on a machine of any speed.
  */
 final class Schedule {
+    private static final int SHARES = 5;
+
     /** A procedure, and the seed of its choices. */
     record Step(String procedure, long seed) {}
 
     private final Random random;
     private final List<String> round;
     private final List<String> pending;
-    private int untilAllOccurred;
+    private int untilShareEnds;
+    private int untilRoundEnds;
 
     Schedule(long seed, List<String> prelude, List<String> round) {
-        // The first numbers of Random are nearly the same for adjacent seeds.
-        this.random = new Random(new SplittableRandom(seed).nextLong());
+        this.random = generator(seed);
         this.round = List.copyOf(round);
         this.pending = new ArrayList<>(prelude);
-        this.untilAllOccurred = prelude.size() + round.size();
+        List<String> rest = shuffled(round, generator(Math.floorDiv(seed - 1, SHARES)));
+        int number = Math.floorMod(seed - 1, SHARES);
+        List<String> share = rest.subList(number * round.size() / SHARES, (number + 1) * round.size() / SHARES);
+        pending.addAll(share);
+        this.untilShareEnds = pending.size();
+        share.clear();
+        pending.addAll(shuffled(rest, random));
+        this.untilRoundEnds = pending.size();
     }
 
-    /** Returns whether the run continues. The first round is completed even if the time is up. */
-    boolean hasNext(boolean isTimeUp) {
-        return untilAllOccurred > 0 || (!isTimeUp && !round.isEmpty());
+    /** Returns whether the prelude and the seed's share have been taken. */
+    boolean isShareComplete() {
+        return untilShareEnds <= 0;
+    }
+
+    /** Returns whether every procedure has been taken. */
+    boolean isRoundComplete() {
+        return untilRoundEnds <= 0;
     }
 
     Step next() {
         if (pending.isEmpty()) {
-            pending.addAll(round);
-            Collections.shuffle(pending, random);
+            pending.addAll(shuffled(round, random));
         }
-        untilAllOccurred--;
+        untilShareEnds--;
+        untilRoundEnds--;
         return new Step(pending.remove(0), random.nextLong());
+    }
+
+    /** The first numbers of a plain {@code Random} are nearly the same for adjacent seeds. */
+    private static Random generator(long seed) {
+        return new Random(new SplittableRandom(seed).nextLong());
+    }
+
+    private static List<String> shuffled(List<String> names, Random random) {
+        List<String> copy = new ArrayList<>(names);
+        Collections.shuffle(copy, random);
+        return copy;
     }
 }

@@ -30,15 +30,29 @@ class ScheduleTest {
     }
 
     @Test
-    void the_first_round_is_completed_after_the_time_is_up() {
+    void a_round_is_complete_when_every_procedure_has_been_taken() {
         Schedule schedule = new Schedule(1, PRELUDE, ROUND);
         List<Step> steps = new ArrayList<>();
-        while (schedule.hasNext(true)) {
+        while (!schedule.isRoundComplete()) {
             steps.add(schedule.next());
         }
 
         assertThat(names(steps)).hasSize(8).containsAll(ROUND);
-        assertThat(schedule.hasNext(false)).isTrue();
+    }
+
+    @Test
+    void the_shares_of_five_seeds_have_every_procedure_once() {
+        for (long first : List.of(1L, 6L)) {
+            List<Step> steps = new ArrayList<>();
+            for (long seed = first; seed < first + 5; seed++) {
+                Schedule schedule = new Schedule(seed, List.of(), ROUND);
+                while (!schedule.isShareComplete()) {
+                    steps.add(schedule.next());
+                }
+            }
+
+            assertThat(names(steps)).containsExactlyInAnyOrderElementsOf(ROUND);
+        }
     }
 
     private static List<Step> steps(long seed) {

@@ -252,7 +252,14 @@ final class Shop implements Application {
     }
 
     @Override
-    public List<Procedure> procedures() {
+    public List<Procedure> deployments() {
+        return List.of(
+                new Procedure("redeploy-service", random -> deploy(random.nextBoolean() ? orders : billing)),
+                new Procedure("close-service", random -> closeAndStart()));
+    }
+
+    @Override
+    public List<Procedure> migrations() {
         return List.of(
                 migration("add-column", Schema::addColumn),
                 migration("drop-column", Schema::dropColumn),
@@ -262,14 +269,12 @@ final class Shop implements Application {
                 migration("rename-table", Schema::renameTable),
                 migration("recreate-table", Schema::recreateTable),
                 migration("drop-table", Schema::dropTable),
-                new Procedure("rotate-partitions", random -> schemas.get(0).rotatePartitions(random)),
-                new Procedure("redeploy-service", random -> deploy(random.nextBoolean() ? orders : billing)),
-                new Procedure("close-service", random -> closeAndStart()));
+                new Procedure("rotate-partitions", random -> schemas.get(0).rotatePartitions(random)));
     }
 
-    /** Applies a migration to one of the two schemas. */
+    /** Applies a migration to both schemas. */
     private Procedure migration(String name, BiConsumer<Schema, Random> steps) {
-        return new Procedure(name, random -> steps.accept(schemas.get(random.nextInt(schemas.size())), random));
+        return new Procedure(name, random -> schemas.forEach(schema -> steps.accept(schema, random)));
     }
 
     /** Stops the service that works under the lock, without a replacement, and then starts it again. */

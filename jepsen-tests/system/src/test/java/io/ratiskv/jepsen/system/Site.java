@@ -53,7 +53,8 @@ final class Site implements Judge.Subject, AutoCloseable {
                         new MemberProcedures(cluster).all(),
                         new CredentialProcedures(this).all(),
                         new StoreProcedures(this).all(),
-                        application.procedures())
+                        application.migrations(),
+                        application.deployments())
                 .flatMap(List::stream)
                 .toList();
     }
@@ -144,7 +145,7 @@ final class Site implements Judge.Subject, AutoCloseable {
 
     @Override
     public boolean remedy(String message) {
-        return application.remedy(message);
+        return new MemberProcedures(cluster).remedy(message) || application.remedy(message);
     }
 
     /** Returns Prometheus, with the current processes as its targets and the rules of the current release. */

@@ -17,6 +17,9 @@ final class StoreProcedures {
     private static final int BALLAST_BYTES = 512 * 1024;
     private static final int NEWEST_LOG_FORMAT = 7;
 
+    /** The load continues after the loss of the cluster for long enough to leave a transfer in doubt. */
+    private static final int UNNOTICED_SECONDS = 5;
+
     private final Site site;
     private final SecuredCluster cluster;
 
@@ -63,7 +66,7 @@ final class StoreProcedures {
     private void restoreBackup(Random random) {
         Instant saved = Instant.now();
         String backup = save();
-        Await.seconds(2 + random.nextInt(8));
+        workInLostInterval(random);
         loseCluster();
         cluster.kvctl().run("snapshot", "verify", backup);
         cluster.kvctl().run("snapshot", "inspect", backup);
@@ -76,10 +79,17 @@ final class StoreProcedures {
         List<String> source = new ArrayList<>(List.of(cluster.archive().toString(), "--heap", "256m"));
         if (random.nextBoolean()) {
             source.addAll(List.of("--to", point.toString()));
+            workInLostInterval(random);
         }
         Await.until("the archive to be complete up to " + point, () -> site.isArchived(point.plusSeconds(2)));
         loseCluster();
         restore(source, point, random);
+    }
+
+    /** The restored store will know neither this migration nor the orders and transfers of this time. */
+    private void workInLostInterval(Random random) {
+        MemberProcedures.any(site.application().migrations(), random).steps().accept(random);
+        site.judge().awaitGreen();
     }
 
     private String save() {
@@ -93,6 +103,7 @@ final class StoreProcedures {
     private void loseCluster() {
         site.journal().note("kill all members, the gateway and the archiver");
         cluster.kill();
+        Await.seconds(UNNOTICED_SECONDS);
         site.application().stopForRestore();
     }
 

@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -30,7 +31,7 @@ import org.junit.jupiter.api.Timeout;
 @Tag("soak")
 class SystemIT {
     private final long seed = Long.getLong("system.seed", 1);
-    private final Duration duration = Duration.ofMinutes(Long.getLong("system.minutes", 20));
+    private final Duration duration = Duration.ofMinutes(Long.getLong("system.minutes", 0));
     private final Release release = Release.underTest();
     private final Path directory = Path.of(System.getProperty("system.directory", "target/system-runs"))
             .resolve("seed-" + seed)
@@ -49,14 +50,16 @@ class SystemIT {
         journal.note("to repeat this run: " + command());
         Site site = newSite(firstRelease());
         List<String> prelude = site.cluster().release().equals(release) ? List.of() : names(upgrade(site));
-        List<String> round;
         try {
-            round = selected(names(site.procedures()), prelude);
+            List<String> round = selected(names(site.procedures()), prelude);
             Schedule schedule = new Schedule(seed, prelude, round);
             install(site);
             Instant end = Instant.now().plus(duration);
             boolean isIntact = true;
-            while (schedule.hasNext(Instant.now().isAfter(end))) {
+            BooleanSupplier isFinished = duration.isZero() || round.isEmpty()
+                    ? schedule::isRoundComplete
+                    : () -> schedule.isShareComplete() && Instant.now().isAfter(end);
+            while (!isFinished.getAsBoolean()) {
                 if (!isIntact) {
                     site.close();
                     site = newSite(release);
@@ -70,7 +73,6 @@ class SystemIT {
             journal.note("findings: " + findings.size() + "\n" + String.join("\n", findings));
         }
         assertThat(findings).as("findings of %s", command()).isEmpty();
-        assertThat(occurred.keySet()).containsAll(prelude).containsAll(round);
     }
 
     private Site newSite(Release installed) {
