@@ -37,6 +37,7 @@ final class Service implements AutoCloseable {
     private final Path directory;
     private final List<ServerProcess> instances = new ArrayList<>();
     private int deployments;
+    private boolean isOn04;
     private volatile String address = "http://127.0.0.1:" + Ports.free(1).get(0);
 
     Service(String name, Class<?> main, Path directory) {
@@ -80,6 +81,11 @@ final class Service implements AutoCloseable {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+        if (isOn04 && !release.is04()) {
+            // As the upgrade notes say: in an orderly shutdown, that release hands over a lock that is still in use.
+            instances.remove(0).kill();
+        }
+        isOn04 = release.is04();
         stopAllBut(1);
     }
 
