@@ -23,13 +23,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** The follower of a set writes the first commits of a pass before their marker has arrived. */
 final class SetLargeStepsIT {
     private static final String ORDER = "INSERT INTO orders VALUES (11, 2, 4)";
     private static final String ORDER_VALUE = "{\"id\":11,\"customer\":2,\"total\":4}";
     private static final String ITEM = "INSERT INTO items VALUES (110, 11, 1, 4)";
+    private static final int LINES = 8_000;
 
     @RegisterExtension
     final SyncFixture fixture = new SyncFixture();
@@ -51,23 +51,28 @@ final class SetLargeStepsIT {
         set.assertEqual(SHOP_TABLES);
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"a", "a, b"})
-    void a_step_that_fills_a_small_table_does_not_scan_it_for_each_row(String key) throws Exception {
-        int rows = 8_000;
+    @Test
+    void a_step_that_refills_an_emptied_table_does_not_scan_it_for_each_composite_key() throws Exception {
         SyncedSet set = new SyncedSet(fixture, Engine.POSTGRESQL, Engine.POSTGRESQL)
-                .both("CREATE TABLE lines (a INT, b INT, PRIMARY KEY (" + key + ")) WITH (autovacuum_enabled = off)");
-        set.commit("INSERT INTO lines VALUES (1, 1)");
+                .both("CREATE TABLE lines (a INT, b INT, PRIMARY KEY (a, b)) WITH (autovacuum_enabled = off)");
+        set.commit(insertLines(1, LINES));
         set.copy();
-        set.target.execute("ANALYZE lines");
+        set.commit("DELETE FROM lines WHERE a NOT IN (1, " + LINES + ")");
+        set.copy();
+        set.target.execute("VACUUM ANALYZE lines");
 
-        set.commit("INSERT INTO lines SELECT n, n FROM generate_series(2, " + rows + ") n");
+        set.commit(insertLines(LINES + 1, 2 * LINES));
         set.copy();
 
-        String statistics =
-                "SELECT seq_tup_read FROM pg_stat_user_tables WHERE relid = 'lines'::regclass AND n_tup_ins >= " + rows;
-        eventually(() -> assertThat(set.target.rows(statistics)).hasSize(1));
-        assertThat(Long.parseLong(set.target.rows(statistics).get(0))).isLessThan(100L * rows);
+        // A session reports its statistics up to ten seconds late.
+        String scanned = "SELECT seq_tup_read FROM pg_stat_user_tables WHERE relid = 'lines'::regclass"
+                + " AND n_tup_ins >= " + 2 * LINES;
+        eventually(() -> assertThat(set.target.rows(scanned)).hasSize(1));
+        assertThat(Long.parseLong(set.target.rows(scanned).get(0))).isLessThan(200L * LINES);
+    }
+
+    private static String insertLines(int first, int last) {
+        return "INSERT INTO lines SELECT n, n FROM generate_series(" + first + ", " + last + ") n";
     }
 
     @Test

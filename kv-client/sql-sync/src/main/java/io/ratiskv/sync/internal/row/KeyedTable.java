@@ -213,12 +213,20 @@ public record KeyedTable(TableName name, RowKeys keys, RowValues values) {
             return found;
         }
         List<Object> parameters = new ArrayList<>();
-        String sql = keys.columns().size() > 1 && SetDialect.of(dialect()).isPostgres()
+        boolean joins = keys.columns().size() > 1 && SetDialect.of(dialect()).isPostgres();
+        String sql = joins
                 ? selectByJoin(further, wanted, parameters)
                 : select(further) + " WHERE " + matching(wanted, parameters);
         try {
+            if (joins) {
+                // With the statistics of a nearly empty table, the planner would scan all of it for each key.
+                session.execute("SET LOCAL enable_seqscan = off");
+            }
             session.list(sql, row -> Map.entry(key(row), reader.read(row)), parameters.toArray())
                     .forEach(row -> found.put(row.getKey(), row.getValue()));
+            if (joins) {
+                session.execute("SET LOCAL enable_seqscan = DEFAULT");
+            }
         } catch (IllegalArgumentException e) {
             throw retyped(e);
         } catch (SQLException e) {

@@ -2,7 +2,6 @@ package io.ratiskv.sync.internal.set.follow;
 
 import io.ratiskv.client.Bytes;
 import io.ratiskv.sync.internal.JobBlockedException;
-import io.ratiskv.sync.internal.row.KeyedTable;
 import io.ratiskv.sync.internal.set.copy.CopiedTable;
 import io.ratiskv.sync.internal.set.copy.CopyPlan;
 import io.ratiskv.sync.internal.sql.Column;
@@ -115,11 +114,6 @@ final class PostgresCopyWriter extends CopyWriter {
 
     @Override
     void finish(List<RowEdit> rest, RowsToWrite all) throws SQLException {
-        if (isLarge() || rest.size() >= KeyedTable.KEYS_MAX) {
-            // A plan that was cached while a table was small would scan all of it for each foreign key that is checked
-            // and each row that is verified. Both are planned again after the statement has written its rows.
-            session.execute("DISCARD PLANS");
-        }
         List<Part> parts;
         if (isLarge()) {
             spill(rest);
