@@ -127,8 +127,11 @@ public final class SyncFindings {
     private Finding blocked() {
         String advice;
         if (job.type() == Job.Type.FOLLOW && job.problem().contains("'kvctl sync resume")) {
-            advice = "if no restore is in progress, run " + command("resume")
-                    + " with --discard, which accepts lost rows";
+            // The follower of a set passes on the remedy of its capture.
+            advice = job.problem().contains("--send")
+                    ? "take one of these steps; the command names the capture, and affects all its followers"
+                    : "if no restore is in progress, run " + command("resume")
+                            + " with --discard, which accepts lost rows";
         } else if (job.problem().contains("'kvctl sync resume")) {
             advice = "if the change is intended, run " + command("resume") + " with --send"
                     + (job.type() == Job.Type.OUTBOX ? " or --discard, which can duplicate or lose messages" : "")

@@ -79,6 +79,9 @@ final class SyncFindingsTest {
         assertThat(adviceFor(FOLLOW, "follower", "the table is not empty; run 'kvctl sync repair FILE job'"))
                 .contains("'kvctl sync repair FILE job'")
                 .doesNotContain("resume");
+        assertThat(adviceFor(FOLLOW, "follower", "a column is gone; run 'kvctl sync resume FILE source --send'"))
+                .contains("names the capture")
+                .doesNotContain("--discard");
         assertThat(adviceFor(FOLLOW, "follower", "the value does not fit column n"))
                 .startsWith("fix that cause")
                 .doesNotContain("repair");

@@ -230,13 +230,17 @@ final class SetInstallation {
         List<Omission> omissions = new ArrayList<>(plan.omissions().values());
         described.values().stream()
                 .filter(table -> !table.lost().isEmpty())
-                .forEach(table -> omissions.add(new Omission(
-                        table.name(),
-                        table.lost(),
-                        Omission.Cause.GONE,
-                        "table " + table.name() + " no longer has the captured columns " + table.lost()
-                                + ", or the user may not read them. Drop or rename them in the followers' targets too, or "
-                                + resume() + ", after which followers keep the old values but stop writing them")));
+                .forEach(
+                        table -> omissions.add(
+                                new Omission(
+                                        table.name(),
+                                        table.lost(),
+                                        Omission.Cause.GONE,
+                                        "table " + table.name() + " no longer has the captured columns " + table.lost()
+                                                + ", or the user may not read them. Drop or rename them in the followers' targets too, or "
+                                                + resume()
+                                                + ", after which followers keep the old values but stop writing them."
+                                                + " Before that, make those columns of the targets allow NULL or give them a default")));
         return omissions;
     }
 
