@@ -204,6 +204,24 @@ final class LimitedUserIT {
         succeed("shop", "queue delete shop.states");
     }
 
+    @Test
+    void take_until_empty_exits_when_only_a_held_group_is_left_and_doctor_notes_it() {
+        succeed("shop", "queue define shop.held --failures-max 1 --hold-groups");
+        succeed("shop", "queue send shop.held --group 7 first");
+        succeed("shop", "queue send shop.held --group 7 second");
+        as("shop", "queue take shop.held --messages 1 --exec false");
+        succeed("shop", "queue send shop.held --group 8 other");
+
+        assertThat(as("shop", "queue take shop.held --until-empty").output())
+                .contains("other")
+                .doesNotContain("second");
+        assertThat(as("admin", "doctor").output()).contains("queue shop.held: groups are blocked");
+
+        succeed("shop", "queue purge shop.held.dead");
+        succeed("shop", "queue purge shop.held");
+        succeed("shop", "queue delete shop.held");
+    }
+
     private static String redriveOfFailed(String message) {
         succeed("shop", "queue send shop.states " + message);
         as("shop", "queue take shop.states --messages 1 --exec false");
@@ -266,7 +284,7 @@ final class LimitedUserIT {
         Run admin = as("admin", doctor);
         assertThat(admin.output())
                 .containsPattern("note .*queue prices: the oldest messages are deleted")
-                .containsPattern("note .*has no archive")
+                .containsPattern("note .*knows of no archive")
                 .doesNotContain("not examined", "not enforced");
         assertThat(admin.exitCode()).isEqualTo(exitCode);
         assertThat(as("shop", doctor).output())

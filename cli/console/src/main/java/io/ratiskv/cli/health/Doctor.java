@@ -82,7 +82,7 @@ public final class Doctor {
                                         ? "if http.tls-listen is set to another address, specify it with --http"
                                                 + " https://HOST:PORT"
                                         : "if http.listen is set to another address, specify it with --http")
-                                + "; if the member is busy, retry");
+                                + "; if roles are enforced, this requires 'observe'; if the member is busy, retry");
             }
             return;
         }

@@ -16,6 +16,7 @@ import io.ratiskv.client.Deliveries;
 import io.ratiskv.client.Delivery;
 import io.ratiskv.client.KvClient;
 import io.ratiskv.client.KvException;
+import io.ratiskv.client.QueueInfo;
 import io.ratiskv.client.ReceivedMessage;
 import java.time.Duration;
 import java.util.HashMap;
@@ -144,7 +145,17 @@ final class QueueTakeCommand implements Callable<Integer> {
     }
 
     private boolean isEmpty(KvClient db) {
-        return db.queues().find(name).map(queue -> queue.ready() == 0).orElse(true);
+        return db.queues()
+                .find(name)
+                .map(queue -> queue.ready() == 0 || awaitsRedrive(queue))
+                .orElse(true);
+    }
+
+    /** The messages behind a dead letter that holds its group count as ready, but no consumer can get them. */
+    private static boolean awaitsRedrive(QueueInfo queue) {
+        return queue.heldGroups() > 0
+                && queue.messages() == queue.ready()
+                && queue.oldestReady().isZero();
     }
 
     private Row row(ReceivedMessage message) {
