@@ -7,7 +7,6 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Random;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /** The procedures that concern the whole store: filling and freeing it, restoring it, and upgrading it. */
@@ -15,6 +14,7 @@ final class StoreProcedures {
     static final int QUOTA_MIB = 48;
 
     private static final int BALLAST_BYTES = 512 * 1024;
+    private static final int PUTS_PER_COMMAND = 16;
     private static final int NEWEST_LOG_FORMAT = 7;
 
     /** The load continues after the loss of the cluster for long enough to leave a transfer in doubt. */
@@ -49,18 +49,25 @@ final class StoreProcedures {
         random.nextBytes(noise);
         Path value = TextFiles.write(
                 cluster.directory().resolve("ballast"), Base64.getEncoder().encodeToString(noise));
-        String puts = IntStream.range(0, 4 * QUOTA_MIB * 1024 * 1024 / BALLAST_BYTES)
-                .mapToObj(i -> "put ballast/" + i + " --file " + value + "\n")
-                .collect(Collectors.joining());
-        Path file = TextFiles.write(cluster.directory().resolve("ballast.commands"), puts);
-        Await.until("the store to reject writes at its quota", () -> {
-            Kvctl.Result result = cluster.kvctl().with("KVCTL_TIMEOUT", "15s").attempt("batch", file.toString());
-            return result.err().contains("storage.quota-bytes");
-        });
+        fill(value);
         Instant end = Instant.now().plusSeconds(5 + random.nextInt(20));
         site.judge().awaitWorkingOrRed();
         Await.time(end);
         cluster.kvctl().batch(List.of("del ballast/ --prefix"));
+    }
+
+    /** Takes several commands, each with its own time limit: without the optimizing compiler, TLS is slow. */
+    private void fill(Path value) {
+        for (int first = 0; first < 4 * QUOTA_MIB * 1024 * 1024 / BALLAST_BYTES; first += PUTS_PER_COMMAND) {
+            List<String> puts = IntStream.range(first, first + PUTS_PER_COMMAND)
+                    .mapToObj(i -> "put ballast/" + i + " --file " + value)
+                    .toList();
+            Kvctl.Result result = cluster.kvctl().with("KVCTL_TIMEOUT", "15s").attemptBatch(puts);
+            if (result.err().contains("storage.quota-bytes")) {
+                return;
+            }
+        }
+        throw new Finding("the store has not reported its quota, although it was sent four times as much");
     }
 
     private void restoreBackup(Random random) {
