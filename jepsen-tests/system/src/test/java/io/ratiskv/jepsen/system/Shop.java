@@ -147,6 +147,7 @@ final class Shop implements Application {
     private @Nullable Books books;
     private @Nullable Remedies remedies;
     private Release release;
+    private boolean isUpgraded;
     private boolean hasDefaults;
     private String clusterId = "";
 
@@ -269,7 +270,7 @@ final class Shop implements Application {
                 migration("rename-table", Schema::renameTable),
                 migration("recreate-table", Schema::recreateTable),
                 migration("drop-table", Schema::dropTable),
-                new Procedure("rotate-partitions", random -> schemas.get(0).rotatePartitions(random)));
+                new Procedure("rotate-partitions", random -> schemas.get(0).rotatePartitions(random, isUpgraded)));
     }
 
     /** Applies a migration to both schemas. */
@@ -314,6 +315,7 @@ final class Shop implements Application {
     @Override
     public void upgrade(Release next) {
         release = next;
+        isUpgraded = true;
         deployBoth();
     }
 
