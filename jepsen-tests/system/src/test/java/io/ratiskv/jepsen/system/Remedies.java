@@ -15,8 +15,8 @@ import tools.jackson.databind.json.JsonMapper;
 /** Does with {@code kvctl} what messages and the manual tell the shop's operator to do for jobs, sagas and branches. */
 final class Remedies {
     private static final Pattern SYNC_COMMAND = Pattern.compile("'kvctl (sync (?:resume|repair) FILE [^']+)'");
-    private static final Pattern LOST_COLUMN =
-            Pattern.compile("table (\\w+) no longer has the captured columns \\[(\\w+)\\].* allow NULL");
+    private static final Pattern LOST_COLUMNS =
+            Pattern.compile("table (\\w+) no longer has the captured columns \\[([\\w, ]+)\\].* allow NULL");
 
     private final Cluster cluster;
     private final Path syncFile;
@@ -33,9 +33,9 @@ final class Remedies {
 
     /** See {@link Application#remedy}. A command may fail because the message is out of date; the judge looks again. */
     boolean apply(String message) {
-        Matcher lost = LOST_COLUMN.matcher(message);
+        Matcher lost = LOST_COLUMNS.matcher(message);
         if (lost.find()) {
-            allowNull(lost.group(1), lost.group(2));
+            List.of(lost.group(2).split(", ")).forEach(column -> allowNull(lost.group(1), column));
         }
         Matcher command = SYNC_COMMAND.matcher(message);
         if (command.find()) {
