@@ -269,7 +269,7 @@ class TransactionsIT extends DatabaseFixture {
                 "shop",
                 TransactionMetrics.NONE,
                 new Transactions.Timing(Duration.ofHours(1), Duration.ofHours(1)))) {
-            DataSource source = jta(called).database("called", databases.create("called_again"));
+            DataSource source = jta(called).database("called_again", databases.create("called_again"));
             Callable<Boolean> call = () -> tx.call(t -> {
                 t.vote(called.join(t.header(), joined -> {
                             Databases.add(source, 1);
