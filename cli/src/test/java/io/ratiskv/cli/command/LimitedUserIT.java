@@ -213,7 +213,7 @@ final class LimitedUserIT {
         succeed("shop", "queue send shop.held --group 8 other");
 
         assertThat(as("shop", "queue take shop.held --until-empty").output())
-                .contains("other")
+                .contains("other", "behind dead letters of their groups: 1")
                 .doesNotContain("second");
         assertThat(as("admin", "doctor").output()).contains("queue shop.held: groups are blocked");
 

@@ -145,10 +145,15 @@ final class QueueTakeCommand implements Callable<Integer> {
     }
 
     private boolean isEmpty(KvClient db) {
-        return db.queues()
-                .find(name)
-                .map(queue -> queue.ready() == 0 || awaitsRedrive(queue))
-                .orElse(true);
+        QueueInfo queue = db.queues().find(name).orElse(null);
+        if (queue == null || queue.ready() == 0) {
+            return true;
+        }
+        if (!awaitsRedrive(queue)) {
+            return false;
+        }
+        session.console().note("messages that remain behind dead letters of their groups: " + queue.ready());
+        return true;
     }
 
     /** The messages behind a dead letter that holds its group count as ready, but no consumer can get them. */
