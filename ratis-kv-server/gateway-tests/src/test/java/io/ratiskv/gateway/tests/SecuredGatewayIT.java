@@ -436,6 +436,11 @@ class SecuredGatewayIT {
         access.revokeCertificate(certificate);
 
         assertThat(watch.next()).contains(STOPPED);
+        // The watch and the read have used up to two connections, and one request can cross the closing of each.
+        for (int connection = 0; connection < 2; connection++) {
+            assertThat(caller.call(transport, RANGE, OWN_KEY))
+                    .containsAnyOf(DENIED, STOPPED, "IOException", "SocketException");
+        }
         assertThat(caller.call(transport, RANGE, OWN_KEY)).contains(DENIED);
         assertThat(caller.call(transport, RANGE, OWN_KEY, "token", token("ann")))
                 .contains(DENIED);
