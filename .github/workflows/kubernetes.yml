@@ -10,7 +10,7 @@ permissions:
 
 env:
   # Release 0.4
-  PREVIOUS_RELEASE: 2cf1c0cc8dae1d46f8d5ea282b4ef12456bdf20b
+  PREVIOUS_RELEASE: c4c1ebb3b9df2faa40b7cd9012d9e293230c7356
 
 jobs:
   check:
