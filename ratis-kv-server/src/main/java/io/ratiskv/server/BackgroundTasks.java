@@ -8,13 +8,13 @@ import io.ratiskv.server.consensus.FailoverState;
 import io.ratiskv.server.consensus.Leadership.Peer;
 import io.ratiskv.server.consensus.MemberId;
 import io.ratiskv.server.consensus.NotAppendedException;
+import io.ratiskv.server.failover.FailingLeader;
 import io.ratiskv.server.failover.FastFailover;
+import io.ratiskv.server.failover.FollowerReports;
 import io.ratiskv.server.failover.HangingConnections;
 import io.ratiskv.server.failover.LaggingMembers;
 import io.ratiskv.server.failover.LeaderlessWatches;
 import io.ratiskv.server.failover.RaftLinks;
-import io.ratiskv.server.failover.SlowLeader;
-import io.ratiskv.server.failover.StalledLeader;
 import io.ratiskv.server.live.AppliedRelay;
 import io.ratiskv.server.membership.MemberFormats;
 import io.ratiskv.server.monitoring.LeaderLog;
@@ -32,8 +32,8 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -59,15 +59,12 @@ final class BackgroundTasks {
     /** Starts the tasks and returns the timer, so that the caller can schedule others on it. */
     ScheduledExecutorService start(AppliedRelay applied) {
         LeaderlessWatches leaderless = new LeaderlessWatches(
-                on.log()::status, on.config().watch().leaderless(), reading::endAll, System::nanoTime);
+                on.log()::status,
+                on.member()::knownCommitIndex,
+                on.config().watch().leaderless(),
+                reading::endAll,
+                System::nanoTime);
         HangingConnections hanging = hanging();
-        Executor handOvers = on.executor("hand-over");
-        SlowLeader slowLeader = slowLeader(handOvers);
-        StalledLeader stalledLeader = new StalledLeader(
-                on.member().leadership(),
-                writing.space().noting(peers()::statusOf),
-                successors -> on.member().handOver().resign(successors, KvServer.HAND_OVER),
-                handOvers);
         Duration election = on.config().raft().electionTimeoutMax().multipliedBy(2);
         LeaderLog leaderLog = new LeaderLog(on.log()::status, election, System::nanoTime);
         SilentMembers silent = new SilentMembers(on.member()::silences, election, System::nanoTime);
@@ -79,8 +76,6 @@ final class BackgroundTasks {
         startPulse(applied);
         startPolling();
         PeriodicTask.aligned(timer, LAG_CHECK_MILLIS, "check for stalled Raft connections", hanging::check);
-        PeriodicTask.aligned(timer, LAG_CHECK_MILLIS, "check for a slow leader disk", slowLeader::check);
-        PeriodicTask.aligned(timer, LAG_CHECK_MILLIS, "check that the leader applies entries", stalledLeader::check);
         PeriodicTask.aligned(timer, LAG_CHECK_MILLIS, "check for unresponsive members", silent::check);
         PeriodicTask.aligned(timer, LAG_CHECK_MILLIS, "log leader changes", leaderLog::check);
         PeriodicTask.aligned(timer, LEADER_CHECK_MILLIS, "check whether a leader is known", leaderless::check);
@@ -109,7 +104,7 @@ final class BackgroundTasks {
         PeriodicTask.aligned(on.timer(), Pulse.IDLE_MILLIS, what, pulse::beat);
     }
 
-    /** One request to each follower serves both checks. */
+    /** One status request to each follower serves all checks. */
     private void startPolling() {
         Map<Peer, CompletableFuture<StatusResponse>> round = new HashMap<>();
         Function<Peer, CompletableFuture<StatusResponse>> poll = peer -> round.computeIfAbsent(peer, peers()::statusOf);
@@ -121,10 +116,15 @@ final class BackgroundTasks {
                 on.parts().formats());
         LaggingMembers lagging = new LaggingMembers(
                 on.member().leadership(), writing.space().noting(poll), writing.writes()::requestIdleCommit);
+        FollowerReports reports = new FollowerReports(
+                peer -> poll.apply(peer).thenApply(StatusResponse::getAppliedIndex), peers()::failoverStateOf);
+        on.member().handOver().prefers(reports::keepsUp);
+        FailingLeader failingLeader = failingLeader(reports);
         PeriodicTask.aligned(on.timer(), LAG_CHECK_MILLIS, "poll the members for their log formats and lag", () -> {
             round.clear();
             formats.check(); // First, because it must not use a response to a request from before the check.
             lagging.check();
+            failingLeader.check();
         });
     }
 
@@ -224,18 +224,37 @@ final class BackgroundTasks {
                 return member.handOver().standInPlaceOf(leaderId);
             }
         };
-        Duration electionTimeout = on.config().raft().electionTimeoutMin();
-        return new FastFailover(
-                member.leadership(), others, raft, on.executor("succeed"), electionTimeout, System::nanoTime);
+        FastFailover.Timeouts timeouts = new FastFailover.Timeouts(
+                on.config().raft().electionTimeoutMin(), on.config().raft().electionTimeoutMax());
+        return new FastFailover(member.leadership(), others, raft, on.executor("succeed"), timeouts, System::nanoTime);
     }
 
-    private SlowLeader slowLeader(Executor handOvers) {
+    private FailingLeader failingLeader(FollowerReports reports) {
         RatisMember member = on.member();
-        return new SlowLeader(
-                member::diskHoldsUp,
-                () -> member.handOver().toAnother(KvServer.HAND_OVER),
-                handOvers,
-                System::nanoTime);
+        FailingLeader.Raft raft = new FailingLeader.Raft() {
+            @Override
+            public boolean diskHoldsUp() {
+                return member.diskHoldsUp();
+            }
+
+            @Override
+            public Map<String, Long> silences() {
+                return member.silences();
+            }
+
+            @Override
+            public boolean resign(Set<String> successors) throws InterruptedException {
+                return member.handOver().resign(successors, KvServer.HAND_OVER);
+            }
+
+            @Override
+            public void stepDown() throws InterruptedException {
+                member.handOver().stepDown();
+            }
+        };
+        Duration electionTimeout = on.config().raft().electionTimeoutMax();
+        return new FailingLeader(
+                member.leadership(), raft, reports, on.executor("hand-over"), electionTimeout, System::nanoTime);
     }
 
     private MemberConnections peers() {

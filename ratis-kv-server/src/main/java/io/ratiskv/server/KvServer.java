@@ -262,7 +262,8 @@ public final class KvServer implements AutoCloseable {
                 config.cluster().id(),
                 on.preGroup().join().self(),
                 on.member(),
-                on.preGroup().peers()::connected,
+                leader -> on.preGroup().peers().responsive(leader)
+                        && on.member().handOver().hearsLeader(),
                 writing.space(),
                 reading.pool(),
                 reading.watches()::watches,

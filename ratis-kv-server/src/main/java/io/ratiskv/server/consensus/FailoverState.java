@@ -6,7 +6,7 @@ import io.ratiskv.server.command.LogPosition;
  * What a member reports to another one that suspects the leader has crashed.
  *
  * @param lastEntry the end of its log
- * @param reachesLeader whether it is the leader, or has an open connection to the leader; false from builds that do not
- *     report it
+ * @param reachesLeader whether it is the leader, or receives both responses from the leader's client port and its
+ *     heartbeats; release 0.5 reports only whether it has a connection, and builds without the field report false
  */
 public record FailoverState(LogPosition lastEntry, boolean reachesLeader) {}

@@ -37,14 +37,16 @@ import org.slf4j.LoggerFactory;
  *   <li>the leader's client port refuses its connection;
  *   <li>the leader is silent: no Raft message has arrived since the first refusal, apart from those that were in
  *       flight;
- *   <li>a majority of the voters, itself included, respond and have no connection to the leader either;
+ *   <li>a majority of the voters, itself included, respond and do not reach the leader either;
  *   <li>its log is the most up-to-date among those that respond (the least id among equals), so that one election
  *       suffices;
  *   <li>it has not started such an election within the last election timeout.
  * </ol>
  *
- * <p>Everything else, such as a paused process or dropped packets, is left to the election timeout. Safety does not
- * depend on any of this: a wrong guess costs one election (Raft paper, 5.2 and 5.4.1).
+ * <p>A paused process or dropped packets are left to the election timeout. Ratis' timer can take twice the longest
+ * timeout, however, because it sleeps for a whole timeout between its checks. Silence for the longest timeout therefore
+ * takes the place of the first two conditions. Safety does not depend on any of this: a wrong guess costs one election
+ * (Raft paper, 5.2 and 5.4.1).
  *
  * <p>Thread: {@link #check} on {@code timer}; the rest on the net loops and the executor, one probe at a time.
  */
@@ -75,6 +77,9 @@ public final class FastFailover {
         boolean standInPlaceOf(String leaderId) throws IOException;
     }
 
+    /** The bounds of the election timeout. Heartbeats are sent at half of the lower one. */
+    public record Timeouts(Duration min, Duration max) {}
+
     private record Report(String memberId, LogPosition lastEntry, boolean reachesLeader) {
         static final Comparator<Report> PREFERENCE =
                 Comparator.comparing(Report::lastEntry).thenComparing(Report::memberId, Comparator.reverseOrder());
@@ -88,35 +93,35 @@ public final class FastFailover {
     private final Raft raft;
     private final Executor executor;
     private final long electionTimeoutNanos;
+    private final Duration silenceMax;
     private final LongSupplier nanoTime;
     private final AtomicBoolean probing = new AtomicBoolean();
+    private final AtomicBoolean polling = new AtomicBoolean();
     // Nearly always the connection to this leader is still open, and nothing else needs to be checked.
     private @Nullable Peer lastLeader;
     private volatile @Nullable Refused refused;
     private volatile long notBeforeNanos;
 
-    /**
-     * @param executor starts the election, which writes the vote to disk
-     * @param electionTimeout the shortest one; heartbeats are sent at half of it
-     */
+    /** @param executor starts the election, which writes the vote to disk */
     public FastFailover(
             Leadership leadership,
             Others others,
             Raft raft,
             Executor executor,
-            Duration electionTimeout,
+            Timeouts timeouts,
             LongSupplier nanoTime) {
         this.leadership = leadership;
         this.others = others;
         this.raft = raft;
         this.executor = executor;
-        this.electionTimeoutNanos = electionTimeout.toNanos();
+        this.electionTimeoutNanos = timeouts.min().toNanos();
+        this.silenceMax = timeouts.max();
         this.nanoTime = nanoTime;
         this.notBeforeNanos = nanoTime.getAsLong();
     }
 
     /**
-     * Keeps a connection to the leader, if another member leads, and acts if it is refused. Never blocks.
+     * Keeps a connection to the leader, if another member leads, and acts if it has failed. Never blocks.
      *
      * @return whether this member is not known to follow a leader to which it is connected
      */
@@ -126,9 +131,14 @@ public final class FastFailover {
             return true;
         }
         Peer last = lastLeader;
-        if (last != null && last.memberId().equals(status.leaderId()) && others.connected(last)) {
-            refused = null;
-            return false;
+        if (last != null && last.memberId().equals(status.leaderId())) {
+            if (hasTimedOut() && polling.compareAndSet(false, true)) {
+                replaceSilent(last);
+            }
+            if (others.connected(last)) {
+                refused = null;
+                return false;
+            }
         }
         Optional<Peer> leader = otherVoters(leadership.voters())
                 .filter(peer -> peer.memberId().equals(status.leaderId()))
@@ -140,6 +150,24 @@ public final class FastFailover {
         return true;
     }
 
+    private boolean hasTimedOut() {
+        return raft.leaderSilence().compareTo(silenceMax) >= 0 && nanoTime.getAsLong() - notBeforeNanos >= 0;
+    }
+
+    /** Independent of {@link #probe}, whose request to a silent leader takes until its timeout. */
+    private void replaceSilent(Peer leader) {
+        CompletableFuture.completedFuture(leader)
+                .thenCompose(this::poll)
+                .thenAcceptAsync(
+                        reports -> {
+                            if (hasTimedOut()) {
+                                decide(leader, reports);
+                            }
+                        },
+                        executor)
+                .whenComplete((done, failure) -> finish(polling, leader, failure));
+    }
+
     private void probe(Peer leader, long term) {
         // Started from a stage, so that a synchronous exception also completes the probe.
         CompletableFuture.completedFuture(leader)
@@ -148,15 +176,17 @@ public final class FastFailover {
                 .thenCompose(isRefused -> isRefused && isDue(term)
                         ? poll(leader).thenAcceptAsync(reports -> decide(leader, reports), executor)
                         : CompletableFuture.<Void>completedFuture(null))
-                .whenComplete((done, failure) -> {
-                    probing.set(false);
-                    if (failure != null) {
-                        LOG.warn(
-                                "Fast failover from {} failed; the election timeout applies",
-                                MemberId.nameOf(leader.memberId()),
-                                failure);
-                    }
-                });
+                .whenComplete((done, failure) -> finish(probing, leader, failure));
+    }
+
+    private static void finish(AtomicBoolean running, Peer leader, @Nullable Throwable failure) {
+        running.set(false);
+        if (failure != null) {
+            LOG.warn(
+                    "Fast failover from {} failed; the election timeout applies",
+                    MemberId.nameOf(leader.memberId()),
+                    failure);
+        }
     }
 
     private static boolean isRefusal(@Nullable Throwable failure) {

@@ -1,6 +1,6 @@
 /**
  * Helps the Raft group recover quickly from crashed, moved, slow or lagging members, and from certificate changes.
- * Start with {@link FastFailover}, then {@link HangingConnections}.
+ * Start with {@link FastFailover} and {@link FailingLeader}, then {@link HangingConnections}.
  *
  * <p>Invariant: safety never depends on this package. A wrong decision costs at most an election or a reconnection.
  *

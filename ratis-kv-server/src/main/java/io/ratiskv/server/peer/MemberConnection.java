@@ -74,6 +74,7 @@ final class MemberConnection {
 
     private @Nullable Channel channel;
     private volatile boolean welcomed;
+    private volatile boolean timedOut;
     private volatile long welcomedNanos;
     private volatile boolean secure;
     private boolean connecting;
@@ -156,6 +157,11 @@ final class MemberConnection {
         if (isBusy()) {
             onLoop(this::expire);
         }
+    }
+
+    /** Whether a request has timed out since the last timely response. */
+    boolean timedOut() {
+        return timedOut;
     }
 
     void close() {
@@ -256,6 +262,7 @@ final class MemberConnection {
                     >= PROMPT_TIMEOUTS * limits.timeout().toNanos()) {
                 connectionBackoff.reset();
             }
+            timedOut = false;
             question.answer.complete(response);
         } else if (peer.memberId().isEmpty()) {
             requestBackoff.expired(); // A late response shows that the process is slow, and not hung.
@@ -292,6 +299,7 @@ final class MemberConnection {
         questions.values().removeIf(q -> now - q.askedNanos >= timeout && expired.add(q));
         expired.forEach(q -> q.answer.completeExceptionally(unavailable("does not respond")));
         if (!expired.isEmpty()) {
+            timedOut = true;
             promptSinceNanos = now;
             long silenceMax =
                     SILENT_TIMEOUTS * connectionBackoff.of(limits.timeout()).toNanos();

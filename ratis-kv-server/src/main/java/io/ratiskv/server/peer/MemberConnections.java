@@ -142,6 +142,12 @@ public final class MemberConnections implements TermProbe, AddressProbe, AutoClo
         return connection != null && connection.isTo(peer) && connection.welcomed();
     }
 
+    /** Whether there is a connection to this member, and no request has timed out since its last response. */
+    public boolean responsive(Peer peer) {
+        MemberConnection connection = connections.get(peer.memberId());
+        return connection != null && connected(peer) && !connection.timedOut();
+    }
+
     /** Returns the age of the connection to a member in nanoseconds, or empty if there is none. */
     public OptionalLong connectedNanos(Peer peer) {
         MemberConnection connection = connections.get(peer.memberId());

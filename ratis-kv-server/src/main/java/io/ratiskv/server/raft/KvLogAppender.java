@@ -9,6 +9,7 @@ import io.ratiskv.server.raft.workaround.LostReplyDetector;
 import io.ratiskv.server.raft.workaround.PreviousCommands;
 import io.ratiskv.server.raft.workaround.ResumedTransfer;
 import io.ratiskv.server.raft.workaround.Wakeups;
+import io.ratiskv.server.storage.StoreException;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.BitSet;
@@ -48,7 +49,7 @@ import org.slf4j.LoggerFactory;
  * <p><b>Failures.</b> Ratis 3.3.0 replaces a failed appender only if its follower is already a member. A new member
  * that is catching up would receive nothing more, so the change would either never end or admit a member that receives
  * no entries. Such an appender therefore restarts itself. A purge of the log is not a failure; see
- * {@link EntriesToSend}.
+ * {@link EntriesToSend}. An entry that cannot be read stops this member, because its follower would never catch up.
  *
  * <p><b>Lost responses.</b> Reconnecting loses the responses in flight. Ratis 3.3.0 continues after the affected
  * entries and learns that they arrived only from the response to the next entry, because heartbeat responses do not
@@ -139,12 +140,28 @@ class KvLogAppender extends GrpcLogAppender {
             super.run();
             return false;
         } catch (IOException | RuntimeException e) {
+            // Stopping an appender interrupts its read, and the next leader may truncate the log.
+            if (e instanceof RaftLogIOException && isRunning()) {
+                haltOnUnreadableLog(e);
+            }
             if (!isRunning() || getServer().getRaftConf().getPeer(getFollowerId()) != null) {
                 throw e;
             }
             LOG.warn("Replication to new member {} failed and will resume shortly.", getFollowerId(), e);
             return true;
         }
+    }
+
+    private void haltOnUnreadableLog(Exception e) {
+        String advice = MachineFault.isCauseOf(e)
+                ? "Fix the fault of this machine, and start the member again."
+                : "Check the disk. Then, " + StoreException.REFILL + ".";
+        ((KvStateMachine) getServer().getStateMachine())
+                .faults()
+                .halt(
+                        "The Raft log cannot be read from entry "
+                                + getFollower().getNextIndex() + ", which another member needs. " + advice,
+                        e);
     }
 
     /**

@@ -531,6 +531,10 @@ final class KvStateMachine extends BaseStateMachine implements ElectionFence.Own
         }
     }
 
+    FatalFaultHandler faults() {
+        return faults;
+    }
+
     KeptTables keptTables() {
         return requireNonNull(keptTables);
     }

@@ -19,11 +19,13 @@ import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftGroupMemberId;
+import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.TransferLeadershipRequest;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.RaftServerProtocol;
 import org.apache.ratis.server.protocol.TermIndex;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -42,6 +44,7 @@ public final class LeadershipTransfer {
     private final RaftServer.Division division;
     private final Supplier<LogPosition> lastEntry;
     private final long silenceMillis;
+    private volatile Predicate<String> isPreferred = memberId -> true;
 
     /**
      * @param lastEntry the newest entry of this member's log
@@ -53,6 +56,16 @@ public final class LeadershipTransfer {
         this.division = division;
         this.lastEntry = lastEntry;
         this.silenceMillis = silence.toMillis();
+    }
+
+    /** Sets which members, by Raft id, are tried first as successors. The predicate must not block. */
+    public void prefers(Predicate<String> members) {
+        isPreferred = members;
+    }
+
+    /** Makes this leader a follower in the same term, without a successor. */
+    public void stepDown() throws InterruptedException {
+        transferTo(null, TRY_MILLIS);
     }
 
     /**
@@ -68,7 +81,7 @@ public final class LeadershipTransfer {
             return true;
         }
         long deadline = System.nanoTime() + atMost.toNanos();
-        for (RaftPeerId successor : successors(division.getInfo().getRoleInfoProto(), silenceMillis)) {
+        for (RaftPeerId successor : candidates()) {
             long leftMillis = (deadline - System.nanoTime()) / 1_000_000;
             if (leftMillis > 0
                     && isEligible.test(successor.toString())
@@ -97,14 +110,12 @@ public final class LeadershipTransfer {
     }
 
     private boolean resignTo(Predicate<String> isEligible, Duration atMost) throws InterruptedException {
-        if (toOneOf(isEligible, atMost)) {
+        // With a hung disk, a leader is deposed by the vote request, but never learns of its successor.
+        if (toOneOf(isEligible, atMost) || !division.getInfo().isLeader()) {
             return true;
         }
-        for (RaftPeerId successor : successors(division.getInfo().getRoleInfoProto(), silenceMillis)) {
-            // A member that is still being added would shut itself down.
-            if (isEligible.test(successor.toString())
-                    && division.getRaftConf().getPeer(successor) != null
-                    && startsElection(successor)) {
+        for (RaftPeerId successor : candidates()) {
+            if (isEligible.test(successor.toString()) && startsElection(successor)) {
                 return true;
             }
         }
@@ -124,6 +135,17 @@ public final class LeadershipTransfer {
         }
     }
 
+    /** A member that is still being added, or is being removed, cannot take over. */
+    private List<RaftPeerId> candidates() {
+        List<RaftPeerId> voters = division.getRaftConf().getCurrentPeers().stream()
+                .map(RaftPeer::getId)
+                .toList();
+        return successors(division.getInfo().getRoleInfoProto(), silenceMillis).stream()
+                .filter(voters::contains)
+                .sorted(Comparator.comparing(id -> !isPreferred.test(id.toString())))
+                .toList();
+    }
+
     /** The voters that have recently responded to this leader, most recent first. */
     static List<RaftPeerId> successors(RoleInfoProto role, long silenceMillis) {
         return role.getLeaderInfo().getFollowerInfoList().stream()
@@ -131,6 +153,11 @@ public final class LeadershipTransfer {
                 .sorted(Comparator.comparingLong(ServerRpcProto::getLastRpcElapsedTimeMs))
                 .map(follower -> RaftPeerId.valueOf(follower.getId().getId()))
                 .toList();
+    }
+
+    /** Whether this follower has handled a message from its leader within the shortest election timeout. */
+    public boolean hearsLeader() {
+        return leaderSilence().toMillis() < silenceMillis;
     }
 
     /** The time since this follower last handled a message from its leader; zero if it is not a follower. */
@@ -175,7 +202,7 @@ public final class LeadershipTransfer {
                 .build();
     }
 
-    private boolean transferTo(RaftPeerId peer, long millis) throws InterruptedException {
+    private boolean transferTo(@Nullable RaftPeerId peer, long millis) throws InterruptedException {
         try {
             RaftClientReply reply = server.transferLeadershipAsync(new TransferLeadershipRequest(
                             ClientId.randomId(),
@@ -187,7 +214,10 @@ public final class LeadershipTransfer {
                     .get(millis, TimeUnit.MILLISECONDS);
             return reply.isSuccess();
         } catch (IOException | ExecutionException | TimeoutException e) {
-            LOG.info("Leadership was not handed to {}: {}", MemberId.nameOf(peer.toString()), e.toString());
+            LOG.info(
+                    "Leadership was not handed to {}: {}",
+                    peer == null ? "another member" : MemberId.nameOf(peer.toString()),
+                    e.toString());
             return false;
         }
     }

@@ -60,6 +60,9 @@ final class RatisLog implements ReplicatedLog, Leadership {
     private final KvStateMachine machine;
     private final long entryBytesMax;
     private final LeaderDisk disk = new LeaderDisk();
+    /** As of the last {@link #diskHoldsUp}, so that a sample need not copy the configuration. */
+    private int voterCount;
+
     private volatile Alarm alarm = Alarm.NONE;
     private final ClientId clientId = ClientId.randomId();
     private final AtomicLong nextCallId = new AtomicLong(1);
@@ -198,19 +201,29 @@ final class RatisLog implements ReplicatedLog, Leadership {
     void tick() {
         long flushed = division.getRaftLog().getFlushIndex();
         long[] others = division.getInfo().getFollowerMatchIndices();
-        disk.sample(flushed, others == null ? NO_OTHERS : others);
-        if (machine.durableUpTo(flushed)) {
+        disk.sample(flushed, others == null ? NO_OTHERS : others, voterCount);
+        if (machine.durableUpTo(flushed) || leadsWithUnsyncedEntries()) {
             alarm.by(System.nanoTime() + SAMPLE_INTERVAL_NANOS);
         }
     }
 
     /** Whether this member is the leader and its disk delays the others. Call on the thread of {@link #tick}. */
     boolean diskHoldsUp() {
+        voterCount = division.getRaftConf().getCurrentPeers().size();
         if (!division.getInfo().isLeader()) {
             disk.forget();
             return false;
         }
+        if (leadsWithUnsyncedEntries()) {
+            alarm.by(System.nanoTime() + SAMPLE_INTERVAL_NANOS);
+        }
         return disk.holdsUp();
+    }
+
+    /** Includes the entries that Ratis appends itself: configurations, and the first entry of a term. */
+    private boolean leadsWithUnsyncedEntries() {
+        return status().isLeader()
+                && division.getRaftLog().getFlushIndex() < lastEntry().index();
     }
 
     @Override

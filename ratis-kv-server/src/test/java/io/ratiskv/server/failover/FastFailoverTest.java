@@ -66,6 +66,22 @@ class FastFailoverTest {
     }
 
     @Test
+    void silence_for_the_longest_timeout_starts_an_election_unless_the_majority_reaches_the_leader() {
+        failover.check();
+        nanos = leaderHeardNanos + 2 * ELECTION_TIMEOUT.toNanos() - 1;
+        failover.check();
+        nanos++;
+        group.reachingLeader.add("n3");
+        failover.check();
+        assertThat(stoodFor).isEmpty();
+
+        group.reachingLeader.clear();
+        failover.check();
+        failover.check();
+        assertThat(stoodFor).containsExactly("n1");
+    }
+
+    @Test
     void silence_is_left_to_the_election_timeout() {
         group.failing.put("n1", false);
         failover.check();
@@ -212,7 +228,13 @@ class FastFailoverTest {
                 return stoodFor.add(leaderId);
             }
         };
-        return new FastFailover(member, group, raft, Runnable::run, ELECTION_TIMEOUT, () -> nanos);
+        return new FastFailover(
+                member,
+                group,
+                raft,
+                Runnable::run,
+                new FastFailover.Timeouts(ELECTION_TIMEOUT, ELECTION_TIMEOUT.multipliedBy(2)),
+                () -> nanos);
     }
 
     private static LogStatus following(String leader) {

@@ -155,8 +155,8 @@ class WatchEndingTest {
     @Test
     void a_member_that_stays_without_a_leader_ends_its_watches_as_unavailable() {
         List<LogStatus> status = new ArrayList<>(List.of(LED));
-        LeaderlessWatches leaderless =
-                new LeaderlessWatches(() -> status.get(0), Duration.ofSeconds(5), member.watches::endAll, member.clock);
+        LeaderlessWatches leaderless = new LeaderlessWatches(
+                () -> status.get(0), () -> -1, Duration.ofSeconds(5), member.watches::endAll, member.clock);
         ReceivedEvents watch = member.open(key("a"));
         leaderless.check();
         status.set(0, ALONE);

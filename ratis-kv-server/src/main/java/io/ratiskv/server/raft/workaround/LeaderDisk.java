@@ -32,9 +32,10 @@ public final class LeaderDisk {
     /**
      * @param flushed last entry on this member's disk
      * @param others last entry on that of each other member, as far as is known; empty if this one does not lead
+     * @param voters the number of voters, which excludes a new member that is catching up
      */
-    public void sample(long flushed, long[] others) {
-        long othersHave = majorityWithoutLeader(others);
+    public void sample(long flushed, long[] others, int voters) {
+        long othersHave = majorityWithoutLeader(others, voters);
         if (flushed < othersHad) {
             lateWrites = Math.min(lateWrites + 1, LATE_MAX);
         } else if (flushed >= othersHave) {
@@ -59,9 +60,9 @@ public final class LeaderDisk {
     }
 
     /** Last entry that would be committed if the leader did not count; -1 if the others are no majority. */
-    private static long majorityWithoutLeader(long[] others) {
-        int majority = (others.length + 1) / 2 + 1;
-        if (others.length < majority) {
+    private static long majorityWithoutLeader(long[] others, int voters) {
+        int majority = voters / 2 + 1;
+        if (Math.min(others.length, voters - 1) < majority) {
             return -1;
         }
         long[] sorted = others.clone();

@@ -87,6 +87,14 @@ class LeaderDiskTest {
         assertThat(disk.holdsUp()).isFalse();
     }
 
+    @Test
+    void a_new_member_that_is_catching_up_does_not_hide_a_hung_disk() {
+        for (int i = 0; i <= LeaderDisk.LATE_MAX; i++) {
+            disk.sample(10, new long[] {11, 11, -1}, 3);
+        }
+        assertThat(disk.holdsUp()).isTrue();
+    }
+
     private void looks(int times, int leaderBehind, int... othersBehind) {
         for (int i = 0; i < times; i++) {
             entry++;
@@ -99,6 +107,6 @@ class LeaderDiskTest {
     }
 
     private void looksAt(long flushed, long... others) {
-        disk.sample(flushed, others);
+        disk.sample(flushed, others, others.length + 1);
     }
 }

@@ -1,0 +1,180 @@
+package io.ratiskv.server.failover;
+
+import io.ratiskv.protocol.retry.ExponentialBackoff;
+import io.ratiskv.server.consensus.Leadership;
+import io.ratiskv.server.consensus.Leadership.Voters;
+import io.ratiskv.server.consensus.LogStatus;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.Executor;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Makes a leader give way when its followers have been waiting for it for about two seconds. Its heartbeats would
+ * otherwise prevent an election. A leader must store entries, apply them, and exchange requests on the client port,
+ * where reads are confirmed. Each of these is compared with what the followers achieve, not with a deadline, so a
+ * cluster that is slow as a whole keeps its leader.
+ *
+ * <p>A leader without a majority steps down, so that its clients look for another. Ratis checks that only when it has
+ * had no event for an election timeout, and never while a new member catches up.
+ *
+ * <p>Thread: {@link #check} runs on {@code timer}; the transfer runs on the executor.
+ */
+public final class FailingLeader {
+    private static final Logger LOG = LoggerFactory.getLogger(FailingLeader.class);
+
+    /** Checks are counted instead of seconds, because a suspended process runs none. */
+    static final int FAILED_CHECKS = 4;
+
+    /** Each attempt blocks writes, and a fault that affects every leader must not cause constant elections. */
+    static final ExponentialBackoff BACKOFF = new ExponentialBackoff(Duration.ofSeconds(2), Duration.ofMinutes(1));
+
+    /** This member's Raft division. */
+    public interface Raft {
+        /** Whether this leader's disk has been behind those of a majority for two seconds. */
+        boolean diskHoldsUp();
+
+        /** The milliseconds since each follower, by Raft id, last responded. */
+        Map<String, Long> silences();
+
+        /** Returns whether one of these members leads or has started an election. */
+        boolean resign(Set<String> successors) throws InterruptedException;
+
+        /** Becomes a follower without a successor. */
+        void stepDown() throws InterruptedException;
+    }
+
+    private final Leadership leadership;
+    private final Raft raft;
+    private final FollowerReports reports;
+    private final Executor executor;
+    private final Duration electionTimeout;
+    private final LongSupplier nanoTime;
+    private volatile boolean givingWay;
+
+    private long term = -1;
+    private long leadsSinceNanos;
+    private boolean hadMajority;
+    /** An index that a follower has applied. It stays the same until this leader has applied it too. */
+    private long applyTarget;
+
+    private int checksBehind;
+    private int checksDisconnected;
+    private int attempts;
+    private long notBeforeNanos;
+
+    /**
+     * @param executor runs the transfer, and may be blocked until it completes
+     * @param electionTimeout the longest one
+     */
+    public FailingLeader(
+            Leadership leadership,
+            Raft raft,
+            FollowerReports reports,
+            Executor executor,
+            Duration electionTimeout,
+            LongSupplier nanoTime) {
+        this.leadership = leadership;
+        this.raft = raft;
+        this.reports = reports;
+        this.executor = executor;
+        this.electionTimeout = electionTimeout;
+        this.nanoTime = nanoTime;
+        this.notBeforeNanos = nanoTime.getAsLong();
+    }
+
+    /** Called twice a second. */
+    public void check() {
+        boolean diskHoldsUp = raft.diskHoldsUp(); // In any other role, this resets the measurement.
+        LogStatus log = leadership.status();
+        if (!log.isLeader()) {
+            reports.poll(List.of());
+            return;
+        }
+        if (log.term() != term) {
+            term = log.term();
+            leadsSinceNanos = nanoTime.getAsLong();
+            applyTarget = -1;
+            checksDisconnected = 0;
+        }
+        Voters voters = leadership.voters();
+        Map<String, Long> silences = raft.silences();
+        Set<String> followers =
+                select(silences.keySet(), id -> silences.getOrDefault(id, 0L) <= electionTimeout.toMillis());
+        if (log.appliedIndex() >= applyTarget) {
+            applyTarget = reports.appliedMax();
+            checksBehind = 0;
+        }
+        checksBehind++;
+        checksDisconnected = voters.isMajority(select(followers, reports::isDisconnected)) ? checksDisconnected + 1 : 0;
+
+        if (hasLostMajority(voters, followers)) {
+            giveWay("no majority responds to it", Set.of());
+        } else if (diskHoldsUp) {
+            resign("writes wait for its disk. See ratis_log_sync_seconds of this member", followers);
+        } else if (checksBehind >= FAILED_CHECKS) {
+            resign(
+                    "it applies entries later than other members. Check its disk and its CPU",
+                    select(followers, id -> reports.applied(id) >= applyTarget));
+        } else if (checksDisconnected >= FAILED_CHECKS) {
+            resign("requests between it and a majority fail on the client port. Check the network", followers);
+        }
+        reports.poll(voters.current().stream()
+                .filter(peer -> !peer.memberId().equals(voters.self()))
+                .toList());
+    }
+
+    /** One check is not enough: after a pause of this process, the responses have not been read yet. */
+    private boolean hasLostMajority(Voters voters, Set<String> followers) {
+        Set<String> responding = new HashSet<>(followers);
+        responding.add(voters.self());
+        boolean before = hadMajority;
+        hadMajority =
+                voters.isMajority(responding) || nanoTime.getAsLong() - leadsSinceNanos < electionTimeout.toNanos();
+        return !before && !hadMajority;
+    }
+
+    private void resign(String reason, Set<String> successors) {
+        long now = nanoTime.getAsLong();
+        if (successors.isEmpty() || givingWay || now - notBeforeNanos < 0) {
+            return;
+        }
+        if (now - notBeforeNanos > BACKOFF.max().toNanos()) {
+            attempts = 0;
+        }
+        notBeforeNanos = now + BACKOFF.delay(attempts++).toNanos();
+        giveWay(reason, successors);
+    }
+
+    private void giveWay(String reason, Set<String> successors) {
+        if (givingWay) {
+            return;
+        }
+        givingWay = true;
+        executor.execute(() -> {
+            try {
+                LOG.warn("This leader gives up its leadership, because {}.", reason);
+                if (successors.isEmpty()) {
+                    raft.stepDown();
+                } else if (!raft.resign(successors)) {
+                    LOG.warn("No other member took over. This leader will try again if the fault persists.");
+                }
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt(); // The member is stopping.
+            } finally {
+                givingWay = false;
+            }
+        });
+    }
+
+    private static Set<String> select(Set<String> ids, Predicate<String> condition) {
+        return ids.stream().filter(condition).collect(Collectors.toSet());
+    }
+}
