@@ -4,8 +4,11 @@ import static io.ratiskv.protocol.Request.BodyCase.RANGE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ratiskv.client.fake.FakeMember.Action;
+import io.ratiskv.protocol.ErrorCode;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 class NearestMemberTest extends LeaderAndFollower {
     private static final Range LOCAL = Range.key("a").consistency(Consistency.LOCAL);
@@ -25,6 +28,18 @@ class NearestMemberTest extends LeaderAndFollower {
             follower.close();
             db.range(LOCAL);
             assertThat(leader.seen(RANGE)).hasSize(1);
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"NO_LEADER", "UNAVAILABLE", "STALE_READ"})
+    void reads_and_watches_leave_a_nearest_member_that_is_cut_off(ErrorCode code) throws InterruptedException {
+        follower.script(request -> Action.errorUntilAfterTheDeadline(code));
+        try (KvClient db =
+                        TwoMembers.untimed(leader).nearest(follower.address()).build();
+                WatchStream watch = db.watch(Watch.key("a"))) {
+            assertThat(db.get("a")).isEmpty();
+            assertThat(watch.poll(Duration.ofSeconds(20))).isPresent();
         }
     }
 

@@ -191,7 +191,7 @@ class RetryTest extends LeaderAndFollower {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"SHUTTING_DOWN", "UNAVAILABLE"})
+    @EnumSource(names = {"SHUTTING_DOWN", "UNAVAILABLE", "NO_LEADER"})
     void retry_after_of_an_unavailable_or_stopping_member_is_ignored_while_another_member_serves(ErrorCode code) {
         try (KvClient db = longDeadline(leader, follower).build()) {
             db.put("a", "1");

@@ -71,6 +71,14 @@ public enum ErrorKind {
         };
     }
 
+    /** Returns whether the error describes only the member that has sent it, so that another may serve at once. */
+    public static boolean isOfOneMember(ErrorCode code) {
+        return code == ErrorCode.NO_LEADER
+                || code == ErrorCode.UNAVAILABLE
+                || code == ErrorCode.SHUTTING_DOWN
+                || code == ErrorCode.STALE_READ;
+    }
+
     public boolean isLastWord() {
         return this == REFUSED || this == REJECTED;
     }

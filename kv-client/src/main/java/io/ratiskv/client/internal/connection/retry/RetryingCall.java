@@ -482,7 +482,7 @@ public final class RetryingCall {
         maybeApplied |= kind == ErrorKind.UNKNOWN;
         if (error.getCode() == ErrorCode.NOT_LEADER) {
             network.members().notLeader(attempt.endpoint(), error.getLeader());
-        } else if (error.getCode() == ErrorCode.SHUTTING_DOWN) {
+        } else if (error.getCode() == ErrorCode.SHUTTING_DOWN || error.getCode() == ErrorCode.NO_LEADER) {
             network.members().leader().lost(attempt.endpoint());
         }
         if (QuotaErrors.isStorage(error.getCode(), error.getField()) && !isUnsure()) {
@@ -535,11 +535,10 @@ public final class RetryingCall {
 
     private void askAfter(Error error) {
         ErrorCode code = error.getCode();
-        // Other members may be able to serve now, so its retry delay applies only after all have been tried.
-        boolean ofThisMemberAlone = code == ErrorCode.SHUTTING_DOWN || code == ErrorCode.UNAVAILABLE;
         if (code == ErrorCode.OVERLOADED && !isUrgent() && !network.retries().take()) {
             refusedForOverload();
-        } else if (route.only() == null && ofThisMemberAlone) {
+        } else if (route.only() == null && ErrorKind.isOfOneMember(code)) {
+            // Other members may be able to serve now, so its retry delay applies only after all have been tried.
             comeBackAfterMs = Math.max(comeBackAfterMs, error.getRetryAfterMs());
             next();
         } else if (error.getRetryAfterMs() > 0 || code == ErrorCode.OVERLOADED) {

@@ -397,7 +397,7 @@ final class ResumingWatch implements WatchAttempt.Observer, WatchBuffer.Source {
         }
         if (attempt.isCreated()) {
             broken(attempt);
-        } else if (error.getRetryAfterMs() > 0) {
+        } else if (error.getRetryAfterMs() > 0 && !ErrorKind.isOfOneMember(error.getCode())) {
             current = null;
             cut();
             backOff(error.getRetryAfterMs());
