@@ -121,8 +121,6 @@
                     <!-- These tests mostly wait for processes, so they run in parallel. -->
                     <forkCount>2</forkCount>
                     <systemPropertyVariables>
-                        <!-- Each fork uses its own ports. Without the digit, Maven treats this as an unset property. -->
-                        <server.fork>0${surefire.forkNumber}</server.fork>
                         <junit.jupiter.tempdir.factory.default>io.ratiskv.testing.MemoryTempDirs</junit.jupiter.tempdir.factory.default>
                         <tests.on-disk>${tests.on-disk}</tests.on-disk>
                     </systemPropertyVariables>
@@ -191,14 +189,14 @@
                     <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
                 </dependency>
                 <dependency><groupId>io.ratiskv</groupId><artifactId>kv-test-fixtures</artifactId><scope>test</scope></dependency>
-                <!-- The logging of members that run in the JVM of the tests. -->
+                <!-- Members that run in the JVM of the tests. -->
                 <dependency><groupId>io.ratiskv</groupId><artifactId>ratis-kv-server</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
                 <!-- The in-memory store. -->
                 <dependency>
                     <groupId>io.ratiskv</groupId><artifactId>kv-client</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope>
                     <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
                 </dependency>
-                <!-- A member in the JVM of the tests, and real databases for 'kvctl tx recover' and 'kvctl sync'. -->
+                <!-- Helpers and real databases for 'kvctl tx recover' and 'kvctl sync'. -->
                 <dependency>
                     <groupId>io.ratiskv</groupId><artifactId>kv-transactions</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope>
                     <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>

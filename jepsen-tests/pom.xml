@@ -61,7 +61,7 @@
                 <artifactId>maven-surefire-plugin</artifactId>
                 <configuration>
                     <!-- These tests start no members. -->
-                    <systemPropertyVariables><jepsen.class-archives>none</jepsen.class-archives></systemPropertyVariables>
+                    <systemPropertyVariables><tests.no-class-archive>true</tests.no-class-archive></systemPropertyVariables>
                 </configuration>
             </plugin>
             <plugin>
@@ -70,10 +70,6 @@
                 <configuration>
                     <forkCount>${jepsen.forks}</forkCount>
                     <systemPropertyVariables>
-                        <!-- Each fork uses its own ports. Without the digit, Maven treats this as an unset property. -->
-                        <jepsen.fork>0${surefire.forkNumber}</jepsen.fork>
-                        <!-- Shared by both forks. -->
-                        <jepsen.class-archives>${project.build.directory}/member-classes</jepsen.class-archives>
                         <junit.jupiter.tempdir.factory.default>io.ratiskv.testing.MemoryTempDirs</junit.jupiter.tempdir.factory.default>
                         <tests.on-disk>${tests.on-disk}</tests.on-disk>
                     </systemPropertyVariables>

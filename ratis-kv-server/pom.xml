@@ -52,7 +52,7 @@
                 <artifactId>maven-jar-plugin</artifactId>
                 <executions>
                     <execution>
-                        <!-- jepsen-tests starts members with one mechanism switched off from it. -->
+                        <!-- It has the embedded members for other modules' tests, and the mutants of jepsen-tests. -->
                         <phase>${test-jar.phase}</phase>
                         <goals><goal>test-jar</goal></goals>
                     </execution>
@@ -63,9 +63,6 @@
                 <artifactId>maven-surefire-plugin</artifactId>
                 <configuration>
                     <forkCount>3</forkCount>
-                    <systemPropertyVariables>
-                        <server.fork>0${surefire.forkNumber}</server.fork>
-                    </systemPropertyVariables>
                 </configuration>
             </plugin>
             <plugin>
@@ -75,8 +72,6 @@
                     <!-- These tests mostly wait for elections, and every other module waits for this one. -->
                     <forkCount>3</forkCount>
                     <systemPropertyVariables>
-                        <!-- Each fork uses its own ports. Without the digit, Maven treats this as an unset property. -->
-                        <server.fork>0${surefire.forkNumber}</server.fork>
                         <junit.jupiter.tempdir.factory.default>io.ratiskv.testing.MemoryTempDirs</junit.jupiter.tempdir.factory.default>
                         <tests.on-disk>${tests.on-disk}</tests.on-disk>
                     </systemPropertyVariables>

@@ -131,7 +131,7 @@
                     <groupId>io.ratiskv</groupId><artifactId>kv-client</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope>
                     <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
                 </dependency>
-                <!-- The logging of members that run in the JVM of the tests. -->
+                <!-- Members that run in the JVM of the tests. -->
                 <dependency>
                     <groupId>io.ratiskv</groupId><artifactId>ratis-kv-server</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope>
                     <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>

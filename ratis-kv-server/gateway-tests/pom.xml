@@ -41,7 +41,10 @@
                 <groupId>org.apache.maven.plugins</groupId>
                 <artifactId>maven-failsafe-plugin</artifactId>
                 <configuration>
-                    <systemPropertyVariables><jepsen.class-archives>none</jepsen.class-archives></systemPropertyVariables>
+                    <systemPropertyVariables>
+                        <junit.jupiter.tempdir.factory.default>io.ratiskv.testing.MemoryTempDirs</junit.jupiter.tempdir.factory.default>
+                        <tests.on-disk>${tests.on-disk}</tests.on-disk>
+                    </systemPropertyVariables>
                 </configuration>
             </plugin>
         </plugins>

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.ratiskv.client.memory.MemoryKv;
+import io.ratiskv.testing.FreePorts;
 import io.ratiskv.testing.RequiredTools;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -48,7 +49,7 @@ final class EtcdCompareIT {
                 directory.resolve("trusted.crt"),
                 Files.readString(directory.resolve(MEMBER + "ca.crt"))
                         + Files.readString(directory.resolve(MEMBER + "clients-ca.crt")));
-        int port = RealKvctl.freePorts();
+        int port = FreePorts.consecutive(2);
         url = "https://127.0.0.1:" + port;
         Process etcd = start("etcd --listen-client-urls " + url + " --advertise-client-urls " + url
                 + " --listen-peer-urls http://127.0.0.1:" + (port + 1) + " --bcrypt-cost 4 --cert-file " + MEMBER

@@ -1,8 +1,10 @@
 package io.ratiskv.cli;
 
+import static io.ratiskv.testing.Jvms.JAVA;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.ratiskv.testing.FreePorts;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -32,8 +34,6 @@ import org.junit.jupiter.api.io.TempDir;
 class ImageFilesIT {
     private static final Path IMAGE = Path.of("..", "deploy", "src", "image");
     private static final Path TARGET = Path.of("target");
-    private static final String JAVA =
-            Path.of(System.getProperty("java.home"), "bin", "java").toString();
 
     @TempDir
     Path directory;
@@ -85,7 +85,7 @@ class ImageFilesIT {
 
     @Test
     void commands_that_start_another_jvm_work_in_the_image() throws Exception {
-        int port = RealKvctl.freePorts();
+        int port = FreePorts.consecutive(2);
         String endpoints = "--endpoints=127.0.0.1:" + port;
         kvctl("up", "--nodes=1", "--dir", cluster.toString(), "--base-port=" + port, "--set=storage.min-free-bytes=0");
         String backup = directory.resolve("monday.backup").toString();
@@ -177,7 +177,7 @@ class ImageFilesIT {
                 new ProcessBuilder(line).redirectErrorStream(true).redirectOutput(output.toFile());
         if (!modules.isEmpty()) {
             // Java reads this itself, so that it holds for the processes that kvctl starts, too.
-            builder.environment().put("JDK_JAVA_OPTIONS", "--limit-modules=" + modules);
+            builder.environment().put("JDK_JAVA_OPTIONS", "-XX:TieredStopAtLevel=1 --limit-modules=" + modules);
         }
         int code = builder.start().waitFor();
         String printed = Files.readString(output, StandardCharsets.UTF_8);

@@ -93,7 +93,7 @@ final class RecordedArchiveIT {
     @BeforeAll
     static void prepare() throws Exception {
         ExitUtils.disableSystemExit();
-        kvctl = new RealKvctl(directory, "-XX:TieredStopAtLevel=1");
+        kvctl = new RealKvctl(directory);
         keyFile = Files.writeString(directory.resolve("archive.key"), KEY);
         Files.setPosixFilePermissions(keyFile, PosixFilePermissions.fromString("rw-------"));
         String release = System.getProperty("ratiskv.record", "");

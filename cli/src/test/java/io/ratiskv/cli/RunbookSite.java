@@ -166,7 +166,7 @@ final class RunbookSite implements AutoCloseable {
     RunbookSite(Path directory) throws IOException {
         ExitUtils.disableSystemExit();
         this.directory = directory;
-        this.kvctl = new RealKvctl(directory, "-XX:TieredStopAtLevel=1");
+        this.kvctl = new RealKvctl(directory);
     }
 
     /** A free base port for a local cluster. */

@@ -18,13 +18,11 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code kvctl up --secure} as it is shipped. */
-@Tag("smoke")
 final class UpSecureIT {
     /** A login hashes the password, which can take longer than the usual timeout on a busy machine. */
     private static final String HASHING = "--timeout=3m";

@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ratiskv.cli.session.Console;
 import io.ratiskv.client.memory.MemoryKv;
+import io.ratiskv.testing.Jvms;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -58,18 +58,9 @@ final class WatchSignalIT {
     }
 
     private Process watch(String... arguments) throws IOException {
-        List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-cp",
-                System.getProperty("java.class.path"),
-                WatchSignalIT.class.getName(),
-                "watch",
-                "--endpoints",
-                "127.0.0.1:1"));
-        command.addAll(List.of(arguments));
-        return new ProcessBuilder(command)
-                .redirectError(directory.resolve("notes").toFile())
-                .start();
+        ProcessBuilder watch = Jvms.process(WatchSignalIT.class, List.of(), "watch", "--endpoints", "127.0.0.1:1");
+        watch.command().addAll(List.of(arguments));
+        return watch.redirectError(directory.resolve("notes").toFile()).start();
     }
 
     private String notes() {

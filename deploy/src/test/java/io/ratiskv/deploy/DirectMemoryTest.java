@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ratiskv.server.transport.FrontEndLimits;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
@@ -27,8 +28,8 @@ class DirectMemoryTest {
     }
 
     private static long given() throws IOException {
-        Matcher option =
-                Pattern.compile("-XX:MaxDirectMemorySize=(\\d+)m").matcher(Files.readString(MemberProcess.OPTIONS));
+        Matcher option = Pattern.compile("-XX:MaxDirectMemorySize=(\\d+)m")
+                .matcher(Files.readString(Path.of("src/image/app/member.options")));
         assertThat(option.find()).isTrue();
         return Long.parseLong(option.group(1)) << 20;
     }

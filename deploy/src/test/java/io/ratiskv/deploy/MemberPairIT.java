@@ -3,6 +3,7 @@ package io.ratiskv.deploy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ratiskv.deploy.hook.HookMain;
+import io.ratiskv.testing.Jvms;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -45,7 +46,7 @@ class MemberPairIT {
         }
 
         String endpoints = HOST + "1:7100," + HOST + "2:7100";
-        ProcessBuilder put = MemberProcess.builder(OnePut.class, List.of("-Djdk.net.hosts.file=" + names), Map.of());
+        ProcessBuilder put = inPod(OnePut.class, names, Map.of());
         put.command().addAll(List.of(endpoints, "greeting", "hello"));
         Process putting = put.start();
         processes.add(putting);
@@ -73,8 +74,7 @@ class MemberPairIT {
                 "RECOVERY", "none",
                 "VOLUME_MEBIBYTES", "2048",
                 "TIMEOUT_SECONDS", "300");
-        ProcessBuilder test =
-                MemberProcess.builder(HookMain.class, List.of("-Djdk.net.hosts.file=" + names), environment);
+        ProcessBuilder test = inPod(HookMain.class, names, environment);
         test.command().add("test");
         Process testing = test.start();
         processes.add(testing);
@@ -103,9 +103,21 @@ class MemberPairIT {
                 HOST + (ordinal + 1) + ":7200",
                 "RATISKV_STORAGE_MIN_FREE_BYTES",
                 "0");
-        processes.add(MemberProcess.builder(PodMain.class, List.of("-Djdk.net.hosts.file=" + names), environment)
+        processes.add(inPod(PodMain.class, names, environment)
                 .redirectOutput(directory.resolve("log-" + ordinal).toFile())
                 .start());
+    }
+
+    private static ProcessBuilder inPod(Class<?> main, Path names, Map<String, String> environment) {
+        ProcessBuilder builder = Jvms.process(
+                main,
+                List.of(
+                        "@src/image/app/member.options",
+                        "-Xmx448m",
+                        "-Djdk.net.hosts.file=" + names,
+                        "-Dlogback.configurationFile=logback.xml"));
+        builder.environment().putAll(environment);
+        return builder.redirectErrorStream(true);
     }
 
     private String log(int ordinal) throws IOException {

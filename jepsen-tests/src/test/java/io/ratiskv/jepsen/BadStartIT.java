@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ratiskv.client.KvClient;
 import io.ratiskv.jepsen.cluster.LocalCluster;
 import io.ratiskv.jepsen.cluster.Member;
-import io.ratiskv.jepsen.cluster.Ports;
 import io.ratiskv.jepsen.cluster.ServerCommand;
 import io.ratiskv.jepsen.workload.LedgerWorkload;
+import io.ratiskv.testing.FreePorts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -66,7 +66,7 @@ class BadStartIT {
     @Test
     void startup_fails_on_a_data_directory_in_use_and_names_the_directory() {
         Member running = cluster.awaitLeader(TIMEOUT);
-        try (Member twin = running.twin(Ports.free(1).get(0))) {
+        try (Member twin = running.twin(FreePorts.free())) {
             assertRefused(twin, BAD_DATA_DIRECTORY, running.dataDirectory().toString());
         }
         cluster.awaitServing(running, TIMEOUT);

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ratiskv.jepsen.cluster.ClusterSpec;
 import io.ratiskv.jepsen.cluster.Directories;
-import io.ratiskv.jepsen.cluster.Ports;
 import io.ratiskv.jepsen.cluster.ServerCommand;
 import io.ratiskv.jepsen.cluster.ServerProcess;
 import io.ratiskv.jepsen.fault.DiskRecord;
@@ -12,6 +11,7 @@ import io.ratiskv.jepsen.fault.DiskRecord.Survival;
 import io.ratiskv.jepsen.fault.NativeCode;
 import io.ratiskv.server.raft.FilledMember;
 import io.ratiskv.server.raft.disk.DurableFiles;
+import io.ratiskv.testing.FreePorts;
 import io.ratiskv.testing.RequiredTools;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -57,7 +57,7 @@ class EveryPowerCutIT {
         Map<String, Future<Optional<String>>> starts = new LinkedHashMap<>();
         Set<Integer> seen = new HashSet<>();
         // A start mostly waits.
-        BlockingQueue<Integer> ports = new LinkedBlockingQueue<>(Ports.free(STARTS_AT_ONCE));
+        BlockingQueue<Integer> ports = new LinkedBlockingQueue<>(FreePorts.free(STARTS_AT_ONCE));
         ExecutorService pool = Executors.newFixedThreadPool(STARTS_AT_ONCE);
         try {
             for (long sync : noted.syncs()) {

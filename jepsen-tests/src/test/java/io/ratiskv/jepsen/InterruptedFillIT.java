@@ -10,10 +10,10 @@ import io.ratiskv.client.Put;
 import io.ratiskv.jepsen.cluster.ClusterSpec;
 import io.ratiskv.jepsen.cluster.LocalCluster;
 import io.ratiskv.jepsen.cluster.Member;
-import io.ratiskv.jepsen.cluster.Ports;
 import io.ratiskv.jepsen.fault.FileDamage;
 import io.ratiskv.jepsen.load.Load;
 import io.ratiskv.jepsen.proxy.TcpProxy;
+import io.ratiskv.testing.FreePorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -76,7 +76,7 @@ class InterruptedFillIT {
         for (Member member : others()) {
             member.takeSnapshot(TIMEOUT);
         }
-        int behindLink = Ports.free(1).get(0);
+        int behindLink = FreePorts.free();
         filled.set("raft.listen", "127.0.0.1:" + behindLink);
         link = TcpProxy.between(filled.raftPort(), behindLink).throttled(LINK_BYTES_PER_SECOND);
     }

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ratiskv.jepsen.cluster.Directories;
 import io.ratiskv.jepsen.cluster.Poll;
-import io.ratiskv.jepsen.cluster.Ports;
 import io.ratiskv.jepsen.cluster.ServerProcess;
+import io.ratiskv.testing.FreePorts;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -118,7 +118,7 @@ final class KvctlProcess implements AutoCloseable {
 
     /** Starts a command that runs until it is stopped, with a port for its metrics. */
     static KvctlProcess service(Path directory, Jit jit, String... words) {
-        int port = Ports.free(1).get(0);
+        int port = FreePorts.free();
         return new KvctlProcess(directory, jit, List.of(), with(words, "--metrics=127.0.0.1:" + port), port);
     }
 

@@ -95,7 +95,7 @@ public final class RunsInMemory implements LauncherSessionListener {
      */
     private static String name() {
         byte[] checkout = Path.of("").toAbsolutePath().toString().getBytes(UTF_8);
-        return "ratiskv-runs-" + UUID.nameUUIDFromBytes(checkout) + "-" + System.getProperty("jepsen.fork", "0");
+        return "ratiskv-runs-" + UUID.nameUUIDFromBytes(checkout);
     }
 
     @Override

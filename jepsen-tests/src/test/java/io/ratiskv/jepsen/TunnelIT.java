@@ -23,9 +23,9 @@ import io.ratiskv.client.WatchItem;
 import io.ratiskv.client.WatchStream;
 import io.ratiskv.jepsen.cluster.LocalCluster;
 import io.ratiskv.jepsen.cluster.Member;
-import io.ratiskv.jepsen.cluster.Ports;
 import io.ratiskv.jepsen.proxy.TcpProxy;
 import io.ratiskv.jepsen.wire.Identity;
+import io.ratiskv.testing.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -46,7 +46,7 @@ class TunnelIT {
     void a_client_behind_a_load_balancer_makes_every_kind_of_call_and_survives_cuts_and_leader_changes()
             throws Exception {
         try (LocalCluster cluster = LocalCluster.start(Scenario.spec("tunnels").internalNames())) {
-            int port = Ports.free(1).get(0);
+            int port = FreePorts.free();
             List<Integer> ports =
                     cluster.members().stream().map(Member::clientPort).toList();
             try (TcpProxy balancer = TcpProxy.balancing(port, ports);

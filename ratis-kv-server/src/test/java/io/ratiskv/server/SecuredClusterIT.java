@@ -9,6 +9,7 @@ import io.ratiskv.server.config.ServerConfig;
 import io.ratiskv.server.tls.CertificateDirectory;
 import io.ratiskv.server.transport.OnePut;
 import io.ratiskv.testing.FreePorts;
+import io.ratiskv.testing.Jvms;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -168,11 +169,9 @@ class SecuredClusterIT {
 
     @Test
     void a_member_whose_certificates_cannot_be_used_does_not_start() throws Exception {
-        Process member = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        KvServerMain.class.getName(),
+        Process member = Jvms.process(
+                        KvServerMain.class,
+                        List.of(),
                         "--member.id=n1",
                         "--cluster.id=test",
                         "--member.data-directory=" + root.resolve("n1"),

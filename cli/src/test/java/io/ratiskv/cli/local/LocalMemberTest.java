@@ -3,6 +3,7 @@ package io.ratiskv.cli.local;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ratiskv.testing.Jvms;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -99,13 +100,8 @@ final class LocalMemberTest {
         ClusterProcesses cluster = new ClusterProcesses(place, place.create(1, 7_101));
         Path lock = Files.createDirectories(place.data("n1")).resolve("lock");
         Files.createFile(lock);
-        Process holder = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin/java").toString(),
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        DataHolder.class.getName(),
-                        lock.toString())
-                .start();
+        Process holder =
+                Jvms.process(DataHolder.class, List.of(), lock.toString()).start();
         try {
             assertThat(holder.inputReader().readLine()).isEqualTo("held");
             assertThatThrownBy(cluster::wipe).hasMessage("members are still running: n1");

@@ -38,11 +38,6 @@ final class Certificates {
         return made;
     }
 
-    /** For members on loopback that this process does not speak to. */
-    static Certificates ofOthers(Path directory) {
-        return new Certificates(directory, new String[] {"127.0.0.1"});
-    }
-
     /** A member's directory. */
     Path of(String member) {
         return member(directory.resolve(member), member);

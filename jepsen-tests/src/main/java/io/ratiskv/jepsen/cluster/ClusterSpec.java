@@ -65,13 +65,6 @@ public final class ClusterSpec {
         return RUNS;
     }
 
-    /**
-     * The directory for archives of the members' classes, which JVMs with runs of their own can share; or {@code none}.
-     */
-    public static String classArchives() {
-        return System.getProperty("jepsen.class-archives", RUNS.toString());
-    }
-
     private ClusterSpec(String name) {
         this.name = name;
     }

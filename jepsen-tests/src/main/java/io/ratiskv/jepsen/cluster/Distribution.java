@@ -29,7 +29,7 @@ public final class Distribution {
             Path file = directory.resolve(WRITTEN_DOWN);
             if (Files.exists(file)) {
                 return new Distribution(
-                        ClassArchive.membersClassPath(Files.readString(file).strip()));
+                        ShippedPrograms.memberJars(Files.readString(file).strip()));
             }
             for (Path jars : List.of(directory.resolve("lib"), directory)) {
                 List<Path> found = jarsIn(jars);

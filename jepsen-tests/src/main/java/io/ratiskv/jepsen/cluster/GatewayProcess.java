@@ -1,28 +1,21 @@
 package io.ratiskv.jepsen.cluster;
 
+import io.ratiskv.testing.ClassArchive;
+import io.ratiskv.testing.FreePorts;
+import io.ratiskv.testing.Jvms;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** The gateway of a member, as a process with the class path that {@code kvctl up} uses. */
+/** The gateway of a member, as a process. */
 public final class GatewayProcess implements AutoCloseable {
     private static final String MAIN = "io.ratiskv.gateway.GatewayMain";
     private static final Duration START_TIMEOUT = Duration.ofMinutes(2);
-
-    /**
-     * Short-lived processes on few cores do not profit from the optimizing compiler. With four processors, the gateway
-     * has two event loops on any machine.
-     */
-    private static final List<String> TEST_FLAGS = List.of(
-            "-Xmx512m",
-            "-XX:TieredStopAtLevel=1",
-            "-XX:+UseSerialGC",
-            "-XX:+ExitOnOutOfMemoryError",
-            "-XX:ActiveProcessorCount=4");
 
     private final int port;
     private final ServerProcess process;
@@ -31,19 +24,35 @@ public final class GatewayProcess implements AutoCloseable {
     /** Prepares a gateway on a loopback port, without starting it. */
     public GatewayProcess(
             Member member, int port, ShippedPrograms programs, List<String> jvmFlags, List<String> settings) {
+        this(member.endpoint(), member.process().directory(), port, programs.gatewayClassPath(), jvmFlags, settings);
+    }
+
+    private GatewayProcess(
+            String member, Path directory, int port, String classPath, List<String> jvmFlags, List<String> settings) {
         this.port = port;
-        this.process = new ServerProcess(
-                "gateway-" + member.id(), member.process().directory().resolve("gateway-" + port));
+        this.process = new ServerProcess("the gateway of " + member, directory.resolve("gateway-" + port));
         List<String> arguments =
-                new ArrayList<>(List.of("--gateway.listen=" + endpoint(), "--gateway.member=" + member.endpoint()));
+                new ArrayList<>(List.of("--gateway.listen=" + endpoint(), "--gateway.member=" + member));
         arguments.addAll(settings);
-        this.command = new ServerCommand(MAIN, jvmFlags, arguments, programs.gatewayClassPath());
+        this.command = new ServerCommand(MAIN, jvmFlags, arguments, classPath);
+    }
+
+    /** The jars of members come first on the class path, so that the gateway can use their class archive. */
+    private static GatewayProcess frugal(String member, Path directory, int port, List<String> settings) {
+        String archived = ShippedPrograms.THIS_BUILD.archivedClassPath();
+        // With four processors, the gateway has two event loops on any machine.
+        List<String> flags =
+                new ArrayList<>(List.of("-Xmx512m", "-XX:+ExitOnOutOfMemoryError", "-XX:ActiveProcessorCount=4"));
+        flags.addAll(Jvms.FRUGAL);
+        flags.addAll(ClassArchive.flags(archived));
+        String classPath = ShippedPrograms.extended(archived, ShippedPrograms.THIS_BUILD.gatewayClassPath());
+        return new GatewayProcess(member, directory, port, classPath, flags, settings);
     }
 
     /** Starts a gateway for each member, each of which advertises the others, and waits until they listen. */
     public static List<GatewayProcess> startAll(LocalCluster cluster, String... settings) {
         List<Member> members = cluster.members();
-        List<Integer> ports = Ports.free(members.size());
+        List<Integer> ports = FreePorts.free(members.size());
         List<String> urls = new ArrayList<>();
         for (int i = 0; i < members.size(); i++) {
             urls.add(members.get(i).id() + "=http://127.0.0.1:" + ports.get(i));
@@ -52,7 +61,8 @@ public final class GatewayProcess implements AutoCloseable {
         all.add("--gateway.advertise=" + String.join(",", urls));
         List<GatewayProcess> gateways = new ArrayList<>();
         for (int i = 0; i < members.size(); i++) {
-            gateways.add(new GatewayProcess(members.get(i), ports.get(i), ShippedPrograms.THIS_BUILD, TEST_FLAGS, all));
+            Member member = members.get(i);
+            gateways.add(frugal(member.endpoint(), member.process().directory(), ports.get(i), all));
             gateways.get(i).launch();
         }
         gateways.forEach(GatewayProcess::awaitListening);
@@ -61,8 +71,12 @@ public final class GatewayProcess implements AutoCloseable {
 
     /** Starts a gateway for one member, and waits until it listens. */
     public static GatewayProcess start(Member member, String... settings) {
-        GatewayProcess gateway = new GatewayProcess(
-                member, Ports.free(1).get(0), ShippedPrograms.THIS_BUILD, TEST_FLAGS, List.of(settings));
+        return start(member.endpoint(), member.process().directory(), settings);
+    }
+
+    /** As above, for the member at this endpoint. The gateway's log is below the directory. */
+    public static GatewayProcess start(String member, Path directory, String... settings) {
+        GatewayProcess gateway = frugal(member, directory, FreePorts.free(), List.of(settings));
         gateway.launch();
         gateway.awaitListening();
         return gateway;

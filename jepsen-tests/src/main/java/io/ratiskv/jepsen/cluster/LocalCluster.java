@@ -12,6 +12,7 @@ import io.ratiskv.protocol.Consistency;
 import io.ratiskv.protocol.HashResponse;
 import io.ratiskv.protocol.Response;
 import io.ratiskv.protocol.StatusResponse;
+import io.ratiskv.testing.FreePorts;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -99,7 +100,7 @@ public final class LocalCluster implements AutoCloseable {
             return found;
         }
         // Each host has its own ports; on loopback, all processes share them.
-        List<Integer> ports = hosts == null ? Ports.free(n * 3) : List.of();
+        List<Integer> ports = hosts == null ? FreePorts.free(n * 3) : List.of();
         LocalCluster before = spec.before;
         for (int i = 0; i < n; i++) {
             if (before != null && i < before.addresses.size()) {

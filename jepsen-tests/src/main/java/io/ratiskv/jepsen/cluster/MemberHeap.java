@@ -1,5 +1,6 @@
 package io.ratiskv.jepsen.cluster;
 
+import io.ratiskv.testing.Jvms;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -64,9 +65,8 @@ public final class MemberHeap {
     }
 
     private static String jcmd(ServerProcess process, String command) {
-        Path jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd");
         try {
-            Process asked = new ProcessBuilder(jcmd.toString(), Long.toString(pid(process)), command)
+            Process asked = new ProcessBuilder(Jvms.tool("jcmd"), Long.toString(pid(process)), command)
                     .redirectErrorStream(true)
                     .start();
             String output = new String(asked.getInputStream().readAllBytes(), StandardCharsets.UTF_8);

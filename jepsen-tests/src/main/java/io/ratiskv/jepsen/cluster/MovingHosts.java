@@ -1,5 +1,6 @@
 package io.ratiskv.jepsen.cluster;
 
+import io.ratiskv.testing.FreePorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -42,7 +43,7 @@ public final class MovingHosts implements AutoCloseable {
         }
         this.hosts = hosts;
         String network = hosts == null ? randomLoopbackNetwork() : hosts.network();
-        List<Integer> ports = hosts == null ? Ports.free(2) : List.of(Hosts.CLIENT_PORT, Hosts.RAFT_PORT);
+        List<Integer> ports = hosts == null ? FreePorts.free(2) : List.of(Hosts.CLIENT_PORT, Hosts.RAFT_PORT);
         for (int i = 0; i < members + SPARE_ADDRESSES; i++) {
             free.add(network + "." + (FIRST_ADDRESS + i));
         }

@@ -42,14 +42,11 @@ public final class RestoreProcess {
 
     /** Runs it with these arguments. */
     public static Ended run(List<String> words, List<String> jvmFlags) {
-        List<String> line = new ArrayList<>();
-        line.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        line.addAll(jvmFlags);
-        line.add(MAIN);
-        line.addAll(words);
-        ProcessBuilder builder = new ProcessBuilder(line).redirectError(ProcessBuilder.Redirect.INHERIT);
-        builder.environment()
-                .put("CLASSPATH", ServerCommand.absolute(ClassArchive.membersClassPath(ServerCommand.ownClassPath())));
+        ServerCommand command =
+                ServerCommand.ofMember(ShippedPrograms.WITH_TEST_CLASSES, MAIN, jvmFlags, List.of(), words);
+        ProcessBuilder builder =
+                new ProcessBuilder(command.commandLine()).redirectError(ProcessBuilder.Redirect.INHERIT);
+        builder.environment().put("CLASSPATH", command.classPath());
         try {
             Process process = builder.start();
             List<String> output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8)

@@ -1,5 +1,7 @@
 package io.ratiskv.jepsen.cluster;
 
+import io.ratiskv.testing.ClassArchive;
+import io.ratiskv.testing.Jvms;
 import java.io.File;
 import java.net.URI;
 import java.nio.file.Path;
@@ -58,13 +60,12 @@ public record ServerCommand(String mainClass, List<String> jvmFlags, List<String
             List<String> common,
             List<String> flags,
             List<String> arguments) {
-        String classPath = ClassArchive.membersClassPath(programs.memberClassPath());
         List<String> all = new ArrayList<>(common);
         all.addAll(flags);
         // Unpacked once, not at every start: 17 MB each, which hundreds of starts would write.
         all.add("-Dratiskv.native-code=" + ClusterSpec.RUNS.resolve("native-code"));
-        all.addAll(ClassArchive.flags(new ServerCommand(mainClass, common, List.of(), classPath)));
-        return new ServerCommand(mainClass, all, arguments, classPath);
+        all.addAll(ClassArchive.flags(programs.archivedClassPath()));
+        return new ServerCommand(mainClass, all, arguments, programs.memberClassPath());
     }
 
     /** Class path of this JVM, for processes that are started in directories of their own. */
@@ -100,7 +101,7 @@ public record ServerCommand(String mainClass, List<String> jvmFlags, List<String
 
     List<String> commandLine() {
         List<String> line = new ArrayList<>();
-        line.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+        line.add(Jvms.JAVA);
         line.addAll(jvmFlags);
         line.add(mainClass);
         line.addAll(arguments);

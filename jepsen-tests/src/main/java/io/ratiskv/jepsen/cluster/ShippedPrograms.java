@@ -1,11 +1,13 @@
 package io.ratiskv.jepsen.cluster;
 
+import io.ratiskv.testing.Checkout;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -21,6 +23,7 @@ public final class ShippedPrograms {
     /** The same, but members get this JVM's class path, which has the variants of the server for tests. */
     public static final ShippedPrograms WITH_TEST_CLASSES = new ShippedPrograms(null, true);
 
+    private static final String SERVER_JAR = "ratis-kv-server-.*(?<!tests)\\.jar";
     private static final Path OPTIONS_IN_CHECKOUT = Path.of("deploy/src/image/app");
 
     /** The {@code lib} directory of a release; null for this build. */
@@ -55,15 +58,64 @@ public final class ShippedPrograms {
     }
 
     String memberClassPath() {
-        return withTestClasses ? ServerCommand.ownClassPath() : listed(jars(), "member.classpath");
+        return withTestClasses
+                ? extended(archivedClassPath(), memberJars(ServerCommand.ownClassPath()))
+                : archivedClassPath();
+    }
+
+    /** Returns the beginning of {@link #memberClassPath}: the shipped one if possible, whose archive modules share. */
+    String archivedClassPath() {
+        String own = ServerCommand.ownClassPath();
+        return withTestClasses && !hasServerOf(own) ? memberJars(own) : Checkout.classPath(jars(), "member");
     }
 
     String gatewayClassPath() {
-        return listed(jars(), "gateway.classpath");
+        return Checkout.classPath(jars(), "gateway");
+    }
+
+    /** Appends the entries of the second class path whose file names the first one lacks. */
+    static String extended(String first, String second) {
+        Set<String> names = entries(first).map(File::getName).collect(Collectors.toSet());
+        return joined(Stream.concat(entries(first), entries(second).filter(jar -> !names.contains(jar.getName()))));
+    }
+
+    /** Reduces a class path to its jars if the server is one, because directories cannot be archived. */
+    static String memberJars(String classPath) {
+        if (entries(classPath).noneMatch(jar -> jar.getName().matches(SERVER_JAR))) {
+            return classPath;
+        }
+        // Members are shipped without Bouncy Castle: Netty would load all its curves.
+        return joined(entries(classPath).filter(jar -> jar.getName().matches("(?!bc[a-z]+-jdk18on-).*\\.jar")));
+    }
+
+    /** Returns whether {@code cli} has collected this class path's server. It has not after a partial build. */
+    private boolean hasServerOf(String classPath) {
+        List<File> own = entries(classPath)
+                .filter(jar -> jar.getName().matches(SERVER_JAR + "|kv-protocol-.*(?<!tests)\\.jar"))
+                .toList();
+        try {
+            for (File jar : own) {
+                Path collected = jars().resolve("lib").resolve(jar.getName());
+                if (!Files.exists(collected) || Files.mismatch(jar.toPath(), collected) >= 0) {
+                    return false;
+                }
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return own.size() == 2;
+    }
+
+    private static Stream<File> entries(String classPath) {
+        return Stream.of(classPath.split(File.pathSeparator)).map(File::new);
+    }
+
+    private static String joined(Stream<File> entries) {
+        return entries.map(File::getAbsolutePath).collect(Collectors.joining(File.pathSeparator));
     }
 
     private Path jars() {
-        return lib == null ? checkout().resolve("cli/target") : lib;
+        return lib == null ? Checkout.jars() : lib;
     }
 
     /** Returns the options of {@code bin/ratis-kv-server}, with this maximum heap. */
@@ -82,27 +134,6 @@ public final class ShippedPrograms {
     }
 
     private String options(String file) {
-        return "@" + (lib == null ? checkout().resolve(OPTIONS_IN_CHECKOUT) : lib).resolve(file);
-    }
-
-    /** The first line of the file lists the jars, relative to the directory. */
-    private static String listed(Path directory, String file) {
-        try {
-            return Stream.of(Files.readAllLines(directory.resolve(file)).get(0).split(":"))
-                    .map(jar -> directory.resolve(jar).toString())
-                    .collect(Collectors.joining(File.pathSeparator));
-        } catch (IOException e) {
-            throw new UncheckedIOException(
-                    "cannot read " + directory.resolve(file) + "; in a checkout, run bin/build cli", e);
-        }
-    }
-
-    private static Path checkout() {
-        for (Path at = Path.of("").toAbsolutePath(); at != null; at = at.getParent()) {
-            if (Files.isDirectory(at.resolve(OPTIONS_IN_CHECKOUT))) {
-                return at;
-            }
-        }
-        throw new IllegalStateException("the working directory is not in a checkout of ratis-kv");
+        return "@" + (lib == null ? Checkout.root().resolve(OPTIONS_IN_CHECKOUT) : lib).resolve(file);
     }
 }

@@ -11,11 +11,11 @@ import io.ratiskv.jepsen.cluster.ClusterSpec;
 import io.ratiskv.jepsen.cluster.Distribution;
 import io.ratiskv.jepsen.cluster.LocalCluster;
 import io.ratiskv.jepsen.cluster.Poll;
-import io.ratiskv.jepsen.cluster.Ports;
 import io.ratiskv.jepsen.money.MoneyService.Settings;
 import io.ratiskv.jepsen.money.Transfer.Protocol;
 import io.ratiskv.jepsen.money.Transfer.Report;
 import io.ratiskv.jepsen.workload.Clients;
+import io.ratiskv.testing.FreePorts;
 import io.ratiskv.testing.database.MysqlServer.Product;
 import io.ratiskv.transactions.TransactionOutcome;
 import io.ratiskv.transactions.Transactions;
@@ -201,7 +201,7 @@ public final class MoneyRun implements AutoCloseable {
         this.cluster = LocalCluster.start(spec);
         this.store = Clients.open(cluster.endpoints(), "money");
         this.capture = new MovementCapture(store);
-        List<Integer> ports = Ports.free(2);
+        List<Integer> ports = FreePorts.free(2);
         for (String name : Transfer.SERVICES) {
             Settings settings = new Settings(
                     name,

@@ -24,8 +24,8 @@ import io.ratiskv.client.TooLargeException;
 import io.ratiskv.client.Txn;
 import io.ratiskv.client.UnavailableException;
 import io.ratiskv.client.WrongClusterException;
-import io.ratiskv.jepsen.cluster.Ports;
 import io.ratiskv.jepsen.wire.WireConnection;
+import io.ratiskv.testing.FreePorts;
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -168,7 +168,7 @@ interface BadInputContract extends ContractFixture {
     default void unreachable_endpoints_are_listed_in_the_exception_and_one_reachable_endpoint_suffices()
             throws IOException {
         Duration timeout = Duration.ofSeconds(1);
-        String closed = "127.0.0.1:" + Ports.free(1).get(0);
+        String closed = "127.0.0.1:" + FreePorts.free();
         try (KvClient lost = client().endpoints("no-such-host.invalid:7101", closed)
                 .deadline(timeout)
                 .build()) {

@@ -1,10 +1,12 @@
 package io.ratiskv.jepsen.fault;
 
+import io.ratiskv.testing.Jvms;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 
 /** A process that runs {@link Program}. */
@@ -13,16 +15,8 @@ final class ProgramProcess implements AutoCloseable {
     private final BufferedReader answers;
 
     ProgramProcess(Path library, Map<String, String> variables, Path file) throws IOException {
-        ProcessBuilder builder = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-Xmx32m",
-                        "-XX:+UseSerialGC",
-                        "-XX:TieredStopAtLevel=1",
-                        "-Xshare:auto",
-                        Program.class.getName(),
-                        file.toString())
+        ProcessBuilder builder = Jvms.process(Program.class, List.of("-Xmx32m"), file.toString())
                 .redirectError(ProcessBuilder.Redirect.INHERIT);
-        builder.environment().put("CLASSPATH", System.getProperty("java.class.path", ""));
         builder.environment().put("LD_PRELOAD", library.toString());
         builder.environment().putAll(variables);
         process = builder.start();

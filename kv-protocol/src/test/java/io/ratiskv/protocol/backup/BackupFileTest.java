@@ -8,6 +8,7 @@ import io.ratiskv.protocol.BackupFile;
 import io.ratiskv.protocol.BackupManifest;
 import io.ratiskv.protocol.BackupPiece;
 import io.ratiskv.protocol.backup.BackupFileException.Reason;
+import io.ratiskv.testing.Jvms;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -194,12 +195,7 @@ class BackupFileTest {
     }
 
     private static String seenByAnotherProcess(Path draft) throws Exception {
-        Process process = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        Other.class.getName(),
-                        draft.toString())
+        Process process = Jvms.process(Other.class, List.of(), draft.toString())
                 .redirectErrorStream(true)
                 .start();
         try (var out = process.getInputStream()) {

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ratiskv.server.KvServerMain;
+import io.ratiskv.testing.Jvms;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -91,13 +92,10 @@ class JavaNamesTest {
 
         Asker(String... flags) throws IOException {
             point("");
-            List<String> line = new ArrayList<>(List.of(
-                    Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                    "-Xmx32m",
-                    "-Djdk.net.hosts.file=" + names));
+            List<String> line = new ArrayList<>(List.of("-Xmx32m", "-Djdk.net.hosts.file=" + names));
+
             line.addAll(List.of(flags));
-            line.addAll(List.of("-cp", System.getProperty("java.class.path"), LookUps.class.getName()));
-            process = new ProcessBuilder(line)
+            process = Jvms.process(LookUps.class, line)
                     .redirectError(ProcessBuilder.Redirect.INHERIT)
                     .start();
             answers = process.inputReader(UTF_8);

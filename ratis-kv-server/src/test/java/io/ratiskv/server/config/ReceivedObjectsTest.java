@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ratiskv.server.KvServerMain;
+import io.ratiskv.testing.Jvms;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -16,7 +17,6 @@ import java.math.BigInteger;
 import java.net.ConnectException;
 import java.net.URL;
 import java.nio.channels.ClosedChannelException;
-import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -114,13 +114,7 @@ class ReceivedObjectsTest {
     })
     void a_member_installs_the_serial_filter_unless_a_jvm_option_sets_another(
             String option, String exception, String foreign) throws IOException {
-        Process member = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-XX:TieredStopAtLevel=1",
-                        option,
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        Receiver.class.getName())
+        Process member = Jvms.process(Receiver.class, List.of(option))
                 .redirectErrorStream(true)
                 .start();
         assertThat(member.inputReader().lines()).contains(exception, foreign);

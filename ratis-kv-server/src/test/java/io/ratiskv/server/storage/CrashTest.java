@@ -3,6 +3,7 @@ package io.ratiskv.server.storage;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ratiskv.testing.Jvms;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -20,12 +21,7 @@ class CrashTest {
 
     @Test
     void after_a_crash_automatically_flushed_data_ends_at_a_batch_boundary_in_all_families() throws Exception {
-        Process process = new ProcessBuilder(List.of(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        Writer.class.getName(),
-                        directory.toString()))
+        Process process = Jvms.process(Writer.class, List.of(), directory.toString())
                 .inheritIO()
                 .start();
         assertThat(process.waitFor(60, TimeUnit.SECONDS)).isTrue();

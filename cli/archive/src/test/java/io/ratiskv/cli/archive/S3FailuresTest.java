@@ -11,6 +11,7 @@ import com.sun.net.httpserver.HttpHandler;
 import com.sun.net.httpserver.HttpServer;
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
+import io.ratiskv.testing.Jvms;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -245,9 +246,8 @@ final class S3FailuresTest {
     @Test
     void a_private_ca_is_trusted_only_through_the_ca_bundle() throws Exception {
         Path store = directory.resolve("server.p12");
-        String keytool =
-                Path.of(System.getProperty("java.home"), "bin", "keytool").toString();
-        List<String> command = new ArrayList<>(List.of(keytool, "-keystore", store.toString()));
+
+        List<String> command = new ArrayList<>(List.of(Jvms.tool("keytool"), "-keystore", store.toString()));
         command.addAll(List.of("-genkeypair -alias s3 -keyalg EC -dname CN=s3 -ext san=ip:127.0.0.1 -storepass password"
                 .split(" ", -1)));
         Process process = new ProcessBuilder(command)

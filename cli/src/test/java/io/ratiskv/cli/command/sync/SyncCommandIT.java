@@ -12,6 +12,7 @@ import io.ratiskv.server.KvServer;
 import io.ratiskv.server.ServerParts;
 import io.ratiskv.server.config.ServerConfig;
 import io.ratiskv.testing.FreePorts;
+import io.ratiskv.testing.Jvms;
 import io.ratiskv.testing.RequiredTools;
 import io.ratiskv.testing.database.MysqlServer;
 import io.ratiskv.testing.database.PostgresServer;
@@ -346,12 +347,10 @@ final class SyncCommandIT {
                 Files.readString(Path.of("target/kvctl.classpath")).strip().split(":", -1)) {
             classPath.add("target/" + jar);
         }
-        ProcessBuilder builder = new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin/java").toString(),
-                "-XX:TieredStopAtLevel=1",
-                "-cp",
+        ProcessBuilder builder = Jvms.process(
                 String.join(":", classPath),
                 Kvctl.class.getName(),
+                List.of(),
                 "sync",
                 "run",
                 directory.resolve("sync.yaml").toString(),

@@ -8,10 +8,10 @@ import io.ratiskv.cli.Kvctl;
 import io.ratiskv.cli.TestConsole;
 import io.ratiskv.cli.session.ClientFactory;
 import io.ratiskv.cli.session.ExitCode;
+import io.ratiskv.server.testing.EmbeddedMember;
 import io.ratiskv.testing.RequiredTools;
 import io.ratiskv.testing.database.MysqlServer;
 import io.ratiskv.testing.database.PostgresServer;
-import io.ratiskv.transactions.StoreMember;
 import java.io.ByteArrayOutputStream;
 import java.io.File;
 import java.io.IOException;
@@ -55,7 +55,7 @@ final class SyncSetCommandIT {
         Path postgresClient = program("psql");
         try (MysqlServer mysql = MysqlServer.start(product);
                 PostgresServer postgres = PostgresServer.start(0);
-                StoreMember member = new StoreMember(directory.resolve("member"))) {
+                EmbeddedMember member = EmbeddedMember.startAlone(directory.resolve("member"))) {
             endpoint = member.endpoint();
             mysql.execute("CREATE DATABASE shop", "CREATE USER sync", "GRANT SELECT ON shop.* TO sync");
             postgres.execute("CREATE USER sync");

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.ratiskv.cli.Kvctl;
 import io.ratiskv.cli.TestConsole;
 import io.ratiskv.client.KvClient;
+import io.ratiskv.server.testing.EmbeddedMember;
 import io.ratiskv.testing.RequiredTools;
 import io.ratiskv.testing.database.MysqlServer;
 import io.ratiskv.testing.database.MysqlServer.Driver;
@@ -15,7 +16,6 @@ import io.ratiskv.testing.database.MysqlServer.Product;
 import io.ratiskv.testing.database.PostgresServer;
 import io.ratiskv.transactions.GlobalTransaction;
 import io.ratiskv.transactions.JtaTransactions;
-import io.ratiskv.transactions.StoreMember;
 import io.ratiskv.transactions.Transactions;
 import java.io.ByteArrayOutputStream;
 import java.nio.file.Files;
@@ -51,7 +51,7 @@ final class TxRecoverCommandIT {
     @TempDir
     static Path directory;
 
-    private static StoreMember member;
+    private static EmbeddedMember member;
     private static PostgresServer server;
     private static KvClient db;
     private static Transactions root;
@@ -60,8 +60,8 @@ final class TxRecoverCommandIT {
 
     @BeforeAll
     static void start() throws Exception {
-        member = new StoreMember(directory.resolve("n1"));
-        db = member.client();
+        member = EmbeddedMember.startAlone(directory.resolve("n1"));
+        db = KvClient.builder().endpoints(member.endpoint()).build();
         root = Transactions.of(withoutWaiting(db), "shop");
         server = PostgresServer.start(10);
         server.execute("CREATE ROLE shop LOGIN PASSWORD '" + PASSWORD + "'");
@@ -296,7 +296,7 @@ final class TxRecoverCommandIT {
         ByteArrayOutputStream all = new ByteArrayOutputStream();
         int exitCode = Kvctl.run(
                 TestConsole.of(directory, environment, "", all, all),
-                access -> member.client(),
+                access -> KvClient.builder().endpoints(member.endpoint()).build(),
                 Stream.concat(Stream.of("tx", "recover"), Stream.of(words)).toArray(String[]::new));
         assertThat(all.toString(UTF_8)).doesNotContain(PASSWORD);
         return all.toString(UTF_8) + "= " + exitCode;

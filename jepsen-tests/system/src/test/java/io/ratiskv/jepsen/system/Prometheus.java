@@ -2,8 +2,8 @@ package io.ratiskv.jepsen.system;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.ratiskv.jepsen.cluster.Ports;
 import io.ratiskv.jepsen.cluster.ServerProcess;
+import io.ratiskv.testing.FreePorts;
 import java.net.URI;
 import java.net.URLEncoder;
 import java.nio.file.Path;
@@ -19,7 +19,7 @@ import tools.jackson.databind.json.JsonMapper;
 final class Prometheus implements AutoCloseable {
     private final ServerProcess process;
     private final Path certificates;
-    private final String address = "127.0.0.1:" + Ports.free(1).get(0);
+    private final String address = "127.0.0.1:" + FreePorts.free();
     private String loaded = "";
 
     /** @param certificates the directory of a user with the permission {@code observe} */

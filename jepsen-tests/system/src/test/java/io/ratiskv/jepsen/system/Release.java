@@ -1,6 +1,8 @@
 package io.ratiskv.jepsen.system;
 
-import java.io.File;
+import io.ratiskv.testing.Checkout;
+import io.ratiskv.testing.ClassArchive;
+import io.ratiskv.testing.Jvms;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -11,7 +13,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -24,7 +25,7 @@ record Release(Path root, String version) {
 
     /** Returns the release under test: {@code -Dsystem.release}, or this checkout. */
     static Release underTest() {
-        return named("system.release").orElseGet(Release::thisCheckout);
+        return named("system.release").orElseGet(() -> in(Checkout.root()));
     }
 
     /** Returns the release on which some seeds begin: {@code -Dold.build}. */
@@ -34,15 +35,6 @@ record Release(Path root, String version) {
 
     private static Optional<Release> named(String property) {
         return Optional.ofNullable(System.getProperty(property)).map(root -> in(Path.of(root)));
-    }
-
-    private static Release thisCheckout() {
-        for (Path at = Path.of("").toAbsolutePath(); at != null; at = at.getParent()) {
-            if (Files.exists(at.resolve("bin/kvctl"))) {
-                return in(at);
-            }
-        }
-        throw new IllegalStateException("the working directory is not in a checkout of ratis-kv");
     }
 
     private static Release in(Path root) {
@@ -62,26 +54,17 @@ record Release(Path root, String version) {
         return root.resolve("bin/kvctl");
     }
 
-    /** Returns the class path of {@code member}, {@code gateway} or {@code kvctl}. */
-    String classPath(String program) {
-        Path jars = root.resolve("cli/target");
-        String names = TextFiles.read(jars.resolve(program + ".classpath")).split("\n", -1)[0];
-        if (program.equals("kvctl")) {
-            names = "cli-" + version + ".jar:" + names;
-        }
-        return Stream.of(names.split(":"))
-                .map(jar -> jars.resolve(jar).toString())
-                .collect(Collectors.joining(File.pathSeparator));
-    }
-
     /** Returns the command that runs {@code member} or {@code gateway} with its launcher's options, but frugally. */
     List<String> command(String program, String mainClass, String... arguments) {
-        String classPath = classPath(program);
+        String classPath = Checkout.classPath(root.resolve("cli/target"), program);
         List<String> line = new ArrayList<>();
-        line.add(ClassArchives.JAVA);
+        line.add(Jvms.JAVA);
         line.add("@" + root.resolve("deploy/src/image/app/" + program + ".options"));
-        line.addAll(ClassArchives.options(classPath));
-        line.addAll(List.of("-Xmx512m", "-XX:MaxNewSize=32m", "-cp", classPath, mainClass));
+        line.addAll(Jvms.FRUGAL);
+        if (program.equals("member")) {
+            line.addAll(ClassArchive.flags(classPath));
+        }
+        line.addAll(List.of("-Xms32m", "-Xmx512m", "-XX:MaxNewSize=32m", "-cp", classPath, mainClass));
         line.addAll(List.of(arguments));
         return line;
     }

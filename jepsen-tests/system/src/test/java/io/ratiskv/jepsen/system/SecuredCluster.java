@@ -1,7 +1,8 @@
 package io.ratiskv.jepsen.system;
 
-import io.ratiskv.jepsen.cluster.Ports;
 import io.ratiskv.jepsen.cluster.ServerProcess;
+import io.ratiskv.testing.FreePorts;
+import io.ratiskv.testing.Jvms;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -30,7 +31,7 @@ final class SecuredCluster implements Cluster, AutoCloseable {
     private final List<String> serviceUsers = new ArrayList<>();
     private final ServerProcess gateway;
     private final ServerProcess archiver;
-    private final List<Integer> ports = Ports.free(2);
+    private final List<Integer> ports = FreePorts.free(2);
     private final Map<String, String> sharedSettings = new LinkedHashMap<>();
     private Release release;
     private @Nullable Member gatewayHost;
@@ -85,7 +86,7 @@ final class SecuredCluster implements Cluster, AutoCloseable {
                 "KVCTL_ENDPOINTS", endpoints(),
                 "KVCTL_CERTIFICATES", deployed(ADMIN).toString(),
                 "KVCTL_TIMEOUT", "45s",
-                "KVCTL_JAVA_OPTS", String.join(" ", ClassArchives.options(release.classPath("kvctl"))));
+                "KVCTL_JAVA_OPTS", String.join(" ", Jvms.FRUGAL));
         return new Kvctl(release, directory, environment, journal);
     }
 

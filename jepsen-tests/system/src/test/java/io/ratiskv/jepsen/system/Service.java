@@ -2,9 +2,10 @@ package io.ratiskv.jepsen.system;
 
 import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
 
-import io.ratiskv.jepsen.cluster.Ports;
 import io.ratiskv.jepsen.cluster.ServerCommand;
 import io.ratiskv.jepsen.cluster.ServerProcess;
+import io.ratiskv.testing.FreePorts;
+import io.ratiskv.testing.Jvms;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -38,7 +39,7 @@ final class Service implements AutoCloseable {
     private final List<ServerProcess> instances = new ArrayList<>();
     private int deployments;
     private boolean isOn04;
-    private volatile String address = "http://127.0.0.1:" + Ports.free(1).get(0);
+    private volatile String address = "http://127.0.0.1:" + FreePorts.free();
 
     Service(String name, Class<?> main, Path directory) {
         this.name = name;
@@ -57,15 +58,15 @@ final class Service implements AutoCloseable {
 
     /** Starts an instance, directs the calls to it once it is ready, and then stops the former one. */
     void deploy(Release release, List<String> properties) {
-        int port = Ports.free(1).get(0);
+        int port = FreePorts.free();
         String next = "http://127.0.0.1:" + port;
         ServerProcess instance = new ServerProcess(name, directory.resolve(name + "-" + ++deployments));
         instances.add(instance);
         List<String> arguments =
                 properties.stream().map(property -> "--" + property).toList();
         String jars = jars(release);
-        List<String> flags = new ArrayList<>(ClassArchives.options(jars));
-        flags.add("-Xmx160m");
+        List<String> flags = new ArrayList<>(Jvms.FRUGAL);
+        flags.addAll(List.of("-Xms32m", "-Xmx160m"));
         String classPath = jars + File.pathSeparator + ServerCommand.classesOf(main);
         instance.start(new ServerCommand(main.getName(), flags, arguments, classPath)
                 .with("--server.address=127.0.0.1", "--server.port=" + port));

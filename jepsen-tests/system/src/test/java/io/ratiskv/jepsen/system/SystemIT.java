@@ -88,7 +88,6 @@ class SystemIT {
         journal.note("== install release " + site.cluster().release().version());
         site.start(installations == 1 && seed / 2 % 2 == 1 ? 3 : 1);
         site.judge().awaitGreen();
-        ClassArchives.create();
     }
 
     /** Returns whether the step has ended without a finding. */
@@ -108,7 +107,6 @@ class SystemIT {
             return false;
         }
         occurred.merge(step.procedure(), 1, Integer::sum);
-        ClassArchives.create();
         return true;
     }
 

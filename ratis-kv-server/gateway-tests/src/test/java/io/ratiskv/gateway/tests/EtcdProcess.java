@@ -1,8 +1,8 @@
 package io.ratiskv.gateway.tests;
 
 import io.ratiskv.jepsen.cluster.Poll;
-import io.ratiskv.jepsen.cluster.Ports;
 import io.ratiskv.jepsen.cluster.ServerProcess;
+import io.ratiskv.testing.FreePorts;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -20,7 +20,7 @@ final class EtcdProcess implements AutoCloseable {
 
     static EtcdProcess start(Path directory) {
         Programs.require("etcd", "--version");
-        List<Integer> ports = Ports.free(2);
+        List<Integer> ports = FreePorts.free(2);
         EtcdProcess etcd = new EtcdProcess(new ServerProcess("etcd", directory), ports.get(0));
         String peer = "http://127.0.0.1:" + ports.get(1);
         etcd.process.start(List.of(

@@ -19,9 +19,9 @@ import io.ratiskv.jepsen.cluster.GatewayProcess;
 import io.ratiskv.jepsen.cluster.LocalCluster;
 import io.ratiskv.jepsen.cluster.Member;
 import io.ratiskv.jepsen.cluster.Poll;
-import io.ratiskv.jepsen.cluster.Ports;
 import io.ratiskv.jepsen.cluster.ServerCommand;
 import io.ratiskv.jepsen.cluster.ServerProcess;
+import io.ratiskv.testing.FreePorts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -74,7 +74,7 @@ class HttpApiIT {
 
     @BeforeAll
     static void start() {
-        String http = "127.0.0.1:" + Ports.free(1).get(0);
+        String http = "127.0.0.1:" + FreePorts.free();
         member = opened(LocalCluster.start(
                         ClusterSpec.named("http-api").members(1).setting("http.listen", http)))
                 .members()

@@ -1,8 +1,8 @@
 package io.ratiskv.gateway.tests;
 
 import io.ratiskv.jepsen.cluster.GatewayProcess;
-import io.ratiskv.jepsen.cluster.Ports;
 import io.ratiskv.jepsen.cluster.ServerProcess;
+import io.ratiskv.testing.FreePorts;
 import io.ratiskv.testing.RequiredTools;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -68,7 +68,7 @@ final class PatroniNode implements AutoCloseable {
         this.name = name;
         this.home = home;
         this.process = new ServerProcess("patroni-" + name, logs.resolve("patroni-" + name));
-        List<Integer> ports = Ports.free(2);
+        List<Integer> ports = FreePorts.free(2);
         this.port = ports.get(1);
         Path file = Files.writeString(
                 home.resolve("patroni.yml"),

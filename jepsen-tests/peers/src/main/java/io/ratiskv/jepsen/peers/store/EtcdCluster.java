@@ -5,8 +5,8 @@ import io.grpc.CallOptions;
 import io.grpc.ManagedChannel;
 import io.ratiskv.cli.bench.load.Data;
 import io.ratiskv.cli.bench.load.Target;
-import io.ratiskv.jepsen.cluster.Ports;
 import io.ratiskv.jepsen.cluster.ServerProcess;
+import io.ratiskv.testing.FreePorts;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -34,7 +34,7 @@ final class EtcdCluster implements StoreCluster {
     EtcdCluster(Path binary, Path directory) {
         this.binary = binary;
         this.directory = directory;
-        List<Integer> ports = Ports.free(2 * MEMBERS);
+        List<Integer> ports = FreePorts.free(2 * MEMBERS);
         clientPorts = ports.subList(0, MEMBERS);
         peerPorts = ports.subList(MEMBERS, 2 * MEMBERS);
         for (int i = 0; i < MEMBERS; i++) {

@@ -6,9 +6,9 @@ import io.ratiskv.cli.bench.load.Target;
 import io.ratiskv.jepsen.cluster.GatewayProcess;
 import io.ratiskv.jepsen.cluster.LocalCluster;
 import io.ratiskv.jepsen.cluster.Member;
-import io.ratiskv.jepsen.cluster.Ports;
 import io.ratiskv.jepsen.cluster.ServerProcess;
 import io.ratiskv.jepsen.cluster.ShippedPrograms;
+import io.ratiskv.testing.FreePorts;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalInt;
@@ -24,7 +24,7 @@ final class GatewayCluster implements StoreCluster {
 
     GatewayCluster(LocalCluster cluster, ShippedPrograms programs) {
         members = new RatisKvCluster(cluster);
-        List<Integer> ports = Ports.free(cluster.members().size());
+        List<Integer> ports = FreePorts.free(cluster.members().size());
         for (Member member : cluster.members()) {
             GatewayProcess gateway = new GatewayProcess(
                     member, ports.get(gateways.size()), programs, programs.gatewayFlags(HEAP), List.of());

@@ -4,7 +4,6 @@ import com.rabbitmq.client.ConnectionFactory;
 import io.ratiskv.cli.bench.load.Data;
 import io.ratiskv.cli.bench.load.Target;
 import io.ratiskv.jepsen.cluster.Poll;
-import io.ratiskv.jepsen.cluster.Ports;
 import io.ratiskv.jepsen.cluster.ServerProcess;
 import io.ratiskv.testing.rabbitmq.RabbitInstallation;
 import io.ratiskv.testing.rabbitmq.RabbitNodes;
@@ -24,7 +23,7 @@ public final class RabbitCluster implements StoreCluster {
     private final List<ServerProcess> processes = new ArrayList<>();
 
     private RabbitCluster(RabbitInstallation installation, Path directory) {
-        nodes = new RabbitNodes(installation, directory, MEMBERS, Ports::free);
+        nodes = new RabbitNodes(installation, directory, MEMBERS);
         portMapper = new ServerProcess("epmd", directory.toAbsolutePath().resolve("epmd"));
         portMapper.start(nodes.portMapperCommand());
         Poll.until(

@@ -2,9 +2,9 @@ package io.ratiskv.jepsen.peers.store;
 
 import io.ratiskv.cli.bench.load.Data;
 import io.ratiskv.cli.bench.load.Target;
-import io.ratiskv.jepsen.cluster.Ports;
 import io.ratiskv.jepsen.cluster.ServerCommand;
 import io.ratiskv.jepsen.cluster.ServerProcess;
+import io.ratiskv.testing.FreePorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -44,7 +44,7 @@ final class ZooKeeperCluster implements StoreCluster {
     ZooKeeperCluster(Path directory, int members, String heap) {
         this.directory = directory;
         this.heap = heap;
-        List<Integer> ports = Ports.free(3 * members);
+        List<Integer> ports = FreePorts.free(3 * members);
         clientPorts = ports.subList(0, members);
         List<Integer> quorum = ports.subList(members, 2 * members);
         List<Integer> election = ports.subList(2 * members, 3 * members);
