@@ -151,7 +151,8 @@ public final class MemberFacts implements MemberAdmin {
 
     private IdentifyResponse describeSelf() {
         Group.Configuration configuration = member.group().configuration();
-        boolean in = configuration.members().stream().anyMatch(m -> m.id().equals(self.id()));
+        // A readmission that was never committed is repeated only for a process that is still joining.
+        boolean in = configuration.contains(self.id()) && member.admitted();
         IdentifyResponse.Builder identity = IdentifyResponse.newBuilder()
                 .setClusterId(clusterId)
                 .setMember(self.toMessage())

@@ -14,10 +14,7 @@ import org.slf4j.LoggerFactory;
  * Thread: any.
  */
 final class CurrentChange {
-    /**
-     * How often a leader that is being removed tries to transfer leadership, each time to another member, before the
-     * change fails.
-     */
+    /** How often a leader tries to transfer leadership before the request fails. Writes proceed in between. */
     static final int HAND_OVERS_MAX = 3;
 
     private static final Logger LOG = LoggerFactory.getLogger(CurrentChange.class);
@@ -29,7 +26,7 @@ final class CurrentChange {
     /**
      * The most recently started change.
      *
-     * @param handsOver whether this is only the leadership transfer that precedes the requested change
+     * @param handsOver whether this is an attempt to transfer leadership
      */
     record Change(
             MembershipRequest asked,
@@ -68,7 +65,7 @@ final class CurrentChange {
                         + " succeeds; otherwise the change starts again");
     }
 
-    /** The number of consecutive leadership transfers that have failed for the requested removal. */
+    /** The number of consecutive leadership transfers that have failed for the request. */
     int failedHandOvers() {
         synchronized (lock) {
             return failedHandOvers;
@@ -84,7 +81,7 @@ final class CurrentChange {
         start(request, what, newcomer, false, step);
     }
 
-    /** Starts the leadership transfer that precedes the removal of a leader. */
+    /** Starts an attempt to transfer leadership. */
     void startHandOver(MembershipRequest request, String what, Supplier<CompletableFuture<Void>> step) {
         start(request, what, null, true, step);
     }

@@ -15,6 +15,7 @@ import java.net.URI;
 import java.net.URISyntaxException;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -38,7 +39,9 @@ import java.util.stream.Collectors;
  * <p>Thread: any; never blocks.
  */
 public final class MembershipService {
-    private static final Duration HAND_OVER = Duration.ofSeconds(10);
+    /** Writes wait during an attempt to transfer leadership. */
+    private static final Duration HAND_OVER = Duration.ofSeconds(3);
+
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,63}");
     private static final Pattern ADDRESS = Pattern.compile("(\\[[0-9A-Fa-f:.]+]|[^\\s:/,\\[\\]]+):[1-9][0-9]{0,4}");
 
@@ -202,21 +205,7 @@ public final class MembershipService {
         if (member == null) {
             return done("there is no member " + name);
         }
-        ChangePlan plan = ChangePlan.removing(now, member);
-        if (!member.id().equals(group.self())) {
-            return change(request, () -> ChangePlan.removing(group.configuration(), member), "removing member " + name);
-        }
-        // The member to remove is the leader. Another leader removes it, so that the cluster always has one.
-        return answering(plan.from()).thenCompose(alive -> {
-            plan.requireQuorum(alive);
-            List<GroupMember> successors = plan.to().stream()
-                    .filter(m -> alive.contains(m.id().raftId()))
-                    .toList();
-            GroupMember successor = successors.get(changes.failedHandOvers() % successors.size());
-            String what = "moving leadership from " + name + ", which is to be removed, to " + successor.name();
-            changes.startHandOver(request, what, () -> group.transferLeadership(successor.id(), HAND_OVER));
-            return CompletableFuture.completedFuture(answer(false, what).build());
-        });
+        return change(request, () -> ChangePlan.removing(group.configuration(), member), "removing member " + name);
     }
 
     private CompletableFuture<MembershipResponse> moveLeader(
@@ -233,7 +222,7 @@ public final class MembershipService {
                                 + ": start it first, or choose another one");
             }
             String what = "moving leadership to " + name;
-            changes.start(request, what, null, () -> group.transferLeadership(member.id(), HAND_OVER));
+            changes.startHandOver(request, what, () -> group.transferLeadership(member.id(), HAND_OVER));
             return CompletableFuture.completedFuture(answer(false, what).build());
         });
     }
@@ -242,14 +231,44 @@ public final class MembershipService {
 
     private CompletableFuture<MembershipResponse> change(
             MembershipRequest request, Supplier<ChangePlan> plan, String what) {
-        return answering(plan.get().from()).thenApply(alive -> {
+        return answering(plan.get().from()).thenCompose(alive -> {
             // Plan again: the configuration may have changed while the members were polled.
             ChangePlan checked = plan.get();
             checked.requireQuorum(alive);
+            if (checked.to().stream().noneMatch(m -> m.id().equals(group.self()))) {
+                return handOver(
+                        request,
+                        checked.to().stream()
+                                .filter(m -> alive.contains(m.id().raftId()))
+                                .toList());
+            }
             GroupMember newcomer = checked.newcomers().stream().findFirst().orElse(null);
             changes.start(request, what, newcomer, () -> group.change(checked.from(), checked.to()));
-            return answer(false, what).build();
+            return CompletableFuture.completedFuture(answer(false, what).build());
         });
+    }
+
+    /**
+     * Lets another leader remove or replace this one, which could not be elected again if it lost leadership halfway.
+     * The successor that has applied most is tried first.
+     */
+    private CompletableFuture<MembershipResponse> handOver(MembershipRequest request, List<GroupMember> successors) {
+        Map<GroupMember, Long> applied = new ConcurrentHashMap<>();
+        return CompletableFuture.allOf(successors.stream()
+                        .map(m -> others.identify(m.clientAddress())
+                                .handle((state, silent) ->
+                                        applied.put(m, state == null ? -1 : state.getAppliedIndex())))
+                        .toArray(CompletableFuture[]::new))
+                .thenApply(all -> {
+                    GroupMember successor = successors.stream()
+                            .sorted(Comparator.comparingLong(m -> -applied.getOrDefault(m, -1L)))
+                            .toList()
+                            .get(changes.failedHandOvers() % successors.size());
+                    String what = "moving leadership from " + group.self().name() + ", which is to be removed, to "
+                            + successor.name();
+                    changes.startHandOver(request, what, () -> group.transferLeadership(successor.id(), HAND_OVER));
+                    return answer(false, what).build();
+                });
     }
 
     /**

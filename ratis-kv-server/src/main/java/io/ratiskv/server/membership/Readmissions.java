@@ -60,7 +60,7 @@ public final class Readmissions {
     /** Sends at most one request. Never blocks. */
     public void check() {
         Group.Configuration now = group.configuration();
-        if (!wasMember && now.contains(self.id())) {
+        if (!wasMember && now.contains(self.id()) && !now.changing()) {
             wasMember = true;
             noteOnce("", "This member is in the cluster.");
         }
@@ -70,7 +70,7 @@ public final class Readmissions {
                 .toList();
         found.clear();
         if (!wasMember) {
-            askOthers();
+            askOthers(now);
         } else if (!empty.isEmpty() && group.status().leaderReady()) {
             // In turn, so that a member that is refused does not keep another one out.
             GroupMember member = empty.get(Math.floorMod(turn++, empty.size()));
@@ -78,12 +78,14 @@ public final class Readmissions {
         }
     }
 
-    private void askOthers() {
+    private void askOthers(Group.Configuration now) {
         if (self.raftAddress().isEmpty() || endpoints.isEmpty()) {
             noteOnce(
                     "",
-                    "This member is in no cluster yet. If a cluster has a member of this name at this address, its"
-                            + " leader readmits it; otherwise it waits for 'member add'.");
+                    now.changing()
+                            ? "This member waits for a membership change to be committed."
+                            : "This member is in no cluster yet. If a cluster has a member of this name at this address, its"
+                                    + " leader readmits it; otherwise it waits for 'member add'.");
         } else if (!asking.get()) {
             String endpoint = endpoints.get(Math.floorMod(turn++, endpoints.size()));
             request(

@@ -39,7 +39,7 @@ public final class MemberHealth implements Health.Source {
         /** Whether this member has stopped participating in its Raft group. */
         boolean stopped();
 
-        /** Whether this member is in the configuration, as known here. */
+        /** Whether this member is in the configuration, as known here, and its admission is committed. */
         boolean inConfiguration();
 
         /** Whether there is a store to read from. */
@@ -77,7 +77,7 @@ public final class MemberHealth implements Health.Source {
 
             @Override
             public boolean inConfiguration() {
-                return member.group().configuration().contains(member.group().self());
+                return member.admitted();
             }
 
             @Override

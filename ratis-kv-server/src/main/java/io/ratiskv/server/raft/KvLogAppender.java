@@ -6,6 +6,7 @@ import io.ratiskv.server.raft.disk.SnapshotVerifier;
 import io.ratiskv.server.raft.workaround.CatchUpRetention;
 import io.ratiskv.server.raft.workaround.EntriesToSend;
 import io.ratiskv.server.raft.workaround.LostReplyDetector;
+import io.ratiskv.server.raft.workaround.OutgoingFollower;
 import io.ratiskv.server.raft.workaround.PreviousCommands;
 import io.ratiskv.server.raft.workaround.ResumedTransfer;
 import io.ratiskv.server.raft.workaround.Wakeups;
@@ -87,6 +88,7 @@ class KvLogAppender extends GrpcLogAppender {
     private final EntriesToSend toSend;
     private final PreviousCommands previousCommands;
     private final KnownFollower known;
+    private final OutgoingFollower outgoing;
     private final CatchUpRetention.Claim claim;
     private final Wakeups wakeups = new Wakeups(this);
     // Only written by the appender's thread.
@@ -111,6 +113,7 @@ class KvLogAppender extends GrpcLogAppender {
                 RaftServerConfigKeys.Log.Appender.bufferByteLimit(settings).getSize());
         this.previousCommands = new PreviousCommands(server);
         this.known = new KnownFollower(follower);
+        this.outgoing = new OutgoingFollower(server, follower.getId());
         this.claim = ((KvStateMachine) server.getStateMachine()).retention().claim(known);
         this.verifier = ((KvStateMachine) server.getStateMachine()).verifier();
         this.consent = ((KvStateMachine) server.getStateMachine())
@@ -338,7 +341,8 @@ class KvLogAppender extends GrpcLogAppender {
                 && first != getFollower().getSnapshotIndex() + 1) {
             return null; // Purged: the next round sends a snapshot.
         }
-        List<LogEntryProto> entries = toSend.from(first, () -> getHeartbeatWaitTimeMs() > untilHeartbeat / 2);
+        List<LogEntryProto> entries =
+                outgoing.sendable(toSend.from(first, () -> getHeartbeatWaitTimeMs() > untilHeartbeat / 2));
         if (entries.isEmpty()) {
             return null;
         }
@@ -382,7 +386,7 @@ class KvLogAppender extends GrpcLogAppender {
             lastCheck = Timestamp.currentTime();
             checkProgress();
         }
-        return super.getWaitTimeMs();
+        return Math.max(super.getWaitTimeMs(), outgoing.waitMillisMin());
     }
 
     /** About once a second, on the appender's thread. */

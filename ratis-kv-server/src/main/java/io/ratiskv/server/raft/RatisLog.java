@@ -171,7 +171,8 @@ final class RatisLog implements ReplicatedLog, Leadership {
         // Read the term first. If leadership changes while the rest is read, the status has the older term, so a read
         // round that relies on it fails instead of succeeding wrongly.
         long term = info.getCurrentTerm();
-        RaftPeerId leaderId = info.getLeaderId();
+        // A candidate whose elections are paused still remembers the leader that it has lost.
+        RaftPeerId leaderId = info.isCandidate() ? null : info.getLeaderId();
         RaftPeer leader = leaderId == null ? null : division.getRaftConf().getPeer(leaderId);
         boolean running = info.getLifeCycleState() == LifeCycle.State.RUNNING;
         return new LogStatus(

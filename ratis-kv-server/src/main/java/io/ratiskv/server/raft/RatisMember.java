@@ -21,6 +21,7 @@ import io.ratiskv.server.raft.disk.UnarchivedLog;
 import io.ratiskv.server.raft.workaround.CacheEviction;
 import io.ratiskv.server.raft.workaround.CatchUpRetention;
 import io.ratiskv.server.raft.workaround.DivisionWatchdog;
+import io.ratiskv.server.raft.workaround.Standing;
 import io.ratiskv.server.runtime.Alarm;
 import io.ratiskv.server.runtime.FatalFaultHandler;
 import io.ratiskv.server.storage.StoreException;
@@ -138,6 +139,7 @@ public final class RatisMember implements AutoCloseable {
             new ConfigurationFile(groupDirectory(config, directory)).recover();
             server.start();
             RaftServer.Division division = server.getDivision(DataDirectory.groupId(config.clusterId()));
+            machine.electionFence().start(config.members().size() == 1);
             SnapshotTaker snapshots = new SnapshotTaker(
                     config,
                     live,
@@ -223,6 +225,11 @@ public final class RatisMember implements AutoCloseable {
     /** Whether this member participates in the group. Only then may it report its term. */
     public boolean running() {
         return division.getInfo().getLifeCycleState() == LifeCycle.State.RUNNING;
+    }
+
+    /** Whether this member's admission is committed, and it knows of no removal. */
+    public boolean admitted() {
+        return Standing.of(division) == Standing.ADMITTED;
     }
 
     /** Whether this member's division has stopped. Only a restart recovers it. */

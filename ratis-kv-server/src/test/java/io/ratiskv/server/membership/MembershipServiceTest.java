@@ -217,9 +217,29 @@ class MembershipServiceTest {
     }
 
     @Test
-    void a_move_of_leadership_that_fails_is_reported_immediately() {
-        ask(moveLeader("n3"));
-        group.giveUp("another one leads");
+    void a_leader_that_is_to_be_replaced_first_transfers_leadership_to_the_member_that_has_applied_most() {
+        processes.put("new:2", process("n1", "x", Phase.JOINING));
+        processes.put(
+                "n2:2",
+                process("n2", "", Phase.MEMBER).toBuilder().setAppliedIndex(5).build());
+        processes.put(
+                "n3:2",
+                process("n3", "", Phase.MEMBER).toBuilder().setAppliedIndex(9).build());
+
+        ask(MembershipRequest.newBuilder()
+                .setReplace(member("n1", "", "new:1", "new:2"))
+                .build());
+
+        assertThat(group.heir.name()).isEqualTo("n3");
+        assertThat(group.changes).isZero();
+    }
+
+    @Test
+    void a_move_of_leadership_is_reported_as_failed_after_several_short_attempts() {
+        for (int i = 0; i < CurrentChange.HAND_OVERS_MAX; i++) {
+            assertThat(ask(moveLeader("n3")).getDone()).isFalse();
+            group.giveUp("another one leads");
+        }
 
         refused(moveLeader("n3"), "moving leadership to n3 has failed: another one leads");
     }

@@ -167,7 +167,9 @@ class ElectionFenceIT {
         Runnable grant = stand();
 
         assertThat(group.grantsVote("n3", 2, UNKNOWN_ENTRY)).as("a rival").isFalse();
-        assertThat(group.grantsVote("n9", 7, UNKNOWN_ENTRY)).as("no member").isFalse();
+        assertThat(group.grantsVote("n9", 7, TermIndex.valueOf(0, 0)))
+                .as("a removed member")
+                .isFalse();
         group.append(1, null, -1);
         grant.run();
 

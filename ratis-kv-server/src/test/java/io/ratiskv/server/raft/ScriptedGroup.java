@@ -209,13 +209,18 @@ final class ScriptedGroup implements AutoCloseable {
     }
 
     boolean grantsVote(String candidate, long term, TermIndex lastEntry) throws IOException {
-        return guarded.requestVote(RequestVoteRequestProto.newBuilder()
-                        .setServerRequest(from(candidate))
-                        .setCandidateTerm(term)
-                        .setCandidateLastEntry(lastEntry.toProto())
-                        .build())
-                .getServerReply()
-                .getSuccess();
+        return grants(voteRequest(candidate, term, lastEntry));
+    }
+
+    boolean grants(RequestVoteRequestProto.Builder request) throws IOException {
+        return guarded.requestVote(request.build()).getServerReply().getSuccess();
+    }
+
+    RequestVoteRequestProto.Builder voteRequest(String candidate, long term, TermIndex lastEntry) {
+        return RequestVoteRequestProto.newBuilder()
+                .setServerRequest(from(candidate))
+                .setCandidateTerm(term)
+                .setCandidateLastEntry(lastEntry.toProto());
     }
 
     /** The chunks in which n2, as the leader of a term, sends a snapshot: one for each file. */

@@ -46,6 +46,7 @@ class MemberHostsIT {
 
     private final List<Integer> ports = FreePorts.free(8);
     private final KvServer[] servers = new KvServer[FOUNDERS + 1];
+    private final Request.Builder identify = Request.newBuilder().setIdentify(IdentifyRequest.getDefaultInstance());
     private final List<String> faults = new CopyOnWriteArrayList<>();
 
     @AfterEach
@@ -70,6 +71,10 @@ class MemberHostsIT {
     }
 
     private void start(int i) throws Exception {
+        start(i, List.of());
+    }
+
+    private void start(int i, List<String> moreFlags) throws Exception {
         Path files = root.resolve("tls" + i);
         MEMBERS.member("n" + i, host(i), "localhost").writeOwn(files);
         TestCertificates.writeMembersCa(files, MEMBERS);
@@ -80,6 +85,7 @@ class MemberHostsIT {
                 "--http.listen=off",
                 "--http.tls-listen=off",
                 "--security.certificates=" + files));
+        flags.addAll(moreFlags);
         if (i == ADDED) {
             flags.addAll(
                     List.of("--cluster.bootstrap=false", "--raft.listen=" + raft(i), "--client.listen=" + client(i)));
@@ -120,13 +126,11 @@ class MemberHostsIT {
                 answer -> answer.getMembership().getDone());
     }
 
-    @Test
-    void an_added_member_can_lead_a_member_that_missed_the_change_but_a_foreign_host_is_refused() throws Exception {
+    private void addLeaderWhileMember2IsDown() throws Exception {
         ExitUtils.disableSystemExit();
         for (int i = 0; i <= ADDED; i++) {
             start(i);
         }
-        Request.Builder identify = Request.newBuilder().setIdentify(IdentifyRequest.getDefaultInstance());
         awaitAnswer(List.of(2), identify, answer -> answer.getIdentify().getAppliedIndex() > 0);
         servers[2].close();
 
@@ -137,6 +141,31 @@ class MemberHostsIT {
                 .build();
         change(List.of(0, 1), MembershipRequest.newBuilder().setAdd(added));
         change(List.of(0, 1, ADDED), MembershipRequest.newBuilder().setMoveLeader(added.getId()));
+    }
+
+    /** The recovery in docs/operate/disaster-recovery.md: no member that it knows can vouch for the added one. */
+    @Test
+    void a_member_that_missed_the_change_elects_the_added_member_once_its_settings_name_that_host() throws Exception {
+        addLeaderWhileMember2IsDown();
+        change(List.of(0, 1, ADDED), MembershipRequest.newBuilder().setRemove("n1"));
+        for (int i : List.of(1, 0, ADDED)) {
+            servers[i].close();
+        }
+        start(ADDED);
+
+        start(2, List.of("--security.member-names=" + host(0) + "," + host(2) + "," + host(ADDED)));
+
+        awaitAnswer(
+                List.of(2),
+                identify,
+                answer -> answer.getIdentify().getMembersList().stream()
+                        .anyMatch(member -> member.getId().equals("n" + ADDED)));
+        assertThat(faults).allMatch(fault -> fault.contains("was removed from its cluster"));
+    }
+
+    @Test
+    void an_added_member_can_lead_a_member_that_missed_the_change_but_a_foreign_host_is_refused() throws Exception {
+        addLeaderWhileMember2IsDown();
         start(2);
 
         awaitAnswer(List.of(2), identify, answer -> answer.getIdentify().getMembersCount() == FOUNDERS + 1);

@@ -23,8 +23,7 @@ import org.jspecify.annotations.Nullable;
  *       delayed copy of earlier entries thus reverts the configuration.
  *   <li>Ratis 3.3.0 adopts the request's configurations before it truncates the log, and the truncation forgets them
  *       together with those of the removed entries. The member then keeps an earlier configuration.
- *   <li>Ratis 3.3.0 starts the election timer of a joining member before the entry that adds the member has arrived. If
- *       the timer expires, the member concludes that it was removed, and the cluster has a voter that never returns.
+ *   <li>Ratis 3.3.0 starts the election timer of a joining member before the entry that adds the member has arrived.
  *   <li>Until the disk has carried out a truncation, Ratis 3.3.0 counts the entries that replace the removed ones as
  *       synced, and would apply them. It also reports entries as committed that it has not synced. After a crash, the
  *       member would seem to have lost them.
@@ -44,15 +43,22 @@ final class AppendGuard {
     }
 
     CompletableFuture<AppendEntriesReplyProto> append(AppendEntriesRequestProto request) throws IOException {
-        return ElectionFence.of(division)
-                .fromLeader(
-                        request.getLeaderTerm(),
-                        () -> request.getEntriesCount() == 0
-                                ? toRatis(committingOnlySynced(request), RaftLog.INVALID_LOG_INDEX)
-                                : appendEntries(
-                                        truncated.isDone()
-                                                ? request
-                                                : committingAtMost(request, RaftLog.INVALID_LOG_INDEX)));
+        ElectionFence elections = ElectionFence.of(division);
+        return elections.inTerm(request.getLeaderTerm(), () -> {
+            if (request.getEntriesCount() == 0) {
+                return toRatis(committingOnlySynced(request), RaftLog.INVALID_LOG_INDEX);
+            }
+            AppendEntriesRequestProto limited =
+                    truncated.isDone() ? request : committingAtMost(request, RaftLog.INVALID_LOG_INDEX);
+            return mayReconfigure(request)
+                    ? elections.reconfiguring(() -> appendEntries(limited))
+                    : appendEntries(limited);
+        });
+    }
+
+    private boolean mayReconfigure(AppendEntriesRequestProto request) {
+        return request.getEntries(0).getIndex() <= division.getRaftConf().getLogEntryIndex()
+                || request.getEntriesList().stream().anyMatch(LogEntryProto::hasConfigurationEntry);
     }
 
     private CompletableFuture<AppendEntriesReplyProto> appendEntries(AppendEntriesRequestProto request)
@@ -161,22 +167,11 @@ final class AppendGuard {
         return deliver(request.hasPreviousLog() ? request : committingAtMost(request, lastIndex));
     }
 
-    /** The first request that is not marked as initializing starts the election timer, and lets the member vote. */
+    /** A request that is not marked as initializing would start a joining member; {@link ElectionFence} does that. */
     private CompletableFuture<AppendEntriesReplyProto> deliver(AppendEntriesRequestProto request) throws IOException {
-        RaftServer ratis = division.getRaftServer();
-        if (request.getInitializing() || division.getInfo().getLifeCycleState() != LifeCycle.State.STARTING) {
-            return ratis.appendEntriesAsync(request);
-        }
-        CompletableFuture<AppendEntriesReplyProto> reply = ratis.appendEntriesAsync(
-                request.toBuilder().setInitializing(true).build());
-        if (division.getRaftConf().getPeer(division.getId()) == null) {
-            return reply;
-        }
-        // Not left to the next request: if the leader fails now, an election may need this member's vote.
-        AppendEntriesRequestProto heartbeat = request.toBuilder()
-                .clearEntries()
-                .setLeaderCommit(RaftLog.INVALID_LOG_INDEX)
-                .build();
-        return reply.thenCombine(ratis.appendEntriesAsync(heartbeat), (toRequest, toHeartbeat) -> toRequest);
+        boolean joining = division.getInfo().getLifeCycleState() == LifeCycle.State.STARTING;
+        return division.getRaftServer()
+                .appendEntriesAsync(
+                        joining ? request.toBuilder().setInitializing(true).build() : request);
     }
 }

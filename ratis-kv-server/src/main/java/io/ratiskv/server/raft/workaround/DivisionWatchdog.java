@@ -11,7 +11,6 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.util.LifeCycle;
 import org.jspecify.annotations.Nullable;
@@ -29,7 +28,7 @@ import org.slf4j.LoggerFactory;
  * <p>Test: {@code DivisionWatchdogIT}. Can go, with {@link RaftThreads}, {@link LostPart} and {@link RoleReset}, when
  * Ratis restarts its threads or closes the division.
  *
- * <p>Thread: {@code watchdog}, which never blocks; {@code role-reset}, which waits for the disk and for Ratis.
+ * <p>Thread: {@code watchdog}, which never blocks; {@code role-reset}, which waits for the disk, Ratis and other members.
  */
 public final class DivisionWatchdog implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(DivisionWatchdog.class);
@@ -54,6 +53,7 @@ public final class DivisionWatchdog implements AutoCloseable {
     private final FatalFaultHandler faults;
     private final RaftThreads threads;
     private final RoleReset reset;
+    private final RemovalInquiry removal;
     private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor(daemon("watchdog"));
     private final ExecutorService resets = Executors.newSingleThreadExecutor(daemon("role-reset"));
     private final AtomicBoolean resetting = new AtomicBoolean();
@@ -77,6 +77,7 @@ public final class DivisionWatchdog implements AutoCloseable {
     private final Map<LostPart, Long> loggedNanos = new EnumMap<>(LostPart.class);
 
     private volatile boolean takesNoPart;
+    private volatile boolean removalConfirmed;
 
     public DivisionWatchdog(
             RaftServer server, RaftServer.Division division, Departure departure, FatalFaultHandler faults) {
@@ -86,6 +87,7 @@ public final class DivisionWatchdog implements AutoCloseable {
         this.faults = faults;
         this.threads = new RaftThreads(division);
         this.reset = new RoleReset(division);
+        this.removal = new RemovalInquiry(division);
     }
 
     private static ThreadFactory daemon(String name) {
@@ -109,6 +111,9 @@ public final class DivisionWatchdog implements AutoCloseable {
         try {
             checkLifeCycle();
             checkThreads();
+            if (removal.isDue()) {
+                runUnlessBusy(this::closeIfRemoved);
+            }
         } catch (IOException | RuntimeException | Error e) {
             // The next check must run regardless.
             LOG.error("Could not check this member's Raft threads", e);
@@ -147,12 +152,31 @@ public final class DivisionWatchdog implements AutoCloseable {
                     case WRITE_TERM -> false;
                     case RESTART -> lostChecks >= LOST_CHECKS;
                 };
-        if (now != null && lostChecks >= LOST_CHECKS && resetting.compareAndSet(false, true)) {
+        if (now != null && lostChecks >= LOST_CHECKS) {
+            runUnlessBusy(() -> bringBack(now, last));
+        }
+    }
+
+    private void runUnlessBusy(Runnable task) {
+        if (resetting.compareAndSet(false, true)) {
             try {
-                resets.execute(() -> bringBack(now, last));
+                resets.execute(() -> {
+                    try {
+                        task.run();
+                    } finally {
+                        resetting.set(false);
+                    }
+                });
             } catch (RejectedExecutionException closed) {
                 LOG.debug("Raft threads are not restored while this member is stopping", closed);
             }
+        }
+    }
+
+    private void closeIfRemoved() {
+        if (!removalConfirmed && removal.isConfirmed()) {
+            removalConfirmed = true;
+            division.close();
         }
     }
 
@@ -183,8 +207,6 @@ public final class DivisionWatchdog implements AutoCloseable {
             if (isNews(part)) {
                 LOG.warn("This member {}. That is tried again until it succeeds: {}", part.sentence(), e.toString());
             }
-        } finally {
-            resetting.set(false);
         }
     }
 
@@ -200,9 +222,12 @@ public final class DivisionWatchdog implements AutoCloseable {
 
     /** Either the others have reported so, or this member led and saw its own removal committed. */
     private boolean removed() {
-        RaftConfiguration conf = division.getRaftConf();
-        boolean inNone = conf.getPreviousPeers().isEmpty() && conf.getPeer(division.getId()) == null;
-        return departure.removed() || inNone;
+        return departure.removed()
+                || removalConfirmed
+                || (division.getInfo().isLeader()
+                        && Standing.of(division) == Standing.OUTSIDE
+                        && division.getRaftConf().getLogEntryIndex()
+                                <= division.getRaftLog().getLastCommittedIndex());
     }
 
     private void leave() {

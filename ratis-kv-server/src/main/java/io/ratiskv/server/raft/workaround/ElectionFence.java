@@ -7,9 +7,6 @@ import java.time.Duration;
 import java.util.List;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
-import org.apache.ratis.protocol.ClientId;
-import org.apache.ratis.protocol.LeaderElectionManagementRequest;
-import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.RaftServerProtocol;
@@ -35,7 +32,11 @@ import org.apache.ratis.util.function.CheckedSupplier;
  * <p>If Ratis rejects a request for which an election was ended or suppressed, the member is a candidate without an
  * election until the next heartbeat, or until {@link DivisionWatchdog} resets its role.
  *
- * <p>Test: {@code ElectionFenceIT}. Can go when Ratis' elections take the division's lock.
+ * <p>Elections also stay paused while this member is not {@linkplain Standing#isElectable electable}. Ratis would end
+ * such an election by shutting the member down, although its removal may never be committed.
+ *
+ * <p>Tests: {@code ElectionFenceIT}, {@code VoteGuardIT}. Can go when Ratis' elections take the division's lock, and
+ * with {@link RemovalInquiry}.
  *
  * <p>Thread: any. Except where stated, the caller must not hold the division's lock.
  */
@@ -48,7 +49,7 @@ public final class ElectionFence {
     private final RaftServer.Division division;
     private final RaftThreads threads;
     private final FatalFaultHandler faults;
-    private final ClientId client = ClientId.randomId();
+    private final RatisInternals internals;
     /** Requests for which elections are paused. Guarded by this. */
     private int pauses;
 
@@ -61,14 +62,51 @@ public final class ElectionFence {
         this.division = division;
         this.threads = new RaftThreads(division);
         this.faults = faults;
+        this.internals = new RatisInternals(division);
     }
 
     static ElectionFence of(RaftServer.Division division) {
         return ((Owner) division.getStateMachine()).electionFence();
     }
 
-    /** Runs the handler of a request that a leader of the given term has sent. */
-    <T> T fromLeader(long term, CheckedSupplier<T, IOException> handler) throws IOException {
+    /**
+     * To be called once Ratis has started.
+     *
+     * @param foundedAlone whether the first election timeout is that of a member that needs no votes
+     */
+    public void start(boolean foundedAlone) throws IOException {
+        synchronized (division) {
+            if (foundedAlone && division.getRaftConf().getAllPeers().size() > 1) {
+                internals.useRegularElectionTimeout();
+            }
+            followConfiguration();
+        }
+    }
+
+    /** Runs the handler of a request that may change this member's configuration. */
+    <T> T reconfiguring(CheckedSupplier<T, IOException> handler) throws IOException {
+        return whilePaused(() -> {
+            try {
+                return handler.get();
+            } finally {
+                followConfiguration();
+            }
+        });
+    }
+
+    /** Ratis leaves a member that is in one half of a joint configuration STARTING until a leader reaches it. */
+    private void followConfiguration() throws IOException {
+        synchronized (division) {
+            addPauses(0);
+            if (division.getInfo().getLifeCycleState() == LifeCycle.State.STARTING
+                    && Standing.of(division) != Standing.OUTSIDE) {
+                internals.startAsFollower();
+            }
+        }
+    }
+
+    /** Runs the handler of a request that moves this member to the given term, if that is a later one. */
+    <T> T inTerm(long term, CheckedSupplier<T, IOException> handler) throws IOException {
         if (term <= currentTerm()) {
             return handler.get();
         }
@@ -84,7 +122,7 @@ public final class ElectionFence {
         RaftPeerId candidate = RaftPeerId.valueOf(request.getServerRequest().getRequestorId());
         if (request.getPreVote()
                 || request.getCandidateTerm() < currentTerm()
-                || division.getRaftConf().getPeer(candidate) == null) {
+                || !Standing.of(candidate, division.getRaftConf()).isElectable()) {
             return ratis.requestVote(request);
         }
         return whilePaused(() -> {
@@ -171,37 +209,17 @@ public final class ElectionFence {
     }
 
     private <T> T whilePaused(CheckedSupplier<T, IOException> action) throws IOException {
-        if (division.getInfo().getLifeCycleState() != LifeCycle.State.RUNNING) {
-            return action.get(); // A member that is still joining holds no elections, and Ratis refuses to pause them.
-        }
-        pause();
+        addPauses(1);
         try {
             return action.get();
         } finally {
-            resume();
+            addPauses(-1);
         }
     }
 
-    private synchronized void pause() throws IOException {
-        if (pauses == 0) {
-            manage(LeaderElectionManagementRequest.newPause(
-                    client, division.getId(), division.getMemberId().getGroupId(), 0));
-        }
-        pauses++;
-    }
-
-    private synchronized void resume() throws IOException {
-        if (--pauses == 0) {
-            manage(LeaderElectionManagementRequest.newResume(
-                    client, division.getId(), division.getMemberId().getGroupId(), 0));
-        }
-    }
-
-    private void manage(LeaderElectionManagementRequest request) throws IOException {
-        RaftClientReply reply = division.getRaftServer().leaderElectionManagement(request);
-        if (!reply.isSuccess()) {
-            throw new IOException("elections cannot be paused or resumed", reply.getException());
-        }
+    private synchronized void addPauses(int count) throws IOException {
+        pauses += count;
+        internals.pauseElections(pauses > 0 || !Standing.of(division).isElectable());
     }
 
     private long currentTerm() {

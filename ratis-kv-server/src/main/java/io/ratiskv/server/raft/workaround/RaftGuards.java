@@ -17,7 +17,7 @@ import org.apache.ratis.util.MemoizedCheckedSupplier;
 
 /**
  * Passes each request of another member to Ratis through its guard: {@link ApplyBacklog}, {@link CommitGuard},
- * {@link AppendGuard}, {@link ElectionFence} or {@link SnapshotGuard}. {@link PeerRequests} calls it for both transports.
+ * {@link AppendGuard}, {@link VoteGuard} or {@link SnapshotGuard}. {@link PeerRequests} calls it for both transports.
  *
  * <p>Thread: as {@link PeerRequests.Handler} states.
  */
@@ -26,11 +26,7 @@ public final class RaftGuards implements PeerRequests.Handler {
     private final MemoizedCheckedSupplier<Guards, IOException> guards;
 
     private record Guards(
-            ApplyBacklog backlog,
-            CommitGuard commits,
-            AppendGuard appends,
-            ElectionFence elections,
-            SnapshotGuard snapshots) {}
+            ApplyBacklog backlog, CommitGuard commits, AppendGuard appends, VoteGuard votes, SnapshotGuard snapshots) {}
 
     public RaftGuards(
             RaftServer server,
@@ -46,7 +42,7 @@ public final class RaftGuards implements PeerRequests.Handler {
                     new ApplyBacklog(division),
                     commits,
                     appends,
-                    ElectionFence.of(division),
+                    new VoteGuard(division),
                     new SnapshotGuard(
                             division, configurationOf.apply(division), keptTablesOf.apply(division), commits, appends));
         });
@@ -66,11 +62,7 @@ public final class RaftGuards implements PeerRequests.Handler {
     @Override
     public RequestVoteReplyProto vote(RequestVoteRequestProto request) throws IOException {
         guards.get().snapshots().requireKnownLastEntry();
-        // A candidate ignores a vote that names an empty log, in case the voter has lost its disk. Such a voter is
-        // another incarnation here, and is not asked (see RequesteeGuard). Test: EmptyVoterIT.
-        return guards.get().elections().requestVote(request).toBuilder()
-                .clearLastEntry()
-                .build();
+        return guards.get().votes().vote(request);
     }
 
     @Override

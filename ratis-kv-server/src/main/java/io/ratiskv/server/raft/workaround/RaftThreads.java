@@ -92,7 +92,7 @@ public final class RaftThreads {
         }
         RaftPeerRole role = division.getInfo().getCurrentRole();
         return switch (role) {
-            case CANDIDATE -> elects(alive) ? null : LostPart.ELECTION;
+            case CANDIDATE -> elects(alive) || !Standing.of(division).isElectable() ? null : LostPart.ELECTION;
             case FOLLOWER -> ofFollower(alive);
             case LEADER -> ofLeader(alive);
             case LISTENER, UNRECOGNIZED -> null; // No member is a listener.

@@ -123,7 +123,7 @@ final class SnapshotGuard {
         IncomingSnapshot snapshot = account(request, resumed);
         if (chunk.getDone()) {
             commits.check(request.getServerRequest(), request.getLeaderTerm(), snapshot.terms());
-            return complete(request, earlierAppends);
+            return ElectionFence.of(division).reconfiguring(() -> complete(request, earlierAppends));
         }
         return division.getRaftServer()
                 .installSnapshot(request.toBuilder()

@@ -1,0 +1,110 @@
+package io.ratiskv.server.raft.workaround;
+
+import java.io.IOException;
+import org.apache.ratis.proto.RaftProtos.RaftRpcReplyProto;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.DivisionInfo;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.util.LifeCycle;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Grants the votes that Ratis 3.3.0 refuses only because the voter's configuration lacks the candidate or the voter.
+ * That configuration may be outdated, and only a leader can update it (Ongaro's dissertation, section 4.1).
+ *
+ * <p>Such a vote requires a log that is at least as recent as the voter's, and a later term, in which the voter cannot
+ * have voted. A leader grants none. {@link RequesteeGuard} has checked that the candidate counts this incarnation as a
+ * voter. Ratis decides all other requests.
+ *
+ * <p>Test: {@code VoteGuardIT}. Can go when Ratis votes regardless of its configuration.
+ *
+ * <p>Thread: one at a time, and not concurrently with entries or a snapshot; see {@link PeerRequests}.
+ */
+final class VoteGuard {
+    private static final Logger LOG = LoggerFactory.getLogger(VoteGuard.class);
+
+    private final RaftServer.Division division;
+    private final ElectionFence elections;
+    private final RatisInternals ratis;
+
+    VoteGuard(RaftServer.Division division) {
+        this.division = division;
+        this.elections = ElectionFence.of(division);
+        this.ratis = new RatisInternals(division);
+    }
+
+    RequestVoteReplyProto vote(RequestVoteRequestProto request) throws IOException {
+        RaftRpcRequestProto header = request.getServerRequest();
+        RaftPeerId candidate = RaftPeerId.valueOf(header.getRequestorId());
+        boolean granted = isIgnoredByRatis(candidate)
+                && deservesVote(request)
+                && (request.getPreVote()
+                        || elections.inTerm(request.getCandidateTerm(), () -> grant(candidate, request)));
+        if (!granted) {
+            // A candidate ignores a vote that names an empty log, in case the voter has lost its disk. Such a voter is
+            // another incarnation here, and is not asked. Test: EmptyVoterIT.
+            return elections.requestVote(request).toBuilder().clearLastEntry().build();
+        }
+        return RequestVoteReplyProto.newBuilder()
+                .setServerReply(RaftRpcReplyProto.newBuilder()
+                        .setRequestorId(header.getRequestorId())
+                        .setReplyId(division.getId().toByteString())
+                        .setRaftGroupId(header.getRaftGroupId())
+                        .setCallId(header.getCallId())
+                        .setSuccess(true))
+                .setTerm(division.getInfo().getCurrentTerm())
+                .build();
+    }
+
+    private boolean isIgnoredByRatis(RaftPeerId candidate) {
+        return division.getInfo().getLifeCycleState() == LifeCycle.State.STARTING
+                || !Standing.of(candidate, division.getRaftConf()).isElectable();
+    }
+
+    private boolean deservesVote(RequestVoteRequestProto request) throws IOException {
+        DivisionInfo info = division.getInfo();
+        synchronized (division) {
+            if (!info.isAlive()
+                    || info.isLeader()
+                    || !request.getServerRequest()
+                            .getRaftGroupId()
+                            .getId()
+                            .equals(division.getMemberId().getGroupId().toByteString())) {
+                return false;
+            }
+            TermIndex own = ratis.lastEntry();
+            return (own == null || own.compareTo(TermIndex.valueOf(request.getCandidateLastEntry())) <= 0)
+                    && (request.getPreVote() ? !hearsLeader() : request.getCandidateTerm() > info.getCurrentTerm());
+        }
+    }
+
+    /** Ratis does not record when a member that is still joining has last heard its leader. */
+    private boolean hearsLeader() {
+        DivisionInfo info = division.getInfo();
+        return info.getLifeCycleState() == LifeCycle.State.RUNNING
+                && info.isFollower()
+                && info.getLeaderId() != null
+                && info.getRoleInfoProto().getFollowerInfo().getLeaderInfo().getLastRpcElapsedTimeMs()
+                        < division.properties().minRpcTimeoutMs();
+    }
+
+    private boolean grant(RaftPeerId candidate, RequestVoteRequestProto request) throws IOException {
+        synchronized (division) {
+            // A heartbeat or this member's own election may have changed the term since the first check.
+            if (!deservesVote(request)) {
+                return false;
+            }
+            ratis.vote(candidate, request.getCandidateTerm());
+        }
+        LOG.info(
+                "Voted in term {} for {}, which has a configuration that this member has missed.",
+                request.getCandidateTerm(),
+                candidate);
+        return true;
+    }
+}
