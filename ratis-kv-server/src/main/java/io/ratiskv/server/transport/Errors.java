@@ -1,11 +1,13 @@
 package io.ratiskv.server.transport;
 
 import io.ratiskv.protocol.Error;
+import io.ratiskv.protocol.ErrorCode;
 import io.ratiskv.protocol.LeaderHint;
 import io.ratiskv.protocol.Response;
 import io.ratiskv.server.consensus.LogStatus;
 import io.ratiskv.server.consensus.MemberId;
 import io.ratiskv.server.consensus.Refusal;
+import java.time.Duration;
 
 /** Converts refusals into protocol errors. */
 final class Errors {
@@ -13,6 +15,15 @@ final class Errors {
 
     static byte[] encoded(Refusal refusal) {
         return Response.newBuilder().setError(error(refusal)).build().toByteArray();
+    }
+
+    /**
+     * Removes the retry delay from the refusal of a member that may be cut off. After a delay, clients up to release
+     * 0.5 ask the same member again; without one, they try the other members and then back off by themselves.
+     */
+    static Refusal directingElsewhere(Refusal refusal) {
+        boolean cutOff = refusal.code() == ErrorCode.NO_LEADER || refusal.code() == ErrorCode.STALE_READ;
+        return cutOff ? refusal.retryAfter(Duration.ZERO) : refusal;
     }
 
     static Error error(Refusal refusal) {

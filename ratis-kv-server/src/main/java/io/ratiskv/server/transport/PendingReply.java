@@ -138,7 +138,9 @@ final class PendingReply implements WriteReply, RequestOrigin {
                 && !QuotaErrors.isStorage(refusal.code(), refusal.field())) {
             observer.refused(refusal.code());
         }
-        end(Errors.encoded(refusal), true);
+        // A client may need this very member for these requests, and then retries only if it is given a delay.
+        boolean mayBePinned = body == Request.BodyCase.BACKUP || body == Request.BodyCase.ACCESS_QUERY;
+        end(Errors.encoded(mayBePinned ? refusal : Errors.directingElsewhere(refusal)), true);
     }
 
     void refused(Error error) {

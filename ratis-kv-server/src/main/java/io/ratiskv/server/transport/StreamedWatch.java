@@ -50,7 +50,7 @@ final class StreamedWatch implements WatchReply {
 
     @Override
     public void refused(Refusal refusal) {
-        byte[] answer = Errors.encoded(refusal);
+        byte[] answer = Errors.encoded(Errors.directingElsewhere(refusal));
         ended(answer);
         connection.audit().answered(connection::actor, Request.BodyCase.WATCH, null, answer);
     }

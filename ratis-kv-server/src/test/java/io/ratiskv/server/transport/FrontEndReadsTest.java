@@ -3,6 +3,7 @@ package io.ratiskv.server.transport;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.google.protobuf.ByteString;
 import io.ratiskv.protocol.CancelRequest;
 import io.ratiskv.protocol.Error;
 import io.ratiskv.protocol.ErrorCode;
@@ -10,6 +11,8 @@ import io.ratiskv.protocol.HashRequest;
 import io.ratiskv.protocol.LeaseListRequest;
 import io.ratiskv.protocol.LeaseTimeToLiveRequest;
 import io.ratiskv.protocol.ProtectedRangesRequest;
+import io.ratiskv.protocol.PutRequest;
+import io.ratiskv.protocol.RangeRequest;
 import io.ratiskv.protocol.ReadIndexRequest;
 import io.ratiskv.protocol.Request;
 import io.ratiskv.protocol.ResolveRequest;
@@ -18,10 +21,12 @@ import io.ratiskv.protocol.SnapshotRequest;
 import io.ratiskv.protocol.StatusRequest;
 import io.ratiskv.protocol.TermRequest;
 import io.ratiskv.protocol.TxnRequest;
+import io.ratiskv.protocol.WatchRequest;
 import io.ratiskv.server.fakes.FakeLog;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
@@ -152,6 +157,25 @@ class FrontEndReadsTest extends FrontEndStories {
                     .isEqualTo("n1");
             client.send(request(4).setStatus(StatusRequest.newBuilder().setFresh(true)));
             assertThat(client.refused().getCode()).isEqualTo(ErrorCode.NO_LEADER);
+        }
+    }
+
+    /** After a retry delay, a client of release 0.5 asks the same member again. */
+    @Test
+    void a_member_without_a_leader_asks_for_no_retry_delay_so_that_clients_try_another() throws IOException {
+        ByteString key = ByteString.copyFromUtf8("a");
+        try (RawClient client = member.client()) {
+            member.group.become(FakeLog.leaderless(1));
+            member.log.become(FakeLog.leaderless(1));
+            for (Request.Builder request : List.of(
+                    request(2).setPut(PutRequest.newBuilder().setKey(key)),
+                    request(3).setRange(RangeRequest.newBuilder().setKey(key)),
+                    request(4).setWatch(WatchRequest.newBuilder().setKey(key)))) {
+                client.send(request);
+                var error = client.refused();
+                assertThat(error.getCode()).isEqualTo(ErrorCode.NO_LEADER);
+                assertThat(error.getRetryAfterMs()).isZero();
+            }
         }
     }
 
