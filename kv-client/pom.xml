@@ -36,7 +36,7 @@
                 <groupId>org.apache.maven.plugins</groupId>
                 <artifactId>maven-surefire-plugin</artifactId>
                 <!-- These tests mostly wait for timeouts, and most modules wait for this one. -->
-                <configuration><forkCount>2</forkCount></configuration>
+                <configuration><forkCount>3</forkCount></configuration>
             </plugin>
             <plugin>
                 <groupId>org.apache.maven.plugins</groupId>

@@ -29,6 +29,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.zip.CRC32C;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -47,6 +48,7 @@ class BackupTest {
         member.close();
     }
 
+    @Tag("extended")
     @Test
     void a_slow_backup_is_requested_again_with_the_same_id() throws IOException {
         member.knowsLeader("n1");

@@ -14,6 +14,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Slow callbacks and slow application executors must not delay the client. */
@@ -73,6 +74,7 @@ class CallersCodeTest {
         }
     }
 
+    @Tag("extended")
     @Test
     void full_pools_of_listeners_and_transactions_delay_neither_futures_nor_lease_listeners() {
         try (KvClient db = client().build()) {

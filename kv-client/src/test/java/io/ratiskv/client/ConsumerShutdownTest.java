@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A consumer that is being closed takes no more messages, and acknowledges no unfinished work. */
@@ -34,6 +35,7 @@ class ConsumerShutdownTest extends QueueFixture {
         assertThat(handled).containsExactlyInAnyOrder("prefetched", "sent meanwhile");
     }
 
+    @Tag("extended")
     @Test
     void a_handler_that_returns_after_its_interrupt_does_not_acknowledge_its_message() throws InterruptedException {
         send("a");

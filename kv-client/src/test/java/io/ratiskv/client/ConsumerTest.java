@@ -15,6 +15,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Flow;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Consumers that take messages one at a time: how they end, and how they survive the loss of their queue or leader. */
@@ -56,6 +57,7 @@ class ConsumerTest extends QueueFixture {
         assertThat(store.messages("jobs")).containsExactly("a");
     }
 
+    @Tag("extended")
     @Test
     void closing_the_client_does_not_wait_for_the_deadline_of_calls_that_get_no_response() {
         KvClient other = untimed(one).build();

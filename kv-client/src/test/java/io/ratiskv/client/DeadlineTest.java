@@ -50,11 +50,12 @@ class DeadlineTest {
     }
 
     private static void assertEachEndsInTime(KvClient db, String endpoint) {
-        everyCall(db, endpoint).forEach((name, call) -> {
+        everyCall(db, endpoint).entrySet().stream().toList().parallelStream().forEach(entry -> {
+            String name = entry.getKey();
             Duration inTime = DEADLINE.plus(LATE_MAX);
             List<Duration> took = new ArrayList<>();
             do {
-                took.add(assertFails(name, call));
+                took.add(assertFails(name, entry.getValue()));
             } while (took.size() < TRIES && took.get(took.size() - 1).compareTo(inTime) >= 0);
             assertThat(took).as(name).anySatisfy(one -> assertThat(one).isLessThan(inTime));
         });
@@ -73,6 +74,21 @@ class DeadlineTest {
                                 .as(name)
                                 .isEqualTo(name.equals("resolve") ? Outcome.UNKNOWN : Outcome.NOT_APPLIED));
         return took;
+    }
+
+    @Test
+    void listing_the_unresolved_writes_does_not_wait_for_the_later_deadline_of_a_write() throws IOException {
+        try (KvClient db = KvClient.builder()
+                .endpoints(deadEndpoint())
+                .identity("i")
+                .deadline(DEADLINE)
+                .build()) {
+            var put = db.async().withDeadline(Duration.ofSeconds(20)).put("a", "1");
+
+            assertThatThrownBy(db::unresolved).isInstanceOf(UnavailableException.class);
+
+            assertThat(put).isNotDone();
+        }
     }
 
     @Test

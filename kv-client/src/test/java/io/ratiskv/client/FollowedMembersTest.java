@@ -11,6 +11,7 @@ import io.ratiskv.protocol.ErrorCode;
 import io.ratiskv.protocol.Request;
 import io.ratiskv.protocol.Welcome;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A client learns the addresses of the members from their topology. */
@@ -39,6 +40,7 @@ class FollowedMembersTest extends HistoryFixture {
         assertThat(read(db, "k")).isEqualTo("1");
     }
 
+    @Tag("extended")
     @Test
     void a_new_list_replaces_the_learned_addresses_but_not_the_configured_ones() {
         FakeMember third = member(store, history("aaaa"));

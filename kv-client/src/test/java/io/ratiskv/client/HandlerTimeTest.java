@@ -15,6 +15,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -38,6 +39,7 @@ class HandlerTimeTest extends QueueFixture {
         assertThat(handled).containsExactly("3600000");
     }
 
+    @Tag("extended")
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void the_delivery_of_a_long_running_handler_is_extended_up_to_the_limit(boolean membersReportHandlerTime) {

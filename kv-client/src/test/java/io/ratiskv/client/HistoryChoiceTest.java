@@ -10,6 +10,7 @@ import io.ratiskv.protocol.ErrorCode;
 import io.ratiskv.protocol.Request;
 import io.ratiskv.protocol.Topology;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Which history a client works with when members of one cluster name report different ones. */
@@ -19,6 +20,7 @@ class HistoryChoiceTest extends HistoryFixture {
     private final FakeStore storeA = storeWith("k", "a");
     private final FakeStore storeB = storeWith("k", "b");
 
+    @Tag("extended")
     @Test
     void a_new_client_refuses_to_choose_between_two_histories_with_leaders() {
         FakeMember a = member(storeA, history("aaaa"));
@@ -76,6 +78,7 @@ class HistoryChoiceTest extends HistoryFixture {
         assertThat(db.historyChanges()).isZero();
     }
 
+    @Tag("extended")
     @Test
     void a_client_leaves_a_history_without_a_leader_for_its_restore_and_never_returns() {
         FakeMember first = member(storeA, history("aaaa"));
@@ -97,6 +100,7 @@ class HistoryChoiceTest extends HistoryFixture {
         assertThat(db.historyChanges()).isEqualTo(1);
     }
 
+    @Tag("extended")
     @Test
     void a_client_leaves_a_history_whose_connections_are_open_but_silent() {
         FakeMember first = member(storeA, history("aaaa"));
@@ -126,6 +130,7 @@ class HistoryChoiceTest extends HistoryFixture {
         assertThat(db.historyChanges()).isEqualTo(2);
     }
 
+    @Tag("extended")
     @Test
     void a_starting_member_gets_no_request_until_its_history_is_known_and_has_a_leader() {
         FakeMember only = member(storeA, history("aaaa"));

@@ -34,6 +34,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -91,6 +92,7 @@ class LoginTest {
         }
     }
 
+    @Tag("extended")
     @Test
     void the_password_is_fetched_again_on_reconnect() {
         AtomicInteger logins = new AtomicInteger();
@@ -108,6 +110,7 @@ class LoginTest {
     }
 
     /** On a busy machine that has only just begun to run a program, the hash takes seconds. */
+    @Tag("extended")
     @Test
     void a_slow_password_supplier_does_not_cause_a_connect_timeout() {
         Duration connectTimeout = Duration.ofSeconds(2);

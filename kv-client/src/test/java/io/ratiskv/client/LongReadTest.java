@@ -20,6 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A read that reports progress runs once, and redundant attempts are cancelled. */
@@ -96,6 +97,7 @@ class LongReadTest {
         }
     }
 
+    @Tag("extended")
     @Test
     void a_read_that_stalls_after_some_progress_is_retried_only_on_another_member() throws Exception {
         try (KvClient db =

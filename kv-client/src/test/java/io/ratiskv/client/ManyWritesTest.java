@@ -9,11 +9,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class ManyWritesTest {
     private static final int WRITES = 60_000;
 
+    @Tag("extended")
     @Test
     void many_writes_waiting_for_the_session_do_not_block_the_network_thread() throws Exception {
         FakeMember member = FakeMember.start(new FakeStore());

@@ -19,6 +19,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Handlers and the effects of their messages, also over members and connections that fail. */
@@ -155,6 +156,7 @@ class MessageHandlerTest extends QueueFixture {
                 .anyMatch(write -> write.getSettle().getToken() == 1);
     }
 
+    @Tag("extended")
     @Test
     void lost_connections_cause_no_duplicate_deliveries() throws InterruptedException {
         Semaphore mayContinue = new Semaphore(0);

@@ -18,10 +18,12 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Requests that only one member can serve, while that member crashes and restarts. */
 class MovedMemberTest {
+    @Tag("extended")
     @Test
     void a_silently_dropped_connection_is_replaced_within_the_call() {
         FakeStore store = new FakeStore();
@@ -33,6 +35,7 @@ class MovedMemberTest {
         }
     }
 
+    @Tag("extended")
     @Test
     void a_slow_response_is_awaited_on_the_same_connection() {
         FakeStore store = new FakeStore();

@@ -12,6 +12,7 @@ import java.util.Iterator;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Paged reads across an outage that is longer than the deadline of a call. */
@@ -49,6 +50,7 @@ class OutageTest {
         member.script(request -> Action.SERVE);
     }
 
+    @Tag("extended")
     @Test
     void a_scan_continues_after_an_outage_between_two_pages() {
         // It must expire once, and yet suffice for each page on a busy machine.

@@ -18,6 +18,7 @@ import java.util.concurrent.CompletionException;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.ShrinkingMode;
+import net.jqwik.api.Tag;
 
 /** Under random faults, the outcome that the client reports for each write is the one in the store. */
 class RandomFaultsTest {
@@ -36,6 +37,7 @@ class RandomFaultsTest {
             Action.error(ErrorCode.OUTCOME_UNKNOWN),
             Action.error(ErrorCode.OVERLOADED));
 
+    @Tag("extended")
     @Property(tries = 6, shrinking = ShrinkingMode.OFF)
     void every_write_is_applied_at_most_once_and_matches_its_reported_outcome(@ForAll long seed) {
         FakeStore store = new FakeStore();

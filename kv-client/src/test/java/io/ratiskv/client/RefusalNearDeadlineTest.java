@@ -8,6 +8,7 @@ import io.ratiskv.protocol.Error;
 import io.ratiskv.protocol.ErrorCode;
 import java.time.Duration;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A retry just before the deadline must neither hide why a write was refused nor make its outcome unknown. */
@@ -22,6 +23,7 @@ class RefusalNearDeadlineTest extends TwoMembers {
         db.put("first", "1");
     }
 
+    @Tag("extended")
     @Test
     void a_write_rejected_for_lack_of_space_until_its_deadline_throws_out_of_space() {
         refuseUntilJustBeforeTheDeadline(ErrorCode.OUT_OF_SPACE);
@@ -30,6 +32,7 @@ class RefusalNearDeadlineTest extends TwoMembers {
         assertThat(db.unresolved()).isEmpty();
     }
 
+    @Tag("extended")
     @Test
     void a_write_rejected_for_overload_until_its_deadline_throws_overloaded() {
         refuseUntilJustBeforeTheDeadline(ErrorCode.OVERLOADED);
@@ -38,6 +41,7 @@ class RefusalNearDeadlineTest extends TwoMembers {
         assertThat(db.unresolved()).isEmpty();
     }
 
+    @Tag("extended")
     @Test
     void a_write_without_a_leader_until_its_deadline_throws_unavailable_and_is_not_unresolved() {
         refuseUntilJustBeforeTheDeadline(ErrorCode.NO_LEADER);

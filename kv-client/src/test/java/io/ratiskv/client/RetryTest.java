@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -121,6 +122,7 @@ class RetryTest extends LeaderAndFollower {
         }
     }
 
+    @Tag("extended")
     @Test
     void only_the_leader_is_retried_if_it_loses_a_response_but_still_serves_others() {
         follower.script(request -> Action.notLeader(leader.address()));
@@ -162,6 +164,7 @@ class RetryTest extends LeaderAndFollower {
         }
     }
 
+    @Tag("extended")
     @Test
     void circular_leader_hints_do_not_cause_a_busy_loop() {
         leader.script(request -> Action.notLeader(follower.address()));
@@ -276,6 +279,7 @@ class RetryTest extends LeaderAndFollower {
         }
     }
 
+    @Tag("extended")
     @Test
     void retries_to_a_slow_but_responsive_member_are_limited_by_the_retry_budget() {
         store.sessions().window(1_000);
@@ -304,6 +308,7 @@ class RetryTest extends LeaderAndFollower {
         return puts;
     }
 
+    @Tag("extended")
     @Test
     void a_bounded_read_retries_until_a_member_is_fresh_enough() {
         follower.script(request ->

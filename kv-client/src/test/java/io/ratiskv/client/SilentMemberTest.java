@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ratiskv.client.fake.SilentHost;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** One endpoint accepts connections and never responds. The others serve the calls, which do not wait for it. */
@@ -16,6 +17,7 @@ class SilentMemberTest extends LeaderAndFollower {
         silent.close();
     }
 
+    @Tag("extended")
     @Test
     void a_call_with_a_deadline_shorter_than_the_attempt_timeout_still_fails_over() {
         try (KvClient db = KvClient.builder()

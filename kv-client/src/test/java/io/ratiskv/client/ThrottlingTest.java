@@ -13,6 +13,7 @@ import io.ratiskv.protocol.Request.BodyCase;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The client throttles calls that overloaded members would reject. */
@@ -58,6 +59,7 @@ class ThrottlingTest {
         }
     }
 
+    @Tag("extended")
     @Test
     void reads_succeed_while_writes_are_throttled() {
         refuse(BodyCase.PUT);
@@ -81,6 +83,7 @@ class ThrottlingTest {
         }
     }
 
+    @Tag("extended")
     @Test
     void rejections_that_a_retry_overcomes_do_not_throttle_later_calls() {
         int calls = 90;

@@ -22,6 +22,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -96,6 +97,7 @@ class TlsTest {
         assertRefused(member(Duration.ofDays(-1), "127.0.0.1"), "has expired");
     }
 
+    @Tag("extended")
     @Test
     void a_late_handshake_leaves_the_full_timeout_for_the_welcome_message() throws Exception {
         Duration timeout = Duration.ofSeconds(2);
@@ -125,6 +127,7 @@ class TlsTest {
         }
     }
 
+    @Tag("extended")
     @Test
     void a_connection_that_times_out_during_the_handshake_is_reset() throws Exception {
         try (ServerSocket port = new ServerSocket(0);
@@ -194,6 +197,7 @@ class TlsTest {
         assertThat(store.applied()).isEqualTo(1);
     }
 
+    @Tag("extended")
     @Test
     void a_watch_resumes_after_a_period_in_which_no_member_is_trusted() throws Exception {
         FakeMember member = member(MEMBERS, 0);

@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -62,7 +63,8 @@ class UnknownOutcomeTest extends SessionFixture {
         try (KvClient db = open("i")) {
             db.unresolved();
             List<Action> left = new ArrayList<>(List.of(mishap));
-            member.script(request -> left.isEmpty() ? Action.error(ErrorCode.NO_LEADER) : left.remove(0));
+            member.script(request ->
+                    left.isEmpty() ? Action.errorUntilAfterTheDeadline(ErrorCode.NO_LEADER) : left.remove(0));
 
             assertThatThrownBy(() -> db.withDeadline(Duration.ofSeconds(2)).put("a", "1"))
                     .isInstanceOf(OutcomeUnknownException.class);
@@ -71,6 +73,7 @@ class UnknownOutcomeTest extends SessionFixture {
         }
     }
 
+    @Tag("extended")
     @ParameterizedTest
     @ValueSource(strings = {"lose the answer", "lose the request", "say that the outcome is unknown"})
     void a_read_only_transaction_never_has_an_unknown_outcome(String mishap) {

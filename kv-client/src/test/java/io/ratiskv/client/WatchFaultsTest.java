@@ -17,6 +17,7 @@ import java.util.TreeMap;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.ShrinkingMode;
+import net.jqwik.api.Tag;
 
 /** Under random faults, a watch reproduces the store's state and delivers nothing twice. */
 class WatchFaultsTest {
@@ -29,6 +30,7 @@ class WatchFaultsTest {
             Action.error(ErrorCode.NO_LEADER),
             Action.error(ErrorCode.INTERNAL));
 
+    @Tag("extended")
     @Property(tries = 5, shrinking = ShrinkingMode.OFF)
     void state_rebuilt_from_a_watch_matches_the_store_under_random_faults(@ForAll long seed)
             throws InterruptedException {

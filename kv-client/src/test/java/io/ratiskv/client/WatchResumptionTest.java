@@ -20,6 +20,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -53,6 +54,7 @@ class WatchResumptionTest extends TwoMembers {
     }
 
     /** @param stalled 1 if the member sends nothing more to the first watch that has its turn */
+    @Tag("extended")
     @ParameterizedTest
     @ValueSource(ints = {0, 1})
     void watches_receive_a_large_revision_in_turn_if_it_does_not_fit_into_memory_for_all_of_them(int stalled) {
@@ -265,6 +267,7 @@ class WatchResumptionTest extends TwoMembers {
         clients.forEach(client -> client.close(Duration.ZERO));
     }
 
+    @Tag("extended")
     @Test
     void a_watch_fails_over_from_a_member_that_responds_but_sends_no_events() throws InterruptedException {
         AtomicReference<FakeMember> stuck = new AtomicReference<>();

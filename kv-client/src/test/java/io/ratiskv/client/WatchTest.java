@@ -33,6 +33,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.logging.Logger;
 import java.util.logging.SimpleFormatter;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What a watch delivers, and how it starts and ends. */
@@ -160,6 +161,7 @@ class WatchTest extends TwoMembers {
         }
     }
 
+    @Tag("extended")
     @Test
     void a_watch_that_resumes_when_denied_reports_the_refusal_and_misses_nothing() throws InterruptedException {
         BlockingQueue<String> calls = new LinkedBlockingQueue<>();
@@ -237,6 +239,7 @@ class WatchTest extends TwoMembers {
         }
     }
 
+    @Tag("extended")
     @Test
     void an_observer_is_told_of_a_refusal_and_then_of_the_current_state_unless_it_never_had_one() {
         List<String> calls = new CopyOnWriteArrayList<>();

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.ratiskv.protocol.Welcome;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The client reports an endpoint of another cluster, and writes nothing to it. */
@@ -45,6 +46,7 @@ class WrongClusterTest extends LeaderAndFollower {
         }
     }
 
+    @Tag("extended")
     @Test
     void a_wrong_cluster_is_reported_even_when_the_other_members_are_down() {
         leader.welcome(Welcome.newBuilder().setVersion(1).setClusterId("first"));

@@ -35,6 +35,7 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.ShrinkingMode;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Each documented guarantee of the cache. */
@@ -327,6 +328,7 @@ class NearCacheTest {
         }
     }
 
+    @Tag("extended")
     @Test
     void losing_read_permission_clears_the_cache_and_fails_reads_until_it_is_restored() {
         writer.put("k1", "1");
@@ -365,6 +367,7 @@ class NearCacheTest {
     }
 
     /** Writers increment counters and sometimes delete them. No reader may ever see a count decrease. */
+    @net.jqwik.api.Tag("extended")
     @Property(tries = 5, shrinking = ShrinkingMode.OFF)
     void reads_of_a_key_are_monotonic_under_random_watch_faults(@ForAll long seed) {
         Random random = new Random(seed);

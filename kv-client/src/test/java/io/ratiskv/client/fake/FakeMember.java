@@ -114,6 +114,7 @@ public final class FakeMember implements AutoCloseable {
     private final Set<Socket> deaf = ConcurrentHashMap.newKeySet();
     private final Map<String, FakeMember> others = new ConcurrentHashMap<>();
     private volatile boolean tunnelsOverloaded;
+    private volatile boolean behind;
     private final FakeWatches watches;
     private final List<Request> seen = new CopyOnWriteArrayList<>();
     private final List<String> callers = new CopyOnWriteArrayList<>();
@@ -260,6 +261,12 @@ public final class FakeMember implements AutoCloseable {
         resumed = new CountDownLatch(1);
     }
 
+    /** Whether it fails to confirm that it is up to date, as a member does that is cut off or whose disk hangs. */
+    public FakeMember behind(boolean now) {
+        behind = now;
+        return this;
+    }
+
     public void resume() {
         resumed.countDown();
     }
@@ -386,6 +393,10 @@ public final class FakeMember implements AutoCloseable {
             return;
         }
         seen.add(request);
+        if (behind && request.getStatus().getFresh()) {
+            Action.error(ErrorCode.DEADLINE_EXCEEDED).run(this, request, out);
+            return;
+        }
         if (request.hasStatus()) {
             answer(
                     out,

@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SplittableRandom;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Three links carry one route. Before and after each of its calls, a link may be killed, paused or cut off. */
@@ -27,6 +28,7 @@ final class CarrierFaultsTest {
         TAKES_BEFORE_READING
     }
 
+    @Tag("extended")
     @Test
     void every_message_arrives_once_and_in_group_order() {
         assertThat(failingSeeds(Mutant.NONE).toArray()).isEmpty();

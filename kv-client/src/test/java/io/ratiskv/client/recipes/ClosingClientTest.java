@@ -15,6 +15,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Closing a client releases what is not in use, and nothing under which a thread may still work. */
@@ -122,6 +123,7 @@ class ClosingClientTest {
         assertThat(store.leases().ids()).hasSize(2);
     }
 
+    @Tag("extended")
     @Test
     void a_lease_in_use_is_reported_as_closed_and_renewed_while_close_waits() {
         Lease lease = db.leases().grant(Duration.ofSeconds(9));

@@ -183,7 +183,8 @@ public final class ConnectedCluster implements Cluster {
         }
         this.network = new LiveNetwork(
                 threads.loop(),
-                new Members(endpoints, nearest, settings.discovery().orElse(List::of), dialer),
+                new Members(
+                        endpoints, nearest, settings.discovery().orElse(List::of), dialer, settings.attemptTimeout()),
                 new RetryPolicy(settings.attemptTimeout(), new SplittableRandom()),
                 Throttles.of(settings.throttling()),
                 settings.rangeBytesMax());
@@ -755,6 +756,8 @@ public final class ConnectedCluster implements Cluster {
         if (settings.identity().isEmpty() || keeper.isFenced()) {
             call.complete(unresolved.all());
         } else {
+            // The keeper may go on opening the session for a call with a later deadline.
+            after(deadlineNanos - System.nanoTime(), () -> call.completeExceptionally(keeper.notOpenedInTime()));
             keeper.withSession(
                     deadlineNanos,
                     session -> call.complete(unresolved.all()),

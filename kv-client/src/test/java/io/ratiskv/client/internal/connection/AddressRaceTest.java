@@ -20,6 +20,7 @@ import java.net.InetAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -32,6 +33,7 @@ class AddressRaceTest {
 
     private final FakeStore store = new FakeStore();
 
+    @Tag("extended")
     @Test
     void a_call_finds_the_only_responsive_address_of_a_host() throws IOException {
         try (FakeMember member = FakeMember.start(store, loopback(4), 0);
@@ -58,6 +60,7 @@ class AddressRaceTest {
                 .hasMessageContaining("127.0.0.3: cannot connect: Connection refused"));
     }
 
+    @Tag("extended")
     @Test
     void a_call_fails_over_to_the_next_address_when_a_member_stops_responding() {
         // A client that waited the three seconds of a single-address host would fail every time; a busy machine fails

@@ -26,7 +26,10 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A client that has the address of a follower, and cannot connect to the address that the leader advertises. */
 class DetourTest {
@@ -76,6 +79,7 @@ class DetourTest {
         assertThat(tunnels()).hasSize(1);
     }
 
+    @Tag("extended")
     @Test
     void a_write_reaches_a_leader_at_whose_address_another_program_listens() {
         try (SilentHost silent = SilentHost.start();
@@ -148,6 +152,7 @@ class DetourTest {
         assertThat(tunnels()).hasSize(2);
     }
 
+    @Tag("extended")
     @Test
     void the_client_returns_to_a_direct_connection_and_closes_the_tunnel() {
         leaderAdvertises(internal);
@@ -189,6 +194,40 @@ class DetourTest {
 
         assertThatThrownBy(client(NEVER, internal, follower.address()).status(internal, OPTIONS)::join)
                 .hasCauseInstanceOf(UnavailableException.class);
+
+        assertThat(tunnels()).hasSize(1);
+    }
+
+    @Tag("extended")
+    @Test
+    void a_tunnel_whose_relay_freezes_is_replaced_by_one_through_another_member() {
+        leaderAdvertises(internal);
+        try (FakeMember third = FakeMember.start(store)) {
+            third.relaysTo(internal, leader).script(request -> Action.notLeader(internal));
+            Cluster client = client(NEVER, follower.address(), third.address());
+            long before = put(client);
+
+            (tunnels().isEmpty() ? third : follower).pause();
+
+            assertThat(put(client)).isEqualTo(before + 1);
+        }
+    }
+
+    @Tag("extended")
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void a_write_reaches_a_leader_that_drops_the_packets_of_this_client_before_any_connect_timeout(
+            boolean wasConnected) {
+        leaderAdvertises(internal);
+        resolves = true;
+        Cluster client = client(NEVER, internal, follower.address());
+        if (wasConnected) {
+            put(client);
+        }
+
+        hangs = true;
+        leader.moveAway();
+        put(client);
 
         assertThat(tunnels()).hasSize(1);
     }

@@ -36,8 +36,8 @@ final class Attempt implements Exchange {
         return connection.endpoint();
     }
 
-    boolean wasWelcomed() {
-        return connection.wasWelcomed();
+    Connection connection() {
+        return connection;
     }
 
     /** Whether the member may have received it. */
@@ -129,6 +129,11 @@ final class Attempt implements Exchange {
     public void refused(KvException reason) {
         written = false;
         call.unsendable(this, reason);
+    }
+
+    @Override
+    public void bypassed() {
+        call.bypassed(this);
     }
 
     @Override

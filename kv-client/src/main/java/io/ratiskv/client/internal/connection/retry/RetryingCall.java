@@ -109,10 +109,10 @@ public final class RetryingCall {
      */
     public List<Tried> tried() {
         TriedMembers all = tried.copy();
-        network.members().lastFailures(route).forEach(all::failedIfUnknown);
+        network.members().failures().forEachLast(route, all::failedIfUnknown);
         open.forEach(attempt ->
                 all.failedIfUnknown(attempt.endpoint(), "sent " + attempt.ageMillis() + " ms ago, no response yet"));
-        network.members().tunnelFailures().forEach(all::explain);
+        network.members().failures().forEachOfTunnels(all::explain);
         return all.all();
     }
 
@@ -150,7 +150,7 @@ public final class RetryingCall {
         }
         long now = System.nanoTime();
         if (deadlineNanos - now <= 0) {
-            end("no response within the deadline", network.members().onlyWrongClusters(route));
+            end("no response within the deadline", network.members().failures().onlyWrongClusters(route));
             return;
         }
         if (lastError != null && !isUnsure() && !sink.isWorthRetrying(deadlineNanos - now)) {
@@ -164,10 +164,13 @@ public final class RetryingCall {
         }
         askedThisRound.add(endpoint);
         Connection connection = network.members().connection(endpoint);
-        Attempt inFlight = (isScan() || template.hasReservation()) ? inFlightOn(connection) : null;
+        // A timeout that grows at a failed member would keep the call there long after the others have a new leader.
+        boolean lastResort = route.only() == null && network.members().isLastResort(endpoint);
+        long timeout = lastResort ? network.policy().timeoutNanos(0, deadlineNanos - now) : timeoutNanos();
+        Attempt inFlight = inFlightOn(connection, lastResort);
         if (inFlight != null) {
             current = inFlight;
-            wakeIn(timeoutNanos(), now);
+            wakeIn(timeout, now);
             return;
         }
         Attempt attempt = new Attempt(this, connection, now);
@@ -175,7 +178,10 @@ public final class RetryingCall {
         current = attempt;
         connection.send(attempt);
         sink.sent();
-        wakeIn(timeoutNanos(), now);
+        if (template.hasTake() || template.hasReservation()) {
+            network.members().checks().monitor(connection);
+        }
+        wakeIn(timeout, now);
     }
 
     /**
@@ -218,18 +224,22 @@ public final class RetryingCall {
                 .setMessage(subject + " belongs to a history that has ended: the cluster was restored or rebuilt");
     }
 
-    private @Nullable Attempt inFlightOn(Connection connection) {
-        return open.stream()
-                .filter(attempt -> attempt.isInFlightOn(connection))
-                .findFirst()
-                .orElse(null);
+    /** Returns the open attempt that another one on this connection would only duplicate, if there is one. */
+    private @Nullable Attempt inFlightOn(Connection connection, boolean lastResort) {
+        for (Attempt attempt : open) {
+            if ((lastResort && attempt.connection() == connection && connection.isSuspect())
+                    || ((isScan() || template.hasReservation()) && attempt.isInFlightOn(connection))) {
+                return attempt;
+            }
+        }
+        return null;
     }
 
     private void noneLeft() {
         if (awaitsTunnel()) {
             return;
         }
-        KvException permanentError = network.members().permanentError(route);
+        KvException permanentError = network.members().failures().permanentError(route);
         if (permanentError != null && open.isEmpty()) {
             end("no endpoint can serve the request", permanentError);
         } else if (route.only() != null && open.isEmpty()) {
@@ -319,6 +329,7 @@ public final class RetryingCall {
                 return;
             }
             silences++;
+            doubt(silent);
             if (remainingNanos() > 0 && isOnlySlow(silent) && !network.retries().take()) {
                 wakeIn(timeoutNanos());
                 return;
@@ -327,6 +338,20 @@ public final class RetryingCall {
             overdue(silent);
         }
         next();
+    }
+
+    private void doubt(Attempt attempt) {
+        if (route.only() == null) {
+            network.members().checks().doubt(attempt.connection());
+        }
+    }
+
+    /** Tries another member without waiting for the attempt's timeout, unless its response is arriving. */
+    void bypassed(Attempt attempt) {
+        if (!over && current == attempt && route.only() == null && attempt.parts() == 0) {
+            current = null;
+            wakeIn(0);
+        }
     }
 
     /** The member responds to other requests, and no other member could serve this one. */
@@ -485,6 +510,9 @@ public final class RetryingCall {
         } else if (error.getCode() == ErrorCode.SHUTTING_DOWN || error.getCode() == ErrorCode.NO_LEADER) {
             network.members().leader().lost(attempt.endpoint());
         }
+        if (ErrorKind.isOfOneMember(error.getCode())) {
+            doubt(attempt);
+        }
         if (QuotaErrors.isStorage(error.getCode(), error.getField()) && !isUnsure()) {
             end("refused by a quota", null);
             return;
@@ -566,7 +594,7 @@ public final class RetryingCall {
         tried.failed(attempt.endpoint(), reason);
         if (current == attempt) {
             current = null;
-            if (route.only() != null && attempt.wasWelcomed() && !askedAfterLoss) {
+            if (route.only() != null && attempt.connection().wasWelcomed() && !askedAfterLoss) {
                 // The member behind this connection may have restarted long ago.
                 askedAfterLoss = true;
                 askedThisRound.remove(attempt.endpoint());

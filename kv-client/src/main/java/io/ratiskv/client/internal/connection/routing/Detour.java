@@ -29,7 +29,8 @@ final class Detour {
     private static final Duration PAUSE = Duration.ofSeconds(1);
 
     private final Endpoint endpoint;
-    private final Members members;
+    private final Relays relays;
+    private final Connection.Observer pool;
     private final Dialer dialer;
     private final Reachability reachability;
     /** Bounded by the calls that start during one attempt. */
@@ -45,10 +46,11 @@ final class Detour {
     private String failure = "";
 
     /** @param configured whether the application has given the client this endpoint */
-    Detour(Endpoint endpoint, boolean configured, Members members, Dialer dialer) {
+    Detour(Endpoint endpoint, boolean configured, Relays relays, Dialer dialer, Connection.Observer pool) {
         this.endpoint = endpoint;
         this.reachability = new Reachability(configured, dialer.timeout());
-        this.members = members;
+        this.relays = relays;
+        this.pool = pool;
         this.dialer = dialer;
     }
 
@@ -61,16 +63,14 @@ final class Detour {
         required = true;
     }
 
-    /** Watches a direct connection to a foreign address until it is welcomed or closed. */
+    /** Watches a direct connection until it is welcomed or closed. */
     void dialing(Connection direct) {
-        if (isForeign()) {
-            dialer.after(AddressRace.HEAD_START, () -> {
-                if (!direct.wasWelcomed() && !direct.isClosed()) {
-                    tunnelIfBlocked(direct);
-                    dialing(direct);
-                }
-            });
-        }
+        dialer.after(isForeign() ? AddressRace.HEAD_START : Reachability.UNACCEPTED_MAX, () -> {
+            if (!direct.wasWelcomed() && !direct.isClosed()) {
+                tunnelIfBlocked(direct);
+                dialing(direct);
+            }
+        });
     }
 
     /** Reports that the connection which calls were using has closed, with a permanent error or without. */
@@ -88,10 +88,10 @@ final class Detour {
         awaited = reachability.isBlockedAtOnce(direct);
         if (required && awaited) {
             required = false;
-            members.dialRelays(endpoint);
+            relays.dial(endpoint);
         }
         TunnelAttempt started =
-                new TunnelAttempt(endpoint, members, dialer, () -> reachability.isBlocked(direct), this::failed);
+                new TunnelAttempt(endpoint, relays, dialer, pool, () -> reachability.isBlocked(direct), this::failed);
         attempt = started;
         started.proceed();
     }
@@ -133,7 +133,7 @@ final class Detour {
         dialer.after(DIRECT_RETRIES.delay(retry), () -> {
             if (inUse == tunnel && !tunnel.isClosed()) {
                 boolean isPending = previous != null && !previous.isClosed();
-                retryDirect(tunnel, isPending ? previous : dialer.dial(endpoint, members), retry + 1);
+                retryDirect(tunnel, isPending ? previous : dialer.dial(endpoint, pool), retry + 1);
             }
         });
     }

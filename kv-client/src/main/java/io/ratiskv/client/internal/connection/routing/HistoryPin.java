@@ -4,13 +4,13 @@ import static io.ratiskv.client.internal.support.ClientLog.LOG;
 
 import io.ratiskv.client.KvException;
 import io.ratiskv.client.WrongClusterException;
+import io.ratiskv.client.internal.connection.routing.Remote.Source;
 import io.ratiskv.client.internal.connection.transport.AddressRace;
 import io.ratiskv.client.internal.connection.transport.Connection;
 import io.ratiskv.client.internal.connection.transport.Dialer;
 import io.ratiskv.protocol.Topology;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -46,7 +46,8 @@ public final class HistoryPin {
     /** @param asked the connections whose responses it awaits */
     private record Survey(long startNanos, List<Connection> asked) {}
 
-    private final Members members;
+    private final Remotes remotes;
+    private final Admissions admissions;
     private final Dialer dialer;
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
     private final Set<String> logged = new HashSet<>();
@@ -59,10 +60,10 @@ public final class HistoryPin {
     private @Nullable Survey survey;
     private @Nullable String conflict;
     private boolean checkPending;
-    private boolean reviewing;
 
-    HistoryPin(Members members, Dialer dialer) {
-        this.members = members;
+    HistoryPin(Remotes remotes, Admissions admissions, Dialer dialer) {
+        this.remotes = remotes;
+        this.admissions = admissions;
         this.dialer = dialer;
     }
 
@@ -99,16 +100,8 @@ public final class HistoryPin {
 
     /** Reports that a member has sent its topology, or that a connection in use has closed. */
     void review() {
-        if (reviewing) {
-            return;
-        }
-        reviewing = true;
-        try {
-            boolean decided = decide();
-            members.welcomedConnections().forEach(connection -> apply(connection, decided));
-        } finally {
-            reviewing = false;
-        }
+        boolean decided = decide();
+        remotes.welcomedConnections().forEach(connection -> apply(connection, decided));
     }
 
     /** Returns false while a survey is in progress. */
@@ -131,7 +124,13 @@ public final class HistoryPin {
 
     private Survey startSurvey() {
         long now = System.nanoTime();
-        List<Connection> asked = new ArrayList<>(members.connectAll(!pinned.isEmpty()));
+        if (!pinned.isEmpty()) {
+            remotes.discover();
+        }
+        List<Connection> asked = remotes.all().stream()
+                .filter(remote -> !pinned.isEmpty() || remote.source == Source.SETTINGS)
+                .map(Remote::connect)
+                .toList();
         // A host that crashes closes no connections.
         asked.stream().filter(this::isOwn).forEach(connection -> connection.overdue(System.nanoTime() + 1));
         return new Survey(now, asked);
@@ -214,7 +213,7 @@ public final class HistoryPin {
         }
         changes = now;
         listeners.forEach(Runnable::run);
-        members.leaveHistory("history " + before + " has ended");
+        admissions.leaveHistory("history " + before + " has ended");
     }
 
     private void apply(Connection connection, boolean decided) {
@@ -224,9 +223,9 @@ public final class HistoryPin {
         }
         if (id.isEmpty() && !pinned.isEmpty() && isStarting(connection)) {
             // It would execute a request in whichever history it turns out to have.
-            members.refuse(connection, "the member is starting", null);
+            admissions.refuse(connection, "the member is starting", null);
         } else if (id.isEmpty() || id.equals(pinned)) {
-            members.admit(connection);
+            admissions.admit(connection);
         } else if (connection.isAdmitted()) {
             connection.close("the member has turned out to have history " + id, null);
         } else if (decided) {
@@ -237,33 +236,33 @@ public final class HistoryPin {
     private void refuse(Connection connection, String id) {
         String other = "belongs to another cluster of the same name, with history " + id;
         if (conflict != null) {
-            members.refuse(connection, other, conflict());
+            admissions.refuse(connection, other, conflict());
         } else if (!pinned.isEmpty() && (hasLeader(connection) || isOwnConnected())) {
             String reason = other + "; this client works with history " + pinned
                     + (ancestors.contains(id) ? ", which was restored from that one" : "");
             if (logged.size() < LOGGED_MAX && logged.add(id)) {
                 LOG.log(Level.WARNING, "{0} {1}. The client does not use that endpoint", connection.endpoint(), reason);
             }
-            members.refuse(connection, reason, new WrongClusterException(connection.endpoint() + " " + reason));
+            admissions.refuse(connection, reason, new WrongClusterException(connection.endpoint() + " " + reason));
         } else {
-            members.refuse(connection, "has history " + id + ", and no leader", null);
+            admissions.refuse(connection, "has history " + id + ", and no leader", null);
         }
     }
 
     private boolean isOwnConnected() {
-        return members.welcomedConnections().stream().anyMatch(this::isOwn);
+        return remotes.welcomedConnections().stream().anyMatch(this::isOwn);
     }
 
     /** Returns the connections on which the pinned history is known to respond. */
     private List<Connection> own() {
-        return members.welcomedConnections().stream()
+        return remotes.welcomedConnections().stream()
                 .filter(connection -> isOwn(connection) && !connection.isSuspect())
                 .filter(connection -> survey != null || connection.silentNanos() < RECENT.toNanos())
                 .toList();
     }
 
     private List<Connection> others() {
-        return members.welcomedConnections().stream()
+        return remotes.welcomedConnections().stream()
                 .filter(connection -> !idOf(connection).isEmpty() && !isOwn(connection))
                 .toList();
     }
@@ -277,7 +276,7 @@ public final class HistoryPin {
         return topology != null && !topology.getHasLeader() && topology.getMembersCount() == 0;
     }
 
-    private static boolean hasLeader(Connection connection) {
+    static boolean hasLeader(Connection connection) {
         return topologyOf(connection).getHasLeader();
     }
 

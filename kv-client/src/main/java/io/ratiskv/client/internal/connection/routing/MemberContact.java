@@ -3,8 +3,10 @@ package io.ratiskv.client.internal.connection.routing;
 import io.netty.util.concurrent.Future;
 import io.ratiskv.client.internal.connection.transport.Connection;
 import io.ratiskv.client.internal.connection.transport.Dialer;
+import io.ratiskv.protocol.Topology;
 import io.ratiskv.protocol.retry.ExponentialBackoff;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
@@ -22,20 +24,30 @@ final class MemberContact {
     private static final ExponentialBackoff RETRIES =
             new ExponentialBackoff(Duration.ofMillis(100), Duration.ofSeconds(5));
 
-    private final Members members;
+    private final Remotes remotes;
     private final Dialer dialer;
     private @Nullable Future<?> timer;
     private int retries;
+    private int turn;
+    private boolean hasList;
     private boolean searching;
 
-    MemberContact(Members members, Dialer dialer) {
-        this.members = members;
+    MemberContact(Remotes remotes, Dialer dialer) {
+        this.remotes = remotes;
         this.dialer = dialer;
     }
 
-    /** Reports that a topology has arrived, or that a connection has closed. */
+    void announced(Topology topology) {
+        hasList |= !Remotes.listedIn(topology).isEmpty();
+        changed();
+    }
+
+    /** Reports that a connection has closed. */
     void changed() {
-        if (members.toCurrentMember() != null) {
+        if (!hasList) {
+            return;
+        }
+        if (toCurrentMember() != null) {
             if (timer == null || searching) {
                 check();
             }
@@ -46,10 +58,10 @@ final class MemberContact {
     }
 
     private void check() {
-        Connection connection = members.toCurrentMember();
+        Connection connection = toCurrentMember();
         searching = connection == null;
         if (connection == null) {
-            members.connectNext();
+            connectNext();
             retryLater();
             return;
         }
@@ -59,6 +71,30 @@ final class MemberContact {
             connection.overdue(System.nanoTime());
         }
         checkIn(left.isNegative() ? PING_TIMEOUT : left);
+    }
+
+    /** Returns a responsive connection to a member that is not known to be removed; null if there is none. */
+    private @Nullable Connection toCurrentMember() {
+        for (Connection connection : remotes.welcomedConnections()) {
+            Topology topology = connection.topology();
+            if (connection.isAdmitted()
+                    && !connection.isSuspect()
+                    && (topology == null || topology.getMembersCount() > 0)) {
+                return connection;
+            }
+        }
+        return null;
+    }
+
+    /** Connects to one more endpoint in the background, if there is one that may lead to a member. */
+    private void connectNext() {
+        remotes.all().forEach(Remote::closeIfGone);
+        List<Remote> candidates = remotes.all().stream()
+                .filter(remote -> remote.mayDial() && remote.fatal() == null)
+                .toList();
+        if (!candidates.isEmpty() && !remotes.isDenied()) {
+            candidates.get(Math.floorMod(turn++, candidates.size())).connect();
+        }
     }
 
     private void retryLater() {

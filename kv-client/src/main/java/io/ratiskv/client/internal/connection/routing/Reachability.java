@@ -15,6 +15,9 @@ final class Reachability {
     /** The number of consecutive failures that count as a block although each could be due to overload. */
     static final int FAILURES_MIN = 3;
 
+    /** With a long connect timeout, those failures would take longer than a call's deadline. */
+    static final Duration UNACCEPTED_MAX = Duration.ofSeconds(6);
+
     private final boolean configured;
     private final Duration connectTimeout;
     private boolean hasWorked;
@@ -52,6 +55,9 @@ final class Reachability {
             // It may be another program that has accepted.
             failures++;
             lastFailureSuffices = permanent;
+        } else if (direct.isGone()) {
+            // Even an overloaded member responds to a ping.
+            failures = FAILURES_MIN;
         } else {
             forgetFailures();
         }
@@ -65,7 +71,8 @@ final class Reachability {
 
     /** Returns whether the endpoint appears to be blocked, given a direct connection that is late or has closed. */
     boolean isBlocked(Connection direct) {
-        return isBlockedAtOnce(direct) || (direct.isClosed() && failures >= FAILURES_MIN);
+        boolean unaccepted = direct.progress() == Progress.NONE && direct.silentNanos() >= UNACCEPTED_MAX.toNanos();
+        return isBlockedAtOnce(direct) || (direct.isClosed() ? failures >= FAILURES_MIN : unaccepted);
     }
 
     /** Like {@link #isBlocked}, if this one connection is evidence enough. */

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * with handshakes. For the same reason, it ends as soon as a member reports overload. Each step is limited by the
  * connect timeout.
  *
- * <p>{@link Members} observes the tunnel, and takes it over when it is welcomed. Thread: network.
+ * <p>The pool observes the tunnel, and takes it over when it is welcomed. Thread: network.
  */
 final class TunnelAttempt {
     /** A load balancer may choose an unsuitable relay, such as one that is starting or stopping. */
@@ -37,7 +37,8 @@ final class TunnelAttempt {
     }
 
     private final Endpoint target;
-    private final Members members;
+    private final Relays relays;
+    private final Connection.Observer pool;
     private final Dialer dialer;
     private final BooleanSupplier isNeeded;
     private final Observer observer;
@@ -50,9 +51,16 @@ final class TunnelAttempt {
     private boolean ended;
 
     /** @param isNeeded asked before a connection is opened */
-    TunnelAttempt(Endpoint target, Members members, Dialer dialer, BooleanSupplier isNeeded, Observer observer) {
+    TunnelAttempt(
+            Endpoint target,
+            Relays relays,
+            Dialer dialer,
+            Connection.Observer pool,
+            BooleanSupplier isNeeded,
+            Observer observer) {
         this.target = target;
-        this.members = members;
+        this.relays = relays;
+        this.pool = pool;
         this.dialer = dialer;
         this.isNeeded = isNeeded;
         this.observer = observer;
@@ -63,13 +71,13 @@ final class TunnelAttempt {
         if (ended || probe != null || tunnel != null) {
             return;
         }
-        Connection relay = members.nextRelay();
+        Connection relay = relays.next();
         if (relay != null) {
             Probe asking = new Probe(relay);
             probe = asking;
             restartTimeout();
             relay.send(asking);
-        } else if (!members.expectsRelay(target)) {
+        } else if (!relays.isOneExpected(target)) {
             fail();
         } else if (timeout == null) {
             restartTimeout();
@@ -102,7 +110,7 @@ final class TunnelAttempt {
         if (obstacle.isEmpty() && isNeeded.getAsBoolean()) {
             cancelTimeout();
             costly = true;
-            tunnel = dialer.tunnel(target, relay, members);
+            tunnel = dialer.tunnel(target, relay, pool);
         } else {
             fail();
         }

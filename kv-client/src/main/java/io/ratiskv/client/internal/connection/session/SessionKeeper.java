@@ -327,10 +327,15 @@ public final class SessionKeeper {
                     List.of(),
                     null));
         } else {
-            String what = session == null ? "no session could be opened" : "the session could not be taken over";
-            List<UnavailableException.Tried> tried = opener.tried();
-            write.fail(new UnavailableException(what + " within the deadline" + Errors.listTried(tried), tried, null));
+            write.fail(notOpenedInTime());
         }
+    }
+
+    /** Returns the failure of an operation whose deadline has expired while it waited for the session. */
+    public UnavailableException notOpenedInTime() {
+        String what = session == null ? "no session could be opened" : "the session could not be taken over";
+        List<UnavailableException.Tried> tried = opener.tried();
+        return new UnavailableException(what + " within the deadline" + Errors.listTried(tried), tried, null);
     }
 
     void answered(Write write, Session through, RequestId id, Response response) {

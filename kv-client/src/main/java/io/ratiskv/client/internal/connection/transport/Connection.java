@@ -69,6 +69,15 @@ public final class Connection extends ChannelInboundHandlerAdapter {
         ANSWERED
     }
 
+    /** What the health checks of the member have found. */
+    public enum Health {
+        SERVING,
+        /** It cannot serve, which may be true of all members. */
+        FAILING,
+        /** It cannot serve, although another member can. */
+        BYPASSED
+    }
+
     private final Endpoint endpoint;
     private final @Nullable Endpoint relay;
     private final Observer observer;
@@ -84,6 +93,8 @@ public final class Connection extends ChannelInboundHandlerAdapter {
     private Limits limits = Limits.UNKNOWN;
     private @Nullable Topology topology;
     private LeaderHint leaderHint = LeaderHint.getDefaultInstance();
+    private String memberId = "";
+    private Health health = Health.SERVING;
     private boolean admitted;
     private @Nullable String refusal;
     private boolean ready;
@@ -158,6 +169,30 @@ public final class Connection extends ChannelInboundHandlerAdapter {
     /** Returns whether no exchange other than a stream is waiting for a response. */
     public boolean isIdle() {
         return waiting.isEmpty() && held.isEmpty() && open.size() <= streams;
+    }
+
+    public boolean hasExchanges() {
+        return !isIdle() || streams > 0;
+    }
+
+    /** Returns the member's name; empty before its welcome. */
+    public String memberId() {
+        return memberId;
+    }
+
+    public Health health() {
+        return health;
+    }
+
+    /** Tells the exchanges if the member is bypassed. */
+    public void health(Health found) {
+        health = found;
+        if (found == Health.BYPASSED) {
+            List<Exchange> all = open.all();
+            all.addAll(waiting);
+            all.addAll(held);
+            all.forEach(Exchange::bypassed);
+        }
     }
 
     public boolean isClosed() {
@@ -296,6 +331,13 @@ public final class Connection extends ChannelInboundHandlerAdapter {
                 && (hasOtherAddresses || silentNanos() > SILENCE_MAX_NANOS);
     }
 
+    /** A host that crashes closes no connections, and its member may already be back at another address. */
+    public void closeIfGone() {
+        if (isGone()) {
+            close("no data received for " + TimeUnit.NANOSECONDS.toMillis(silentNanos()) + " ms", null);
+        }
+    }
+
     /** A request whose response matters only as a sign of life. */
     private final class Ping implements Exchange {
         @Override
@@ -385,6 +427,7 @@ public final class Connection extends ChannelInboundHandlerAdapter {
         cancelsReads = welcome.getWelcome().getCancelsReads();
         opensTunnels = welcome.getWelcome().getOpensTunnels();
         progressed(Progress.ANSWERED);
+        memberId = welcome.getWelcome().getMemberId();
         leaderHint = welcome.getWelcome().getLeader();
         topology = welcome.getWelcome().hasTopology() ? welcome.getWelcome().getTopology() : null;
         observer.welcomed(this);

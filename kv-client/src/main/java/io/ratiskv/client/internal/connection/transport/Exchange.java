@@ -37,6 +37,9 @@ public interface Exchange {
      */
     void lost(String reason, boolean sent);
 
+    /** Called when the member cannot serve, although another one can. The exchange stays open. */
+    default void bypassed() {}
+
     /**
      * Returns whether the response is an endless stream, which does not count against the member's requests in flight.
      */

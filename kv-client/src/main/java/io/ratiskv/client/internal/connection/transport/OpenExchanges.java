@@ -1,6 +1,7 @@
 package io.ratiskv.client.internal.connection.transport;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -73,16 +74,21 @@ final class OpenExchanges {
         return false;
     }
 
-    /** Removes and returns all exchanges. */
-    List<Exchange> removeAll() {
+    /** Returns a modifiable copy. */
+    List<Exchange> all() {
         List<Exchange> all = new ArrayList<>(size);
-        for (int i = 0; i < places.length; i++) {
-            Exchange exchange = places[i];
+        for (Exchange exchange : places) {
             if (exchange != null) {
                 all.add(exchange);
-                places[i] = null;
             }
         }
+        return all;
+    }
+
+    /** Removes and returns all exchanges. */
+    List<Exchange> removeAll() {
+        List<Exchange> all = all();
+        Arrays.fill(places, null);
         size = 0;
         return all;
     }

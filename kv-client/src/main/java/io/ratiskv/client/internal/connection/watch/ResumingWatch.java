@@ -36,7 +36,8 @@ import org.jspecify.annotations.Nullable;
  * Keeps a watch open across member failures, resuming it on another member at its last position. Only a permanent
  * error, the application, or closing the client ends it.
  *
- * <p>It moves to another member when the connection breaks or the watch is rejected temporarily. It also moves when the
+ * <p>It moves to another member when the connection breaks, the watch is rejected temporarily, or the health checks
+ * bypass the member. It also moves when the
  * member sends nothing at all for three progress intervals, does not respond to a control request for twice that time,
  * or sends nothing for this watch for twelve times that time. It does not resume until the delivered items have been
  * taken, so a hung application costs one window however often it is reconnected, and costs the members nothing.
@@ -176,7 +177,7 @@ final class ResumingWatch implements WatchAttempt.Observer, WatchBuffer.Source {
             return;
         }
         askedThisRound.add(endpoint);
-        long timeout = network.policy().attemptNanos(silences);
+        long timeout = network.policy().attemptNanos(network.members().isLastResort(endpoint) ? 0 : silences);
         WatchAttempt attempt = new WatchAttempt(
                 network.members().connection(endpoint),
                 assembler.request(),
@@ -185,16 +186,17 @@ final class ResumingWatch implements WatchAttempt.Observer, WatchBuffer.Source {
         current = attempt;
         advanced = false;
         attempt.start();
+        network.members().checks().monitor(attempt.connection());
         wakeIn(timeout, () -> notOpened(attempt));
     }
 
     private void noneLeft() {
-        KvException permanentError = network.members().permanentError(Route.ANY);
+        KvException permanentError = network.members().failures().permanentError(Route.ANY);
         Error full = tooMany;
         if (permanentError == null && rounds >= WRONG_CLUSTER_ROUNDS) {
-            permanentError = network.members().onlyWrongClusters(Route.ANY);
+            permanentError = network.members().failures().onlyWrongClusters(Route.ANY);
         }
-        KvException credentials = network.members().refusedCredentials();
+        KvException credentials = network.members().failures().refusedCredentials();
         if (permanentError != null && !outlasts(permanentError)) {
             refuse(permanentError);
         } else if (full != null && !refusedOtherwise && !wasThere) {
@@ -249,6 +251,7 @@ final class ResumingWatch implements WatchAttempt.Observer, WatchBuffer.Source {
 
     private void notOpened(WatchAttempt attempt) {
         silences++;
+        network.members().checks().doubt(attempt.connection());
         refusedOtherwise = true;
         attempt.overdue();
         attempt.abandon();
@@ -389,6 +392,9 @@ final class ResumingWatch implements WatchAttempt.Observer, WatchBuffer.Source {
                 refuse(reason);
             }
             return;
+        }
+        if (ErrorKind.isOfOneMember(error.getCode())) {
+            network.members().checks().doubt(attempt.connection());
         }
         if (error.getCode() == ErrorCode.TOO_MANY_WATCHES) {
             tooMany = error;

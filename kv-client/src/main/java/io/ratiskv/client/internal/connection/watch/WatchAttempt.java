@@ -63,6 +63,10 @@ final class WatchAttempt implements Exchange {
         connection.send(this);
     }
 
+    Connection connection() {
+        return connection;
+    }
+
     Endpoint endpoint() {
         return connection.endpoint();
     }
@@ -190,6 +194,14 @@ final class WatchAttempt implements Exchange {
         if (!over) {
             over = true;
             observer.lost(this, reason);
+        }
+    }
+
+    @Override
+    public void bypassed() {
+        if (!over) {
+            abandon();
+            observer.lost(this, "the member cannot serve");
         }
     }
 

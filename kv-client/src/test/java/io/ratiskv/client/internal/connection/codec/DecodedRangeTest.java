@@ -23,6 +23,7 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.From;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
+import net.jqwik.api.Tag;
 import net.jqwik.api.constraints.Size;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -54,6 +55,7 @@ class DecodedRangeTest {
         assertThat(read.result()).isEqualTo(byProtobuf(response));
     }
 
+    @Tag("extended")
     @Property(tries = 10_000)
     void corrupt_responses_decode_as_with_protobuf_or_fall_back_to_protobuf(
             @ForAll("answers") Response response,

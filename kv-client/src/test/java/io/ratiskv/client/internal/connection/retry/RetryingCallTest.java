@@ -31,7 +31,7 @@ class RetryingCallTest {
     // Lookups never finish, so a dialed endpoint stays silent until the test closes the connection.
     private final Dialer dialer = new Dialer(
             loop, lookUp -> {}, InetAddress::getAllByName, Hello.getDefaultInstance(), Duration.ofMinutes(1), null);
-    private final Members members = new Members(List.of(ONE, TWO), null, List::of, dialer);
+    private final Members members = new Members(List.of(ONE, TWO), null, List::of, dialer, Duration.ofMinutes(1));
     private final List<Failure> failures = new ArrayList<>();
 
     @Test

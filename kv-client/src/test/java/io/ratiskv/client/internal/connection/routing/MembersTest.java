@@ -9,6 +9,7 @@ import io.ratiskv.client.PermissionDeniedException;
 import io.ratiskv.client.internal.connection.transport.Dialer;
 import io.ratiskv.client.internal.connection.transport.Endpoint;
 import io.ratiskv.protocol.Hello;
+import io.ratiskv.protocol.LeaderHint;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -31,7 +32,8 @@ class MembersTest {
             Hello.getDefaultInstance(),
             Duration.ofMinutes(1),
             null);
-    private final Members members = new Members(List.of(ONE, TWO, THREE), dialer);
+    private final Members members =
+            new Members(List.of(ONE, TWO, THREE), null, List::of, dialer, Duration.ofMinutes(1));
 
     @Test
     void an_unresponsive_member_is_reconnected_in_the_background_while_others_are_chosen() {
@@ -71,20 +73,21 @@ class MembersTest {
 
     @Test
     void an_address_that_has_never_worked_does_not_hide_that_the_only_relay_rejects_the_client() {
-        Members outside = new Members(List.of(ONE), dialer);
+        Members outside = new Members(List.of(ONE), null, List::of, dialer, Duration.ofMinutes(1));
         KvException denied = new PermissionDeniedException("wrong password", null);
-        outside.learn(TWO);
+        outside.notLeader(
+                ONE, LeaderHint.newBuilder().setClientAddress(TWO.toString()).build());
         outside.connection(ONE).close("wrong password", denied);
-        assertThat(outside.permanentError(Route.LEADER)).isNull();
+        assertThat(outside.failures().permanentError(Route.LEADER)).isNull();
 
         outside.connection(TWO).close("no such host: two.example", null);
 
-        assertThat(outside.permanentError(Route.LEADER)).isSameAs(denied);
+        assertThat(outside.failures().permanentError(Route.LEADER)).isSameAs(denied);
     }
 
     @Test
     void a_watch_starts_at_the_nearest_member_unless_that_is_unresponsive() {
-        Members near = new Members(List.of(ONE, TWO), THREE, List::of, dialer);
+        Members near = new Members(List.of(ONE, TWO), THREE, List::of, dialer, Duration.ofMinutes(1));
         for (int i = 0; i < 30; i++) {
             assertThat(near.draw(Set.of())).isEqualTo(THREE);
         }

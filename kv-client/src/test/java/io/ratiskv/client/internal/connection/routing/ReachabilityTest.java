@@ -20,8 +20,10 @@ class ReachabilityTest {
 
     private final Reachability foreign = new Reachability(false, NEVER);
     private final Reachability configured = new Reachability(true, NEVER);
-    private final Members observer = new Members(
+    private final ConnectionPool observer = new ConnectionPool(
             List.of(ENDPOINT),
+            null,
+            List::of,
             new Dialer(
                     new EmbeddedChannel().eventLoop(),
                     lookUp -> {},

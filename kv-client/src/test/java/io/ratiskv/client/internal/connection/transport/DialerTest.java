@@ -29,7 +29,7 @@ final class DialerTest {
         Dialer dialer = new Dialer(
                 threads.loop(), lookUps::add, names, Hello.getDefaultInstance(), Duration.ofMinutes(1), null);
         Endpoint member = Endpoint.parse("one.example:7101");
-        new Members(List.of(member), null, List::of, dialer).connection(member);
+        new Members(List.of(member), null, List::of, dialer, Duration.ofMinutes(1)).connection(member);
         threads.close();
         threads.loop().terminationFuture().syncUninterruptibly();
 

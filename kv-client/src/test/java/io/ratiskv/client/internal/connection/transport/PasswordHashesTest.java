@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.ratiskv.protocol.login.PasswordSalt;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 final class PasswordHashesTest {
@@ -17,6 +18,7 @@ final class PasswordHashesTest {
                 .isNotSameAs(hashes.keys("crayon", salt(1)));
     }
 
+    @Tag("extended")
     @Test
     void a_full_cache_evicts_the_least_recently_used_hash() {
         Object reused = hashes.keys("pencil", salt(0));
