@@ -535,7 +535,7 @@
             <properties>
                 <tests.tier>extended</tests.tier>
                 <unit.tags>extended &amp; !soak</unit.tags>
-                <integration.tags>(!smoke | each-server) &amp; !soak</integration.tags>
+                <integration.tags>!smoke &amp; !soak</integration.tags>
                 <extended.skip>false</extended.skip>
                 <archives.phase>package</archives.phase>
             </properties>
@@ -605,13 +605,13 @@
             <activation><property><name>tests.tier</name><value>extended</value></property></activation>
             <properties>
                 <unit.tags>extended &amp; !soak</unit.tags>
-                <integration.tags>(!smoke | each-server) &amp; !soak</integration.tags>
+                <integration.tags>!smoke &amp; !soak</integration.tags>
                 <extended.skip>false</extended.skip>
                 <archives.phase>package</archives.phase>
             </properties>
         </profile>
         <profile>
-            <!-- For .ci/extended-tests: integration tests use the module's jar, as they do after the phase "package". -->
+            <!-- For .ci/prebuilt.sh: integration tests use the module's jar, as they do after the phase "package". -->
             <id>prebuilt</id>
             <activation><property><name>tests.prebuilt</name></property></activation>
             <build>
@@ -658,7 +658,7 @@
             </properties>
         </profile>
         <profile>
-            <!-- -Pfaults: the soak tests. ./check faults also separates those that need the machine to themselves. -->
+            <!-- -Pfaults: the soak tests, which ./check faults runs one class at a time. -->
             <id>faults</id>
             <properties>
                 <tests.tier>all</tests.tier>

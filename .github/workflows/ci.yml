@@ -18,11 +18,11 @@ jobs:
       fail-fast: false
       matrix:
         java: [17, 25]
-        # A push or pull request runs the basic and the extended tier. The schedule and a manual start run the soak tests.
+        # A push or pull request runs the basic and the extended tier. The schedule and a manual start continue the soak tier.
         command: >-
           ${{ fromJSON(contains(fromJSON('["push", "pull_request"]'), github.event_name)
               && '[".ci/run"]'
-              || '[".ci/with-tools ./check faults shared", ".ci/with-tools ./check faults alone", ".ci/with-tools ./check faults runs"]') }}
+              || '[".ci/with-tools ./check faults --minutes 210"]') }}
     runs-on: ubuntu-24.04
     timeout-minutes: ${{ matrix.command == '.ci/run' && 90 || 300 }}
     # .ci/with-tools installs Debian packages as root, and the fault tests create network namespaces and mount file systems.
@@ -35,6 +35,10 @@ jobs:
           apt-get update
           apt-get install -y --no-install-recommends ca-certificates curl git bzip2 procps
       - uses: actions/checkout@v4
+        with:
+          # The soak tier builds earlier releases.
+          fetch-depth: 0
+      - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - uses: actions/setup-java@v4
         with:
           distribution: temurin
@@ -43,12 +47,24 @@ jobs:
       - uses: mamba-org/setup-micromamba@v2
         with:
           init-shell: none
+      - uses: actions/cache/restore@v4
+        if: matrix.command != '.ci/run'
+        with:
+          path: target/soak/results
+          key: soak-${{ matrix.java }}-${{ github.run_id }}
+          restore-keys: soak-${{ matrix.java }}-
       - run: ${{ matrix.command }}
+      - uses: actions/cache/save@v4
+        if: always() && matrix.command != '.ci/run'
+        with:
+          path: target/soak/results
+          key: soak-${{ matrix.java }}-${{ github.run_id }}
       - uses: actions/upload-artifact@v4
         if: failure()
         with:
           name: reports-${{ strategy.job-index }}
           path: |
+            target/soak/
             **/target/**/*-reports/
             **/target/jepsen-runs/**/report.html
             **/target/jepsen-runs/**/*.log

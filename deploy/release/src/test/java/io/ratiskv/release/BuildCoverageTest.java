@@ -3,11 +3,8 @@ package io.ratiskv.release;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
-import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.SimpleFileVisitor;
-import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -26,30 +23,9 @@ class BuildCoverageTest {
 
     @BeforeAll
     static void read_the_checkout() throws IOException {
-        sources = new ArrayList<>();
-        Files.walkFileTree(CHECKOUT, new SimpleFileVisitor<>() {
-            @Override
-            public FileVisitResult preVisitDirectory(Path directory, BasicFileAttributes attributes) {
-                String name = String.valueOf(directory.getFileName());
-                boolean isOutput = name.equals("target") && !isInSourceTree(directory);
-                boolean isGenerated = !directory.equals(CHECKOUT) && (name.startsWith(".") || isOutput);
-                return isGenerated ? FileVisitResult.SKIP_SUBTREE : FileVisitResult.CONTINUE;
-            }
-
-            @Override
-            public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
-                if (file.toString().endsWith(".java")) {
-                    sources.add(file);
-                }
-                return FileVisitResult.CONTINUE;
-            }
-        });
+        sources = JavaSources.in(CHECKOUT);
         tests = new TestSelection(
                 sources.stream().filter(BuildCoverageTest::isTest).toList());
-    }
-
-    private static boolean isInSourceTree(Path directory) {
-        return CHECKOUT.relativize(directory).toString().contains("/src/");
     }
 
     /** Git and the scripts take every directory of that name for the output of Maven. */
@@ -94,11 +70,11 @@ class BuildCoverageTest {
     }
 
     @Test
-    void the_tests_listed_for_the_guarantees_are_in_the_basic_tier() throws IOException {
+    void the_tests_listed_for_the_promises_run_in_ci() throws IOException {
         String page = Files.readString(CHECKOUT.resolve("CONTRIBUTING.md"));
-        String table = matches(page, "(?s)\\| guarantee \\|(.+?)\n\n").get(0);
+        String table = matches(page, "(?s)\\| promise \\|(.+?)\n\n").get(0);
 
-        assertThat(matches(table, "`(\\w+IT)`")).isNotEmpty().isSubsetOf(tests.classesTagged("smoke"));
+        assertThat(matches(table, "`(\\w+IT)`")).isNotEmpty().allMatch(tests::runsInCi);
     }
 
     @ParameterizedTest
@@ -113,7 +89,6 @@ class BuildCoverageTest {
             @Disabled class ATest { @Test void holds() {} }                      | is disabled
             class ATest { @Tag("slow") @Test void holds() {} }                   | the tag slow
             @Tag("smoke") class ATest { @Test void holds() {} }                  | the tag smoke
-            @Tag("soak") @Tag("alone") class AnIT { @Test void holds() {} }      | the tag alone
             class ATest { @Test boolean holds() {} }                             | must return void
             class ATest { @TestFactory void all() {} }                           | must return its tests
             class ATest { @Nested class In { @Property void a() {} } }           | In needs @Group
@@ -123,7 +98,7 @@ class BuildCoverageTest {
             class ATest { @EnabledIfSystemProperty(named = "a") @Test void a() {} } | is disabled
             @DisabledOnOs(OS.LINUX) class ATest { @Test void holds() {} }        | is disabled
             @EnabledOnOs(OS.AIX) class ATest { @Test void holds() {} }           | is disabled
-            @Tag(value = "alone") class AnIT { @Test void holds() {} }           | the tag alone
+            @Tag(value = "slow") class AnIT { @Test void holds() {} }            | the tag slow
             @Tags({@Tag("slow")}) class AnIT { @Test void holds() {} }           | the tag slow
             """)
     void a_test_that_would_be_lost_is_reported(String source, String problem, @TempDir Path directory)

@@ -14,9 +14,11 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.lang.model.element.Modifier;
 import javax.tools.JavaCompiler;
@@ -31,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class TestSelection {
     private static final Set<String> UNIT_TAGS = Set.of("extended", "soak");
-    private static final Set<String> INTEGRATION_TAGS = Set.of("smoke", "soak", "alone", "shortened");
+    private static final Set<String> INTEGRATION_TAGS = Set.of("smoke", "soak", "shortened");
     private static final Pattern TAG = Pattern.compile("[@.]Tag\\((?:value = )?\"([^\"]*)\"\\)");
 
     /** The conditions that a supported machine meets: Linux, JDK 21, and an installed server. */
@@ -75,6 +77,7 @@ final class TestSelection {
     }
 
     private final List<Type> types = new ArrayList<>();
+    private final Map<String, List<Type>> byName;
     private final Set<String> testAnnotations = new HashSet<>(
             Set.of("Test", "ParameterizedTest", "RepeatedTest", "TestFactory", "TestTemplate", "Property", "Example"));
     private final Set<String> jqwikAnnotations = new HashSet<>(Set.of("Property", "Example"));
@@ -88,6 +91,7 @@ final class TestSelection {
                 add(Path.of(unit.getSourceFile().toUri()), unit.getTypeDecls(), null);
             }
         }
+        byName = types.stream().collect(Collectors.groupingBy(Type::name));
         for (Type type : types) {
             if (type.tree.getKind() == Tree.Kind.ANNOTATION_TYPE && has(type.tree.getModifiers(), testAnnotations)) {
                 testAnnotations.add(type.name());
@@ -122,15 +126,38 @@ final class TestSelection {
         return problems;
     }
 
-    /** Returns the names of the top-level classes that have the tag, or contain a test that has it. */
-    Set<String> classesTagged(String tag) {
-        Set<String> names = new HashSet<>();
-        for (Type type : types) {
-            if (tags(type).anyMatch(tag::equals)) {
-                names.add(type.topLevel().name());
-            }
-        }
-        return names;
+    /** Returns the files of the test classes that have a test with one of the tags. */
+    Set<Path> classesTagged(Set<String> tags) {
+        return types.stream()
+                .filter(type -> !type.topLevel().isAbstract() && hasTests(type))
+                .filter(type -> effectiveTags(type).anyMatch(tags::contains))
+                .map(Type::file)
+                .collect(Collectors.toSet());
+    }
+
+    /** Returns whether the class of that name has a test outside the soak tier. */
+    boolean runsInCi(String name) {
+        return types.stream()
+                .filter(type -> type.name().equals(name) && !isSoak(type.tree.getModifiers()))
+                .flatMap(this::testMethods)
+                .anyMatch(method -> !isSoak(method.getModifiers()));
+    }
+
+    private static boolean isSoak(ModifiersTree modifiers) {
+        return TAG.matcher(modifiers.toString())
+                .results()
+                .anyMatch(tag -> tag.group(1).equals("soak"));
+    }
+
+    /** Includes the tags of supertypes, and those of the module's own annotations. */
+    private Stream<String> effectiveTags(Type type) {
+        Stream<String> annotations = type.modifiers()
+                .flatMap(modifiers -> modifiers.getAnnotations().stream())
+                .map(annotation -> simpleName(annotation.getAnnotationType()));
+        return Stream.concat(
+                tags(type),
+                resolve(type, Stream.concat(type.supertypeNames(), annotations.distinct()))
+                        .flatMap(this::effectiveTags));
     }
 
     private boolean hasTests(Type type) {
@@ -150,10 +177,13 @@ final class TestSelection {
                 && !tree.getModifiers().getFlags().contains(Modifier.PRIVATE);
     }
 
-    /** Names are not resolved: a supertype is any test source of that name in the same module. */
     private Stream<Type> supertypes(Type type) {
-        return type.supertypeNames()
-                .flatMap(name -> types.stream().filter(other -> other.name().equals(name)))
+        return resolve(type, type.supertypeNames());
+    }
+
+    /** Ignores imports: a name means any test source of that name in the same module. */
+    private Stream<Type> resolve(Type type, Stream<String> names) {
+        return names.flatMap(name -> byName.getOrDefault(name, List.of()).stream())
                 .filter(other -> !other.equals(type) && module(other).equals(module(type)));
     }
 
@@ -234,10 +264,6 @@ final class TestSelection {
         }
         if (!name.endsWith("Test")) {
             known.addAll(INTEGRATION_TAGS);
-        }
-        // "./check faults alone" runs this module only.
-        if (!module(type).endsWith("jepsen-tests")) {
-            known.remove("alone");
         }
         return tags(type).filter(tag -> !known.contains(tag)).map(tag -> "no tier has the tag " + tag + " here");
     }
