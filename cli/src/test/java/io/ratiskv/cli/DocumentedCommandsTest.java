@@ -15,6 +15,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 import picocli.CommandLine.MissingParameterException;
@@ -34,6 +35,7 @@ final class DocumentedCommandsTest {
     private static final CommandLine KVCTL = Kvctl.describe();
 
     @Test
+    @Tag("extended")
     void every_command_line_in_the_markdown_files_parses() throws IOException {
         List<Path> pages = pages();
         assertThat(pages).contains(REPOSITORY.resolve("README.md"), REPOSITORY.resolve("docs/operate/kvctl.md"));

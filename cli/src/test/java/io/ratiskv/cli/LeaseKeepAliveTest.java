@@ -11,6 +11,7 @@ import java.io.ByteArrayOutputStream;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -29,6 +30,7 @@ final class LeaseKeepAliveTest {
     }
 
     @Test
+    @Tag("extended")
     void keep_alive_survives_a_short_outage_and_reports_the_lease_as_lost_after_its_ttl() {
         db.leases().grantOnce(Duration.ofSeconds(2), 5);
         CompletableFuture<Integer> run = keepAlive();

@@ -3,26 +3,15 @@ package io.ratiskv.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.tngtech.archunit.core.domain.JavaClass;
-import com.tngtech.archunit.core.domain.JavaClasses;
-import com.tngtech.archunit.core.domain.JavaCodeUnit;
-import com.tngtech.archunit.core.domain.JavaFieldAccess;
-import com.tngtech.archunit.core.domain.JavaMethod;
-import com.tngtech.archunit.core.importer.ClassFileImporter;
 import io.ratiskv.server.audit.AuditLevel;
 import io.ratiskv.server.command.CommandLimits;
 import io.ratiskv.server.config.ConfigProblems;
 import io.ratiskv.server.config.LimitsConfig;
 import io.ratiskv.server.config.ServerConfig;
 import io.ratiskv.server.consensus.MemberId;
-import io.ratiskv.testing.WithoutTests;
-import java.lang.reflect.RecordComponent;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 /** Between what can be set and what the packages do with it. */
@@ -34,39 +23,6 @@ class ConversionsTest {
         List<String> flags = new ArrayList<>(ENOUGH);
         flags.addAll(List.of(more));
         return ServerConfig.parse(flags.toArray(String[]::new), Map.of());
-    }
-
-    @Test
-    void every_setting_is_read_by_production_code() {
-        JavaClasses classes = new ClassFileImporter()
-                .withImportOption(new WithoutTests())
-                .importPackages(PackageDependenciesTest.ROOT);
-        List<String> idle = new ArrayList<>();
-        for (RecordComponent group : ServerConfig.class.getRecordComponents()) {
-            if (!group.getType().isRecord()) {
-                continue;
-            }
-            JavaClass record = classes.get(group.getType());
-            Arrays.stream(group.getType().getRecordComponents())
-                    .map(value -> record.getMethod(value.getName()))
-                    .filter(ConversionsTest::nobodyAsks)
-                    .forEach(accessor -> idle.add(accessor.getFullName()));
-        }
-        assertThat(idle)
-                .as("settings that nobody reads: use them or do not offer them")
-                .isEmpty();
-    }
-
-    /** Neither for the value itself nor for what its record makes of it. */
-    private static boolean nobodyAsks(JavaMethod accessor) {
-        Set<JavaCodeUnit> readers = accessor.getOwner().getField(accessor.getName()).getAccessesToSelf().stream()
-                .map(JavaFieldAccess::getOrigin)
-                .collect(Collectors.toSet());
-        return accessor.getOwner().getMethods().stream()
-                .filter(readers::contains)
-                .flatMap(method -> method.getAccessesToSelf().stream())
-                .allMatch(access ->
-                        access.getOriginOwner().getPackageName().equals(PackageDependenciesTest.ROOT + ".config"));
     }
 
     @Test

@@ -2,13 +2,16 @@ package io.ratiskv.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.MatchResult;
@@ -51,7 +54,7 @@ class DocsTest {
     @Test
     void every_test_that_a_page_names_exists() throws IOException {
         Set<String> tests;
-        try (Stream<Path> files = Files.walk(ROOT)) {
+        try (Stream<Path> files = sourcesIn(ROOT)) {
             tests = files.map(file -> file.getFileName().toString())
                     .filter(name -> name.endsWith(".java"))
                     .map(name -> name.substring(0, name.length() - ".java".length()))
@@ -72,11 +75,18 @@ class DocsTest {
     @Test
     void every_link_leads_to_a_file_and_to_a_heading_in_it() throws IOException {
         Set<String> broken = new TreeSet<>();
+        Map<Path, Set<String>> anchors = new HashMap<>();
         for (Path page : pages()) {
             for (MatchResult link : LINK.matcher(text(page)).results().toList()) {
-                Path target = link.group(1).isEmpty() ? page : page.resolveSibling(link.group(1));
+                Path target = link.group(1).isEmpty()
+                        ? page
+                        : page.resolveSibling(link.group(1)).normalize();
                 String anchor = link.group(2);
-                if (!Files.exists(target) || (anchor != null && !anchors(target).contains(anchor))) {
+                if (anchor != null && Files.exists(target) && !anchors.containsKey(target)) {
+                    anchors.put(target, anchors(target));
+                }
+                if (!Files.exists(target)
+                        || (anchor != null && !anchors.get(target).contains(anchor))) {
                     broken.add(ROOT.relativize(page) + " links to " + link.group());
                 }
             }
@@ -118,7 +128,7 @@ class DocsTest {
     @Test
     void every_page_that_a_source_file_names_exists_and_is_not_a_forwarding_page() throws IOException {
         Set<String> outdated = new TreeSet<>();
-        try (Stream<Path> files = Files.walk(ROOT)) {
+        try (Stream<Path> files = sourcesIn(ROOT)) {
             for (Path file : files.filter(DocsTest::isSource).toList()) {
                 CITED_PAGE
                         .matcher(Files.readString(file, StandardCharsets.ISO_8859_1))
@@ -131,9 +141,15 @@ class DocsTest {
         assertThat(outdated).isEmpty();
     }
 
+    /** Skips the output of builds, which changes meanwhile and may contain earlier releases. */
+    private static Stream<Path> sourcesIn(Path path) {
+        File[] entries = path.toFile().listFiles((parent, name) -> !name.startsWith(".") && !name.equals("target"));
+        return entries == null ? Stream.of(path) : Stream.of(entries).flatMap(entry -> sourcesIn(entry.toPath()));
+    }
+
     private static boolean isSource(Path file) {
         String path = "/" + ROOT.relativize(file);
-        return path.matches(".*\\.(java|proto|js|json|yaml|sh)") && !path.matches(".*/(target|compat|\\.[^/]+)/.*");
+        return path.matches(".*\\.(java|proto|js|json|yaml|sh)") && !path.contains("/compat/");
     }
 
     private static List<Path> targets(Path page) throws IOException {
@@ -152,7 +168,7 @@ class DocsTest {
     @Test
     void every_java_example_is_part_of_a_compiled_class() throws IOException {
         List<String> compiled = new ArrayList<>();
-        try (Stream<Path> files = Files.walk(ROOT)) {
+        try (Stream<Path> files = sourcesIn(ROOT)) {
             for (Path file :
                     files.filter(file -> file.toString().endsWith("Guide.java")).toList()) {
                 compiled.add(withoutLayout(Files.readString(file)));

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -69,6 +70,7 @@ class OrderlyStopTest {
 
     @Test
     @Timeout(value = 30, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    @Tag("extended")
     void a_shutdown_for_a_restart_that_hangs_fails_with_its_step_and_logs_the_stacks() {
         CountDownLatch released = new CountDownLatch(1);
 
@@ -95,6 +97,7 @@ class OrderlyStopTest {
 
     @Test
     @Timeout(value = 30, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    @Tag("extended")
     void a_hang_after_the_member_has_closed_still_exits_with_code_0() {
         new OrderlyStop(() -> {}, new CompletableFuture<>()::join, Duration.ofSeconds(2), exitCodes::add).run();
 

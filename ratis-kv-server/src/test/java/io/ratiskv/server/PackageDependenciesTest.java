@@ -13,10 +13,18 @@ import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaCall;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.domain.JavaCodeUnit;
+import com.tngtech.archunit.core.domain.JavaFieldAccess;
+import com.tngtech.archunit.core.domain.JavaMethod;
 import com.tngtech.archunit.junit.AnalyzeClasses;
+import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import io.ratiskv.server.config.ServerConfig;
 import io.ratiskv.testing.WithoutTests;
+import java.lang.reflect.RecordComponent;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -28,9 +36,11 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 
 /** Which package may depend on which, and what the replicated ones may never use. */
+@ArchTag("extended")
 @AnalyzeClasses(packages = PackageDependenciesTest.ROOT, importOptions = WithoutTests.class)
 class PackageDependenciesTest {
     static final String ROOT = "io.ratiskv.server";
@@ -426,5 +436,34 @@ class PackageDependenciesTest {
 
     private static String below(String name) {
         return ROOT + "." + name + "..";
+    }
+
+    @ArchTest
+    static void every_setting_is_read_by_production_code(JavaClasses classes) {
+        List<String> idle = new ArrayList<>();
+        for (RecordComponent group : ServerConfig.class.getRecordComponents()) {
+            if (!group.getType().isRecord()) {
+                continue;
+            }
+            JavaClass record = classes.get(group.getType());
+            Arrays.stream(group.getType().getRecordComponents())
+                    .map(value -> record.getMethod(value.getName()))
+                    .filter(PackageDependenciesTest::isUnread)
+                    .forEach(accessor -> idle.add(accessor.getFullName()));
+        }
+        assertThat(idle)
+                .as("settings that nobody reads: use them or do not offer them")
+                .isEmpty();
+    }
+
+    /** Neither for the value itself nor for what its record makes of it. */
+    private static boolean isUnread(JavaMethod accessor) {
+        Set<JavaCodeUnit> readers = accessor.getOwner().getField(accessor.getName()).getAccessesToSelf().stream()
+                .map(JavaFieldAccess::getOrigin)
+                .collect(Collectors.toSet());
+        return accessor.getOwner().getMethods().stream()
+                .filter(readers::contains)
+                .flatMap(method -> method.getAccessesToSelf().stream())
+                .allMatch(access -> access.getOriginOwner().getPackageName().equals(ROOT + ".config"));
     }
 }

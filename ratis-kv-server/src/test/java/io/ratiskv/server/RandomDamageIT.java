@@ -24,6 +24,7 @@ import io.ratiskv.server.raft.disk.DataDirectoryException;
 import io.ratiskv.server.raft.disk.DurableFiles;
 import io.ratiskv.server.transport.OneRequest;
 import io.ratiskv.testing.FreePorts;
+import io.ratiskv.testing.TestSeed;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -38,7 +39,6 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -98,7 +98,7 @@ class RandomDamageIT {
     @Timeout(4 * 3600)
     void a_member_heals_or_stops_and_never_returns_wrong_data_over_hundreds_of_damaged_files() throws Exception {
         run(
-                Long.getLong("damage.seed", ThreadLocalRandom.current().nextLong(1_000_000_000)),
+                Long.getLong("damage.seed", TestSeed.get()),
                 Collections.nCopies(Integer.getInteger("damage.rounds", 300), RandomDamage::inflict));
     }
 

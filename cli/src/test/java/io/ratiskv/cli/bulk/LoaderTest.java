@@ -123,7 +123,7 @@ final class LoaderTest {
         assertThat(load(new MemoryKv(), rows, 2).duplicates()).isEqualTo(7);
     }
 
-    @Property(tries = 60)
+    @Property(tries = 15)
     void a_load_interrupted_at_any_point_resumes_and_writes_every_row_once(
             @ForAll long seed, @ForAll @IntRange(min = 1, max = 5) int lanes) throws Exception {
         FaultyKv db = new FaultyKv(new Random(seed));

@@ -20,6 +20,7 @@ import org.bouncycastle.asn1.ASN1Encodable;
 import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
 import org.bouncycastle.asn1.sec.ECPrivateKey;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -74,6 +75,7 @@ class SetReaderTest {
     }
 
     @Test
+    @Tag("extended")
     void keys_in_pkcs1_and_sec1_work_in_pem_and_in_der() throws IOException {
         for (String kind : List.of("RSA", "secp256r1", "secp384r1")) {
             PrivateKeyInfo pkcs8 = PrivateKeyInfo.getInstance(MEMBERS.localMember("n1", TestCertificates.keys(kind))

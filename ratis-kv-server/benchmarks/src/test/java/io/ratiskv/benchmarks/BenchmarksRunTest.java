@@ -3,6 +3,7 @@ package io.ratiskv.benchmarks;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Collection;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.openjdk.jmh.annotations.Mode;
 import org.openjdk.jmh.results.RunResult;
@@ -12,6 +13,7 @@ import org.openjdk.jmh.runner.options.OptionsBuilder;
 import org.openjdk.jmh.runner.options.VerboseMode;
 
 /** Each benchmark runs once, to see that it works; its time does not matter here. */
+@Tag("extended")
 class BenchmarksRunTest {
     @Test
     void every_benchmark_runs_once_without_an_error() throws RunnerException {

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Random;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import net.jqwik.api.Tag;
 
 /**
  * Tests that applying any command a client can send produces a response. An entry that throws would stop every member
@@ -25,6 +26,7 @@ class AnyCommandTest {
     private static final int DEPTH_MAX = 20;
 
     @Property(tries = 30)
+    @Tag("extended")
     void applying_random_commands_never_throws_and_returns_one_response_for_each(@ForAll long seed)
             throws InvalidProtocolBufferException {
         Random random = new Random(seed);

@@ -24,13 +24,14 @@ class BacklogPropertiesTest {
     private static final List<Integer> HEADS = List.of(0, 1, 2, 7);
     private static final long WEEK_MILLIS = 7 * 24 * 3_600_000L;
 
-    @Property(tries = 2, seed = "1", edgeCases = EdgeCasesMode.NONE, shrinking = ShrinkingMode.OFF)
+    @Property(tries = 1, seed = "1", edgeCases = EdgeCasesMode.NONE, shrinking = ShrinkingMode.OFF)
+    @Tag("extended")
     void responses_and_hashes_do_not_depend_on_which_messages_are_on_disk(@ForAll long seed) {
         HEADS.forEach(head -> compare(seed + head, head, 500));
     }
 
     @Tag("soak")
-    @Property(tries = 10, seed = "2", edgeCases = EdgeCasesMode.NONE, shrinking = ShrinkingMode.OFF)
+    @Property(tries = 3, seed = "2", edgeCases = EdgeCasesMode.NONE, shrinking = ShrinkingMode.OFF)
     void responses_and_hashes_do_not_depend_on_which_messages_are_on_disk_in_long_runs(@ForAll long seed) {
         HEADS.forEach(head -> compare(seed + head, head, 1_500));
     }

@@ -29,6 +29,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -80,6 +81,7 @@ class BoundsTest {
     }
 
     @Test
+    @Tag("extended")
     void a_command_that_changes_too_many_keys_is_refused_and_nothing_is_changed() {
         for (int i = 0; i < 11; i++) {
             List<Command> commands = new ArrayList<>();

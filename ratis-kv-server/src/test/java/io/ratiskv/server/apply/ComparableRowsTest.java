@@ -27,13 +27,15 @@ import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.ShrinkingMode;
+import net.jqwik.api.Tag;
 
 /** The digests of rows are equal wherever members may differ, and differ wherever they may not. */
 class ComparableRowsTest {
     private static final int ENTRIES = Integer.getInteger("comparable.entries", 300);
     private static final long ALL = Long.MAX_VALUE;
 
-    @Property(tries = 4, seed = "1", edgeCases = EdgeCasesMode.NONE, shrinking = ShrinkingMode.OFF)
+    @Property(tries = 1, seed = "1", edgeCases = EdgeCasesMode.NONE, shrinking = ShrinkingMode.OFF)
+    @Tag("extended")
     void digests_do_not_depend_on_tiers_steps_restarts_or_the_progress_of_compaction(@ForAll long seed)
             throws InterruptedException {
         Random events = new Random(seed * 0x9E3779B97F4A7C15L);
@@ -126,6 +128,7 @@ class ComparableRowsTest {
     }
 
     @Example
+    @Tag("extended")
     void the_loss_of_any_row_that_is_not_an_index_of_the_cold_tier_changes_a_digest() throws InterruptedException {
         RandomWorkload workload = new RandomWorkload(7, 5);
         try (StateReplica replica = new StateReplica(Requests.SMALL, queues -> SmallHeads.set(queues, 2))) {

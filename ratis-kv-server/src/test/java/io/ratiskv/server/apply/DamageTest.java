@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -35,6 +36,7 @@ class DamageTest {
     Path parent;
 
     @Test
+    @Tag("extended")
     void a_flipped_bit_is_found_or_harmless_but_never_served() throws IOException {
         Path whole = parent.resolve("whole");
         write(whole);

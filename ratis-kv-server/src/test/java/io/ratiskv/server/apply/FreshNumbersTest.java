@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -31,6 +32,7 @@ class FreshNumbersTest {
     private record Numbers(long revision, long lease, long message, long session) {}
 
     @Test
+    @Tag("extended")
     void any_sequence_of_restores_a_second_apart_issues_higher_numbers_than_all_before() {
         Random random = new Random(1);
         List<Path> states = new ArrayList<>(List.of(newDirectory()));

@@ -33,6 +33,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -107,6 +108,7 @@ class QueueStoriesTest {
 
     /** Deliverable messages are found immediately, because the others are not in the ready queue. */
     @Test
+    @Tag("extended")
     void a_hundred_thousand_messages_blocked_behind_a_failed_message_do_not_block_other_messages() {
         run(lease(1), consumer(1, 1), commit(send("first", "failing")));
         run(commit(settle(take(1).get(0).getToken(), SettleRequest.Kind.RETRY)));

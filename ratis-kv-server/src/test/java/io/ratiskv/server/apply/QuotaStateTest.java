@@ -19,6 +19,7 @@ import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -198,6 +199,7 @@ class QuotaStateTest {
     }
 
     @Test
+    @Tag("extended")
     void one_user_gets_nine_tenths_of_the_topics_patterns_and_consumers() {
         apply(ANN, command("queue { define { name: 'a' } }"), command("lease_grant { id: 1 ttl_ms: 60000 }"));
         apply(BOB, command("queue { define { name: 'b' } }"), command("lease_grant { id: 2 ttl_ms: 60000 }"));

@@ -30,10 +30,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** One command reads a bounded number of bytes, and all members agree on which commands exceed the bound. */
+@Tag("extended")
 class ReadBoundTest {
     private static final int BOUNDED = 5;
     private static final int UNBOUNDED = 4;

@@ -21,6 +21,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -38,6 +39,7 @@ class ReadersBesideTheWriterTest {
     Path parent;
 
     @Test
+    @Tag("extended")
     void concurrent_readers_see_the_state_of_a_key_at_exactly_their_read_revision() {
         try (ReplicatedState state = ReplicatedState.open(parent.resolve("db"), Requests.SMALL)) {
             AtomicBoolean over = new AtomicBoolean();

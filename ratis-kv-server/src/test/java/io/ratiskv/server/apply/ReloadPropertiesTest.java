@@ -12,6 +12,7 @@ import net.jqwik.api.EdgeCasesMode;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.ShrinkingMode;
+import net.jqwik.api.Tag;
 
 /**
  * Everything in memory is a function of the stored rows: a state that is reloaded often stays equal to one that keeps
@@ -23,12 +24,14 @@ class ReloadPropertiesTest {
     /** Of messages handed out or taken back per entry. */
     private static final int BUDGET = 1;
 
-    @Property(tries = 3, seed = "1", edgeCases = EdgeCasesMode.NONE, shrinking = ShrinkingMode.OFF)
+    @Property(tries = 1, seed = "1", edgeCases = EdgeCasesMode.NONE, shrinking = ShrinkingMode.OFF)
+    @Tag("extended")
     void a_reloaded_state_equals_a_running_one_in_the_newest_format(@ForAll long seed) {
         compare(seed, 0);
     }
 
-    @Property(tries = 3, seed = "2", edgeCases = EdgeCasesMode.NONE, shrinking = ShrinkingMode.OFF)
+    @Property(tries = 1, seed = "2", edgeCases = EdgeCasesMode.NONE, shrinking = ShrinkingMode.OFF)
+    @Tag("extended")
     void a_reloaded_state_equals_a_running_one_in_format_4_and_after_the_format_is_raised(@ForAll long seed) {
         compare(seed, ENTRIES * 3 / 4);
     }

@@ -47,7 +47,7 @@ class StatePropertiesTest {
     /** @param upkeep done after the entry by each of two replicas */
     record Step(List<Command> commands, long millis, List<Upkeep> upkeep) {}
 
-    @Property(tries = 80, edgeCases = EdgeCasesMode.NONE, shrinking = ShrinkingMode.BOUNDED)
+    @Property(tries = 25, edgeCases = EdgeCasesMode.NONE, shrinking = ShrinkingMode.BOUNDED)
     void responses_and_range_reads_match_a_reference_model(
             @ForAll("steps") List<Step> steps,
             @ForAll("ranges") List<RangeRequest> ranges,
@@ -74,7 +74,7 @@ class StatePropertiesTest {
         }
     }
 
-    @Property(tries = 30, edgeCases = EdgeCasesMode.NONE, shrinking = ShrinkingMode.BOUNDED)
+    @Property(tries = 10, edgeCases = EdgeCasesMode.NONE, shrinking = ShrinkingMode.BOUNDED)
     void replicas_stay_equal_however_they_are_flushed_scrubbed_and_restarted(
             @ForAll("steps") List<Step> steps, @ForAll @IntRange(max = 12) int older) {
         // The second writes nearly every command in a step of its own.

@@ -1,5 +1,6 @@
 package io.ratiskv.server.apply;
 
+import io.ratiskv.testing.MemoryTempDirs;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -14,7 +15,7 @@ final class TempDirectories {
 
     static Path create() {
         try {
-            return Files.createTempDirectory("state");
+            return MemoryTempDirs.create();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -158,6 +159,7 @@ class TokenStateTest {
     }
 
     @Test
+    @Tag("extended")
     void a_user_who_fills_the_table_displaces_only_its_own_tokens() {
         apply(issue("bob", KEY, 0));
         state.apply(

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -135,6 +136,7 @@ class MemberComparisonTest {
     }
 
     @Test
+    @Tag("extended")
     void the_procedure_in_a_snapshot_objection_lets_a_third_member_catch_up_and_break_the_tie() {
         n1.put("key", "right");
         n2.put("key", "wrong");

@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -28,6 +29,7 @@ class HttpsEndpointTest {
     Path root;
 
     @Test
+    @Tag("extended")
     void metrics_are_served_to_any_client_with_a_certificate() throws Exception {
         CertificateDirectory files = new CertificateDirectory(root);
         try (ChannelTls tls = new ChannelTls(files.open("n1", false));

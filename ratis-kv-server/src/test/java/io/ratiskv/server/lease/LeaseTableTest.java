@@ -14,6 +14,7 @@ import java.util.List;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -51,6 +52,7 @@ class LeaseTableTest {
     }
 
     @Test
+    @Tag("extended")
     void a_user_may_have_half_of_all_leases() {
         for (int i = 0; i < LeaseTable.LEASES_MAX / 2; i++) {
             leases.requireShare(7);
@@ -135,6 +137,7 @@ class LeaseTableTest {
     }
 
     @Test
+    @Tag("extended")
     void the_total_number_of_leases_is_limited_across_sessions() {
         for (int i = 0; i < LeaseTable.LEASES_MAX; i++) {
             leases.grant(0, TTL, 1 + i / LeaseTable.LEASES_PER_SESSION_MAX, false, 0);
@@ -176,6 +179,7 @@ class LeaseTableTest {
     }
 
     @Test
+    @Tag("extended")
     void all_leases_together_have_a_bound_of_keys() {
         List<byte[]> keys = new ArrayList<>();
         for (int i = 0; i < LeaseTable.KEYS_PER_LEASE_MAX; i++) {
@@ -197,6 +201,7 @@ class LeaseTableTest {
     }
 
     @Test
+    @Tag("extended")
     void all_leases_together_have_a_bound_of_key_bytes() {
         String longest = "k".repeat(1024 * 1024);
         long full = LeaseTable.KEY_BYTES_MAX / longest.length();

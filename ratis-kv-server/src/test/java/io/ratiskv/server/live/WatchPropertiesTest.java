@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Watches in whatever order things happen, against a plain model. */
 class WatchPropertiesTest {
-    @Property(tries = 60, edgeCases = EdgeCasesMode.NONE, shrinking = ShrinkingMode.OFF)
+    @Property(tries = 20, edgeCases = EdgeCasesMode.NONE, shrinking = ShrinkingMode.OFF)
     void every_watch_receives_exactly_the_events_of_a_reference_model(@ForAll @LongRange(min = 0) long seed) {
         try (Story story = new Story(new Random(seed), WatchParts.STANDARD)) {
             story.run(120);

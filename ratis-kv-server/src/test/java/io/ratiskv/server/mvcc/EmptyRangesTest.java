@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ratiskv.server.storage.RocksStore;
 import io.ratiskv.server.storage.StoreConfig;
+import io.ratiskv.testing.TestSeed;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -17,6 +18,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -163,6 +165,7 @@ class EmptyRangesTest {
     }
 
     @Test
+    @Tag("extended")
     void after_a_restart_scrubbing_finds_the_empty_ranges_again() {
         int keys = 3 * EmptyRangeFinder.STEPS_MAX;
         put(0, keys);
@@ -243,14 +246,15 @@ class EmptyRangesTest {
      * read.
      */
     @Test
+    @Tag("extended")
     void range_reads_match_a_reference_model_after_random_puts_deletes_and_compactions() {
-        for (int seed = 0; seed < 2; seed++) {
+        for (long seed = TestSeed.get(); seed < TestSeed.get() + TestSeed.tries(1); seed++) {
             Random random = new Random(seed);
             List<NavigableSet<Integer>> past = new ArrayList<>(List.of(new TreeSet<>(), new TreeSet<>()));
             store.close();
             store = RocksStore.open(parent.resolve("db" + seed), StoreConfig.defaults());
             mvcc = MvccStore.load(store, 1 << 20, 1 << 20);
-            for (int i = 0; i < 400; i++) {
+            for (int i = 0; i < TestSeed.tries(120); i++) {
                 int from = random.nextInt(1_000);
                 int count = random.nextBoolean() ? 1 + random.nextInt(3) : random.nextInt(400);
                 List<Integer> expected =

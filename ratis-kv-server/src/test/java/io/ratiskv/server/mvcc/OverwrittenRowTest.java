@@ -11,6 +11,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class OverwrittenRowTest {
@@ -40,6 +41,7 @@ class OverwrittenRowTest {
     }
 
     @Test
+    @Tag("extended")
     void concurrent_readers_never_see_a_torn_or_older_row() throws InterruptedException, ExecutionException {
         row.write(filled(LONG, 0));
         AtomicBoolean done = new AtomicBoolean();

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -112,6 +113,7 @@ class ReadValidationTest {
     }
 
     @Test
+    @Tag("extended")
     void a_restarted_member_finds_the_same_conflicts_and_events_in_its_store() {
         Random random = new Random(7);
         long first = mvcc.revision();

@@ -8,10 +8,11 @@ import io.ratiskv.server.consensus.LogStatus;
 import io.ratiskv.server.fakes.FakeLog;
 import io.ratiskv.server.fakes.ManualTimer;
 import io.ratiskv.server.runtime.AlarmClock;
+import io.ratiskv.testing.TestSeed;
 import java.time.Duration;
 import java.util.Random;
-import java.util.concurrent.ThreadLocalRandom;
 import org.junit.jupiter.api.RepeatedTest;
+import org.junit.jupiter.api.RepetitionInfo;
 import org.junit.jupiter.api.Test;
 
 /** Tests a batcher that only its alarm ticks: everything happens as soon as it is due. */
@@ -100,8 +101,8 @@ class AlarmedWritesTest extends BatchedWrites {
 
     /** Whatever comes in whatever order: nothing waits longer than its deadline, or than the entry before it allows. */
     @RepeatedTest(50)
-    void no_write_waits_beyond_the_pipelining_delay_or_its_deadline_in_random_schedules() {
-        long seed = ThreadLocalRandom.current().nextLong();
+    void no_write_waits_beyond_the_pipelining_delay_or_its_deadline_in_random_schedules(RepetitionInfo run) {
+        long seed = TestSeed.get() + run.getCurrentRepetition();
         Random random = new Random(seed);
         int submitted = 0;
         int settled = 0;

@@ -11,6 +11,7 @@ import io.ratiskv.server.storage.RocksStore;
 import io.ratiskv.server.storage.StoreBatch;
 import io.ratiskv.server.storage.StoreConfig;
 import io.ratiskv.server.storage.StoreCursor;
+import io.ratiskv.testing.TestSeed;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -29,7 +30,7 @@ class QueuePropertiesTest {
     private static final String TOPIC = "news";
     private static final List<String> KEYS = List.of("", "order", "order.paid", "order.eu.paid", "user.paid");
     private static final List<String> PATTERNS = List.of("", "#", "order.#", "*.paid", "#.eu.*");
-    private static final int SEEDS = Integer.getInteger("queues.seeds", 5);
+    private static final int SEEDS = Integer.getInteger("queues.seeds", TestSeed.tries(2));
     private static final int STEPS = 300;
 
     @TempDir
@@ -44,7 +45,7 @@ class QueuePropertiesTest {
     @CsvSource({"4, 1", "5, 1", "6, 1", "6, 10000"})
     void queues_match_a_reference_model_across_restarts(int format, int head) {
         isFormat5 = format >= 5;
-        for (int seed = 0; seed < SEEDS; seed++) {
+        for (long seed = TestSeed.get(); seed < TestSeed.get() + SEEDS; seed++) {
             Random random = new Random(seed);
             plain = new PlainQueues(format);
             now = 0;

@@ -45,6 +45,7 @@ import org.apache.ratis.thirdparty.io.netty.channel.socket.nio.NioServerSocketCh
 import org.apache.ratis.thirdparty.io.netty.util.AsciiString;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -91,6 +92,7 @@ class PeerAuthenticatorTest {
     }
 
     @Test
+    @Tag("extended")
     void all_key_types_interoperate() throws IOException {
         List<TestCertificates> members = KINDS.stream()
                 .map(kind -> MEMBERS.localMember("n1", TestCertificates.keys(kind)))
@@ -136,6 +138,7 @@ class PeerAuthenticatorTest {
     }
 
     @Test
+    @Tag("extended")
     void an_open_connection_ends_when_its_certificate_is_revoked() throws IOException {
         try (Socket tcp = connect()) {
             Socket socket = files.client(MEMBERS.localMember("n2")).socketTo("localhost", port, tcp);

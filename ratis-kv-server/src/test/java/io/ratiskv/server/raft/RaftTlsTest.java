@@ -16,6 +16,7 @@ import java.util.TreeMap;
 import javax.net.ssl.SSLException;
 import org.apache.ratis.thirdparty.io.netty.buffer.ByteBufAllocator;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContext;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -50,6 +51,7 @@ class RaftTlsTest {
 
     /** Members get new keys one after the other, so each kind meets each. */
     @Test
+    @Tag("extended")
     void members_connect_whatever_kinds_of_keys_they_and_their_authorities_have() throws IOException {
         Map<String, RaftTls> members = new TreeMap<>();
         Map<String, TestCertificates> authorities = new TreeMap<>();

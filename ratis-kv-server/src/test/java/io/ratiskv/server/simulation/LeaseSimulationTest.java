@@ -3,9 +3,9 @@ package io.ratiskv.server.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ratiskv.server.consensus.LogClock;
+import io.ratiskv.testing.TestSeed;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -67,9 +67,7 @@ class LeaseSimulationTest {
         return one != null
                 ? LongStream.of(one)
                 : LongStream.concat(
-                        LongStream.rangeClosed(1, RUNS),
-                        LongStream.of(
-                                LATE_IN_A_MILLISECOND,
-                                ThreadLocalRandom.current().nextLong(1_000_000_000)));
+                        LongStream.range(TestSeed.get(), TestSeed.get() + TestSeed.tries(RUNS)),
+                        LongStream.of(LATE_IN_A_MILLISECOND));
     }
 }

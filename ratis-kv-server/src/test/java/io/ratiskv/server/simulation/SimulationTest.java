@@ -2,8 +2,8 @@ package io.ratiskv.server.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ratiskv.testing.TestSeed;
 import java.nio.file.Path;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.IntFunction;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
@@ -90,13 +90,11 @@ class SimulationTest {
         }
     }
 
-    // A fixed set, and one that nobody has seen yet; a failure names its seed.
+    // A failure names its seed.
     private static LongStream seeds(int runs) {
         Long one = Long.getLong("simulation.seed");
         return one != null
                 ? LongStream.of(one)
-                : LongStream.concat(
-                        LongStream.rangeClosed(1, runs),
-                        LongStream.of(ThreadLocalRandom.current().nextLong(1_000_000_000)));
+                : LongStream.range(TestSeed.get(), TestSeed.get() + TestSeed.tries(runs));
     }
 }

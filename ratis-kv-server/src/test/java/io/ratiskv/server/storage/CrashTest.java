@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -20,6 +21,7 @@ class CrashTest {
     Path directory;
 
     @Test
+    @Tag("extended")
     void after_a_crash_automatically_flushed_data_ends_at_a_batch_boundary_in_all_families() throws Exception {
         Process process = Jvms.process(Writer.class, List.of(), directory.toString())
                 .inheritIO()

@@ -11,6 +11,7 @@ import java.util.Comparator;
 import java.util.Random;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -46,6 +47,7 @@ class StoreDamageTest {
     }
 
     @Test
+    @Tag("extended")
     void a_store_whose_damage_a_compaction_has_found_opens_again_and_accepts_writes() {
         try (RocksStore store = RocksStore.open(path, SMALL)) {
             writeTable(store, 1);

@@ -22,6 +22,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -44,6 +45,7 @@ class MemberTlsTest {
     }
 
     @Test
+    @Tag("extended")
     void a_connection_is_closed_when_its_certificate_expires() {
         admit("ann", USERS.user("ann"));
         admit("ben", USERS.issue(TestCertificates.ecKeys(), "CN=ben", false, Duration.ofSeconds(5)));

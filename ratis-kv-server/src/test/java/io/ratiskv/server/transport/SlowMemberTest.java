@@ -32,10 +32,12 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Connections between members whose handshakes and responses take longer than the timeouts. */
+@Tag("extended")
 class SlowMemberTest {
     private static final Duration TIMEOUT = Duration.ofMillis(200);
     private static final Duration HELLO_TIMEOUT = TIMEOUT.multipliedBy(10);

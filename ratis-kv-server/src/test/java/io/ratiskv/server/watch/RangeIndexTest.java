@@ -11,10 +11,12 @@ import java.util.Set;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.ShrinkingMode;
+import net.jqwik.api.Tag;
 import net.jqwik.api.constraints.LongRange;
 
 class RangeIndexTest {
     @Property(tries = 100, shrinking = ShrinkingMode.OFF)
+    @Tag("extended")
     void a_lookup_finds_exactly_the_ranges_that_contain_the_key_once_each(@ForAll @LongRange(min = 0) long seed) {
         Random random = new Random(seed);
         RangeIndex index = new RangeIndex();

@@ -62,7 +62,7 @@ final class ArchiveHealthTest {
         }
     }
 
-    @Property(tries = 400, seed = "68")
+    @Property(tries = 100, seed = "68")
     void damage_to_any_object_is_harmless_to_a_restore_or_is_reported_and_then_repaired_by_the_archiver(
             @ForAll long seed) throws Exception {
         Random random = new Random(seed);

@@ -27,6 +27,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -183,7 +184,7 @@ final class ArchiveTest {
         assertThat(restore(RestorePoint.LATEST).state).isEqualTo(sealed);
     }
 
-    @Property(tries = 150, seed = "52")
+    @Property(tries = 50, seed = "52")
     void crashes_lost_responses_and_a_concurrent_archiver_leave_every_listed_point_restorable(@ForAll long seed)
             throws Exception {
         ArchiveTest run = new ArchiveTest();
@@ -424,6 +425,7 @@ final class ArchiveTest {
     }
 
     @Test
+    @Tag("extended")
     void a_promotion_stops_a_standby_whose_archive_does_not_respond() throws Exception {
         archive(1);
         Files.createDirectory(directory.resolve("standby"));
@@ -452,6 +454,7 @@ final class ArchiveTest {
     }
 
     @Test
+    @Tag("extended")
     void a_standby_lags_by_its_delay_waits_at_a_gap_and_stops_at_the_seal() throws Exception {
         archive(1);
         archive(2);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.Random;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.RepetitionInfo;
+import org.junit.jupiter.api.Tag;
 
 /** Checks properties that hold for every cluster, on many generated ones. */
 class PropertiesTest {
@@ -31,6 +32,7 @@ class PropertiesTest {
     }
 
     @RepeatedTest(TRIES)
+    @Tag("extended")
     void a_slower_disk_never_makes_a_write_faster(RepetitionInfo seed) {
         Random random = new Random(seed.getCurrentRepetition());
         Situation some = some(random);
@@ -68,6 +70,7 @@ class PropertiesTest {
     }
 
     @RepeatedTest(TRIES)
+    @Tag("extended")
     void tail_latency_is_at_least_the_median_and_more_callers_never_reduce_throughput(RepetitionInfo seed) {
         Plan plan = new Plan(some(new Random(seed.getCurrentRepetition())));
         assertSlowest(plan.writes());

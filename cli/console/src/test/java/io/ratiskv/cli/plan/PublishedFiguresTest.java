@@ -8,6 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Objects;
 import org.assertj.core.data.Percentage;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -17,6 +18,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * The model beside measurements: {@code plan/measured.csv} is a run of {@code bin/peers plan --warm-up=120}, with the
  * least, the middle and the most of three rounds. All members and the load generator shared two cores.
  */
+@Tag("extended")
 class PublishedFiguresTest {
     private static final double DELAY = 10;
 

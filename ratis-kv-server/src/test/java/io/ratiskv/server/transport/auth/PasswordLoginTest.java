@@ -24,6 +24,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 final class PasswordLoginTest {
@@ -43,6 +44,7 @@ final class PasswordLoginTest {
     }
 
     @Test
+    @Tag("extended")
     void an_unknown_user_gets_the_same_challenge_from_each_member_as_a_real_user_would() {
         PasswordVerifier ann = PasswordKeys.of("pencil", PasswordSalt.random()).verifier();
         Permissions shared = SomePermissions.withPasswords(Map.of("ann", ann), UserPasswords.newSecret());

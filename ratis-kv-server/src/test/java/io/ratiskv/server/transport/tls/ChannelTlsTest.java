@@ -34,6 +34,7 @@ import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -78,6 +79,7 @@ class ChannelTlsTest {
     }
 
     @Test
+    @Tag("extended")
     void all_key_types_interoperate() throws IOException {
         List<TestCertificates> users = KINDS.stream()
                 .map(kind -> USERS.issue(TestCertificates.keys(kind), "CN=" + kind, false, Duration.ofDays(1)))
