@@ -62,7 +62,11 @@
                 <groupId>org.apache.maven.plugins</groupId>
                 <artifactId>maven-surefire-plugin</artifactId>
                 <configuration>
-                    <forkCount>3</forkCount>
+                    <forkCount>2</forkCount>
+                    <systemPropertyVariables>
+                        <junit.jupiter.tempdir.factory.default>io.ratiskv.testing.MemoryTempDirs</junit.jupiter.tempdir.factory.default>
+                        <tests.on-disk>${tests.on-disk}</tests.on-disk>
+                    </systemPropertyVariables>
                 </configuration>
             </plugin>
             <plugin>
