@@ -157,7 +157,9 @@
         <test.jvm.seconds>1500</test.jvm.seconds>
         <!-- Test JVMs are short-lived, so the optimizing compiler and the parallel collector do not pay off. Without
              that compiler, the code cache would shrink to 48 MB. -->
-        <test.jvm>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC ${test.pool}</test.jvm>
+        <test.jvm>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC ${test.pages} ${test.pool}</test.jvm>
+        <!-- Avoids most page faults, which are expensive in virtual machines. Only Linux has this option. -->
+        <test.pages>-XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages</test.pages>
         <!-- Tests block in CompletableFuture.runAsync, whose pool otherwise depends on the JDK and the processors. -->
         <test.pool>-Djava.util.concurrent.ForkJoinPool.common.parallelism=128</test.pool>
         <argLine>${test.jvm}</argLine>

@@ -9,9 +9,9 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
@@ -24,11 +24,23 @@ class ScriptsTest {
     @TempDir
     Path directory;
 
-    @ParameterizedTest(name = "{0} {1}")
+    @ParameterizedTest(name = "{0}")
     @MethodSource("scripts")
-    void replaying_a_script_produces_its_recorded_responses(String name, Script.Upkeep upkeep) throws IOException {
+    void replaying_a_script_produces_its_recorded_responses(String name) throws IOException {
+        replay(name, Script.Upkeep.NONE);
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @MethodSource("scripts")
+    @Tag("extended")
+    void restarts_scrubbing_and_flushing_change_no_response(String name) throws IOException {
+        replay(name, Script.Upkeep.REOPEN);
+        replay(name, Script.Upkeep.SCRUB_AND_FLUSH);
+    }
+
+    private void replay(String name, Script.Upkeep upkeep) throws IOException {
         List<String> written = Files.readAllLines(root().resolve(name));
-        try (Script script = new Script(directory, upkeep)) {
+        try (Script script = new Script(Files.createDirectory(directory.resolve(upkeep.name())), upkeep)) {
             List<String> replayed = script.replay(written);
             if (Boolean.getBoolean("scripts.rewrite")) {
                 Files.write(Path.of("src/test/resources/scripts", name), replayed);
@@ -38,16 +50,13 @@ class ScriptsTest {
         }
     }
 
-    static Stream<Arguments> scripts() throws IOException {
+    static List<String> scripts() throws IOException {
         Path root = root();
         try (Stream<Path> files = Files.walk(root)) {
-            return files
-                    .filter(Files::isRegularFile)
+            return files.filter(Files::isRegularFile)
                     .map(file -> root.relativize(file).toString())
                     .sorted()
-                    .toList()
-                    .stream()
-                    .flatMap(name -> Stream.of(Script.Upkeep.values()).map(upkeep -> Arguments.of(name, upkeep)));
+                    .toList();
         }
     }
 
