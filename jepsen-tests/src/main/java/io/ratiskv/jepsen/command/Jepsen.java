@@ -11,7 +11,7 @@ import picocli.CommandLine.Mixin;
 @Command(
         name = "bin/jepsen",
         description = "Starts members as processes, injects faults and checks the recorded histories.",
-        subcommands = {RunCommand.class, MatrixCommand.class, CommandLine.HelpCommand.class},
+        subcommands = {RunCommand.class, MatrixCommand.class, LivenessCommand.class, CommandLine.HelpCommand.class},
         usageHelpWidth = 120)
 public final class Jepsen {
     @Mixin
