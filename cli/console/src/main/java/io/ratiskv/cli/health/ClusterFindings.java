@@ -19,6 +19,9 @@ final class ClusterFindings {
     /** The first log format that bounds the work of applying one entry. */
     private static final int BOUNDED_APPLY_FORMAT = 5;
 
+    private static final String RECOVERY =
+            "see 'No leader after a membership change' in docs/operate/disaster-recovery.md";
+
     private final List<MemberReport> reports;
     private final List<String> voters;
     private final List<Finding> findings = new ArrayList<>();
@@ -79,7 +82,7 @@ final class ClusterFindings {
                     "",
                     "there is no leader: writes and linearizable reads are blocked",
                     "an election takes a few seconds; if this persists, check that the members can reach each"
-                            + " other's Raft ports");
+                            + " other's Raft ports; if the members were being changed, " + RECOVERY);
         }
     }
 
@@ -120,12 +123,23 @@ final class ClusterFindings {
         if (versions.contains(", ")) {
             found(Severity.WARNING, "", "members run different versions: " + versions, "finish the upgrade");
         }
-        if (reports.stream()
-                        .map(MemberReport::voters)
-                        .filter(known -> !known.isEmpty())
-                        .distinct()
-                        .count()
-                > 1) {
+        List<MemberReport> configured =
+                reports.stream().filter(report -> !report.voters().isEmpty()).toList();
+        if (configured.stream().map(MemberReport::voters).distinct().count() <= 1) {
+            return;
+        }
+        if (reports.stream().allMatch(report -> report.leaderId().isEmpty())) {
+            found(
+                    Severity.CRITICAL,
+                    "",
+                    configured.stream()
+                            .map(report -> report.member() + " has " + report.voters())
+                            .collect(Collectors.joining(
+                                    ", ",
+                                    "no leader is known, and a membership change has not reached all members: ",
+                                    "")),
+                    "start the members of all these lists; if that is impossible or does not help, " + RECOVERY);
+        } else {
             found(
                     Severity.WARNING,
                     "",

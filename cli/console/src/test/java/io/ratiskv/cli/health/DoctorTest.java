@@ -104,6 +104,19 @@ class DoctorTest {
     }
 
     @Test
+    void different_configurations_are_critical_only_without_a_leader() {
+        List<String> changed = List.of("n1", "n3", "n4");
+
+        assertThat(sentences(Doctor.diagnose(
+                        List.of(member("n3", false), exam("n4", false, changed, HEALTHY, List.of(), 0, 0.01)))))
+                .contains("CRITICAL : no leader is known, and a membership change has not reached all members:"
+                        + " n3 has [n1, n2, n3], n4 has [n1, n3, n4]");
+        assertThat(sentences(Doctor.diagnose(
+                        List.of(member("n3", false), exam("n4", true, changed, HEALTHY, List.of(), 0, 0.01)))))
+                .contains("WARNING : members report different membership configurations");
+    }
+
+    @Test
     void clock_skew_is_reported_only_if_it_exceeds_the_measurement_uncertainty() {
         assertThat(sentences(Doctor.diagnose(List.of(
                         clock("n1", true, 0.1, 0.05), clock("n2", false, -4.2, 0.05), clock("n3", false, 0, 0.05)))))

@@ -3,10 +3,12 @@ package io.ratiskv.server.raft.workaround;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.util.LifeCycle;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,8 +24,14 @@ final class RatisInternals {
     private static final Method STATE = method("RaftServerImpl", "getState");
     private static final Method START = method("RaftServerImpl", "startAsPeer", RaftPeerRole.class);
     private static final Method END_FIRST_ELECTION = method("RaftServerImpl", "setFirstElection", Object.class);
-    private static final Method FOLLOW =
-            method("RaftServerImpl", "changeToFollowerAndPersistMetadata", long.class, boolean.class, Object.class);
+    private static final Method FOLLOW = method(
+            "RaftServerImpl",
+            "changeToFollower",
+            long.class,
+            boolean.class,
+            boolean.class,
+            Object.class,
+            AtomicBoolean.class);
     private static final Method PAUSE = method("RoleInfo", "setLeaderElectionPause", boolean.class);
     private static final Method LAST_ENTRY = method("ServerState", "getLastEntry");
     private static final Method GRANT = method("ServerState", "grantVote", RaftPeerId.class);
@@ -55,9 +63,10 @@ final class RatisInternals {
         return (TermIndex) call(LAST_ENTRY, call(STATE, division));
     }
 
-    /** Makes the member a follower in a later term, and writes that term with its vote. */
+    /** Makes the member a follower in a later term, and writes that term with its vote, as Ratis does. */
     void vote(RaftPeerId candidate, long term) throws IOException {
-        call(FOLLOW, division, term, false, REASON);
+        boolean restartsTimer = division.getInfo().getLifeCycleState() == LifeCycle.State.RUNNING;
+        call(FOLLOW, division, term, restartsTimer, false, REASON, new AtomicBoolean());
         Object state = call(STATE, division);
         call(GRANT, state, candidate);
         call(PERSIST, state);
