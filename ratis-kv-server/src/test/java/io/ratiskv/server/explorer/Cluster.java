@@ -9,11 +9,14 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -30,8 +33,8 @@ import org.slf4j.LoggerFactory;
 /**
  * The members of one round. Starts and stops them, samples each continuously, and writes to each that believes it leads.
  *
- * <p>Thread: the round's. Each member has its own threads for samples and writes, so that a stalled member does not hide
- * the others.
+ * <p>Thread: the round's; members can be looked up on any. Each member has its own threads for samples and writes, so
+ * that a stalled member does not hide the others.
  */
 final class Cluster implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Cluster.class);
@@ -47,7 +50,9 @@ final class Cluster implements AutoCloseable {
     private final Settings settings;
     private final Environment environment;
     private final List<GroupMember> founders = new ArrayList<>();
-    private final Map<String, Running> running = new TreeMap<>();
+    private final Map<String, Running> running = new ConcurrentSkipListMap<>();
+    private final Map<String, GroupMember> crashed = new TreeMap<>();
+    private final Set<String> abandoned = new HashSet<>();
     private final ExecutorService background = Executors.newCachedThreadPool(Cluster::daemon);
     private final AtomicLong keys = new AtomicLong();
     private int membersCreated;
@@ -97,14 +102,40 @@ final class Cluster implements AutoCloseable {
         return members().stream().filter(Member::leads).max(Comparator.comparingLong(Member::term));
     }
 
-    /** Stops these members together and starts them again, except those that the cluster has removed. */
+    /** Stops these members together and starts them again, except those that are removed or abandoned. */
     void restart(List<String> names) throws InterruptedException {
         for (Member stopped : stop(names)) {
-            if (stopped.status() != Member.Status.REMOVED) {
+            if (stopped.status() != Member.Status.REMOVED && !abandoned.contains(stopped.name())) {
                 environment.counts().add("restarts");
                 start(stopped.address());
             }
         }
+    }
+
+    /** Cuts these members off and stops them, until {@link #revive}. Unlike a killed process, they finish their writes. */
+    void crash(List<String> names) throws InterruptedException {
+        names.forEach(environment.network()::disconnect);
+        names.forEach(environment.disks()::repair);
+        for (Member stopped : stop(names)) {
+            environment.schedule().note(stopped.name() + " has crashed");
+            if (stopped.status() != Member.Status.REMOVED) {
+                crashed.put(stopped.name(), stopped.address());
+            }
+        }
+    }
+
+    /** Starts a member with its disk, if it has crashed. */
+    void revive(String name) {
+        GroupMember address = crashed.remove(name);
+        if (address != null) {
+            environment.schedule().note(name + " returns");
+            start(address);
+        }
+    }
+
+    /** From now on, this member stays down if it halts. */
+    void abandon(String name) {
+        abandoned.add(name);
     }
 
     CompletableFuture<?> write(Member member) {
@@ -175,6 +206,9 @@ final class Cluster implements AutoCloseable {
                         new MemberAddresses(founder.id().raftId(), founder.raftAddress(), founder.clientAddress()))
                 .toList();
         int port = Integer.parseInt(address.raftAddress().split(":")[1]);
+        if (environment.raftIds().add(address.id().raftId())) {
+            environment.schedule().note("start " + address.id().raftId());
+        }
         environment.disks().repair(name);
         environment.network().connect(name);
         Member member;
@@ -185,12 +219,15 @@ final class Cluster implements AutoCloseable {
             throw (Violation)
                     new Violation(Invariant.MEMBERS_KEEP_RUNNING, name + " does not start: " + e).initCause(e);
         }
-        ScheduledExecutorService tasks = Executors.newScheduledThreadPool(3, Cluster::daemon);
+        ScheduledExecutorService tasks = Executors.newScheduledThreadPool(4, Cluster::daemon);
         Running started = new Running(member, tasks);
         running.put(name, started);
         Semaphore inFlight = new Semaphore(WRITES_IN_FLIGHT_MAX);
         repeat(started, SAMPLE_TERM_MILLIS, member::sampleTermFile);
         repeat(started, SAMPLE_DIVISION_MILLIS, member::sampleDivision);
+        if (settings.failover()) {
+            repeat(started, Failover.TICK_MILLIS, new Failover(member.ratis(), this, background)::tick);
+        }
         repeat(started, WRITE_MILLIS, () -> {
             if (writing && member.leads() && inFlight.tryAcquire()) {
                 write(member).whenComplete((done, failure) -> inFlight.release());
@@ -222,6 +259,9 @@ final class Cluster implements AutoCloseable {
         for (String name : names) {
             Running target = running.remove(name);
             if (target != null) {
+                if (abandoned.contains(name)) {
+                    environment.disks().repair(name); // It could not stop otherwise.
+                }
                 stopping.put(name, background.submit(() -> stop(target)));
             }
         }

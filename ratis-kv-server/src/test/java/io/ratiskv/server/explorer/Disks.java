@@ -1,11 +1,19 @@
 package io.ratiskv.server.explorer;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 
 /**
  * Stalls and fails the members' writes to Raft's files.
@@ -15,6 +23,8 @@ import java.util.concurrent.ConcurrentHashMap;
 final class Disks {
     /** Longer than the longest election timeout. */
     private static final int STALL_MILLIS_MAX = 900;
+
+    private static final int IN_FIRST_ENTRY = 20;
 
     private final Map<String, Rules<File, Effect>> rules = new ConcurrentHashMap<>();
     private final Set<String> failed = ConcurrentHashMap.newKeySet();
@@ -34,6 +44,8 @@ final class Disks {
         SLOW,
         /** The first write returns when the fault ends; others overtake it. */
         FIRST_HANGS,
+        /** Every write returns when the fault ends. */
+        HANGS,
         /** Each file that is opened for writing reports an error. */
         FAILS
     }
@@ -45,8 +57,25 @@ final class Disks {
         this.counts = counts;
     }
 
-    Fault disturb(String member, Set<File> files, Effect effect, long millis) {
-        return rulesOf(member).add(files::contains, effect, millis);
+    Fault disturb(String member, Predicate<File> files, Effect effect, long millis) {
+        return rulesOf(member).add(files, effect, millis);
+    }
+
+    /** Changes a byte in the first entry of every closed segment in the directory of a member's log. */
+    void damageLog(String member, Path log) throws IOException {
+        failed.add(member);
+        try (DirectoryStream<Path> segments = Files.newDirectoryStream(log, "log_*-*")) {
+            for (Path segment : segments) {
+                try (FileChannel file = FileChannel.open(segment, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
+                    ByteBuffer one = ByteBuffer.allocate(1);
+                    file.read(one, IN_FIRST_ENTRY);
+                    file.write(ByteBuffer.wrap(new byte[] {(byte) ~one.get(0)}), IN_FIRST_ENTRY);
+                    counts.add("segments damaged");
+                } catch (NoSuchFileException purged) {
+                    counts.add("segments purged before their damage");
+                }
+            }
+        }
     }
 
     void heal() {
@@ -93,7 +122,7 @@ final class Disks {
     private void stall(Write write) {
         find(write).filter(rule -> rule.effect() != Effect.FAILS).ifPresent(rule -> {
             boolean first = rule.fault().hit();
-            if (first || rule.effect() == Effect.SLOW) {
+            if (first || rule.effect() != Effect.FIRST_HANGS) {
                 counts.add("writes stalled: " + write.file());
                 rule.fault().block(rule.effect() == Effect.SLOW ? random.nextInt(STALL_MILLIS_MAX) : Long.MAX_VALUE);
             }

@@ -1,10 +1,22 @@
 package io.ratiskv.server.explorer;
 
 import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 
-/** What the members of one round share: the sources of faults, and the records of what happened. */
+/**
+ * What the members of one round share: the sources of faults, and the records of what happened.
+ *
+ * @param raftIds of all its members; unlike their names, these differ from those of other rounds
+ */
 record Environment(
-        Network network, Disks disks, Threads threads, Invariants invariants, Schedule schedule, Counts counts) {
+        Network network,
+        Disks disks,
+        Threads threads,
+        Invariants invariants,
+        Schedule schedule,
+        Counts counts,
+        Set<String> raftIds) {
 
     static Environment of(Random random, Counts counts) {
         return new Environment(
@@ -13,7 +25,8 @@ record Environment(
                 new Threads(new Random(random.nextLong()), counts),
                 new Invariants(),
                 new Schedule(),
-                counts);
+                counts,
+                ConcurrentHashMap.newKeySet());
     }
 
     /** Ends all faults. */

@@ -21,5 +21,7 @@ enum Invariant {
     /** A member halts only after its disk has failed, and can always be stopped and started. */
     MEMBERS_KEEP_RUNNING,
     /** After the last fault, writes succeed and all voters reach the same position, state and configuration. */
-    CONVERGENCE
+    CONVERGENCE,
+    /** While the faults of the others last, a healthy majority commits a write, and all its voters apply it. */
+    MAJORITY_SERVES
 }

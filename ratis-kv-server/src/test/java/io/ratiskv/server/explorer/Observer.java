@@ -129,7 +129,7 @@ final class Observer implements AppliedListener {
         }
     }
 
-    private static Configuration configuration(RaftServer.Division division) {
+    static Configuration configuration(RaftServer.Division division) {
         RaftConfiguration conf = division.getRaftConf();
         return new Configuration(
                 conf.getLogEntryIndex(), names(conf.getCurrentPeers()), names(conf.getPreviousPeers()));

@@ -2,9 +2,11 @@ package io.ratiskv.server.explorer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Level;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -30,11 +32,38 @@ class RaftExplorerIT {
         Explorer explorer = new Explorer(directory);
 
         explorer.run(
-                Long.getLong("explorer.seed", ThreadLocalRandom.current().nextLong(1_000_000_000)),
+                firstSeed(),
                 Boolean.getBoolean("explorer.repeat"),
                 Duration.ofSeconds(Long.getLong("explorer.seconds", 600)));
 
         assertHooksWork(explorer.counts());
+    }
+
+    @Test
+    void a_healthy_majority_serves_in_a_short_run() throws Exception {
+        Explorer explorer = new Explorer(directory);
+
+        explorer.liveness(LongStream.of(11, 12, 13), Level.WARN);
+
+        assertHooksWork(explorer.counts());
+    }
+
+    @Test
+    @Tag("soak")
+    void a_healthy_majority_serves_in_a_long_run() throws Exception {
+        boolean repeat = Boolean.getBoolean("explorer.repeat");
+
+        new Explorer(directory)
+                .liveness(
+                        LongStream.iterate(firstSeed(), seed -> repeat ? seed : seed + 1)
+                                .limit(Long.getLong("explorer.rounds", 200)),
+                        repeat ? Level.INFO : Level.WARN);
+    }
+
+    private static long firstSeed() {
+        return Long.getLong(
+                "explorer.seed",
+                Long.getLong("tests.seed", ThreadLocalRandom.current().nextLong(1_000_000_000)));
     }
 
     /** Another version of Ratis may remove a hook without any error. */

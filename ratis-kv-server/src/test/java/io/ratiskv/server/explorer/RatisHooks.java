@@ -12,6 +12,8 @@ import io.ratiskv.server.consensus.MemberId;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
@@ -23,7 +25,7 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.Marker;
 
 /**
- * Connects one round to Ratis' JVM-wide hooks, and sends the members' log to a file. Only one may be open at a time.
+ * Connects rounds to Ratis' JVM-wide hooks, and sends the members' log to a file. Only one may be open at a time.
  *
  * <p>Ratis has no hook for its files, but traces each one that it opens, with its path. That trace call is where a write
  * stalls or fails.
@@ -32,40 +34,55 @@ final class RatisHooks extends TurboFilter implements AutoCloseable {
     private static final String APPEND_ENTRIES = "RaftServerImpl.appendEntries";
     private static final List<String> LOGGERS = List.of("org.apache.ratis", "io.ratiskv");
     private static final Pattern OPENED_FOR_WRITING =
-            Pattern.compile("^Successfully supplied FileChannel\\.open .*/(n\\d+)/raft/(.+) with options .*WRITE");
+            Pattern.compile("^Successfully supplied FileChannel\\.open (.*)/(n\\d+)/raft/(.+) with options .*WRITE");
     private static final Object[] NO_ARGUMENTS = {};
 
     private final LoggerContext logging = (LoggerContext) LoggerFactory.getILoggerFactory();
     private final Logger fileOperations = logging.getLogger(FileUtils.class);
     private final FileAppender<ILoggingEvent> logFile = new FileAppender<>();
-    private final Environment environment;
+    /** By the directory of their members. */
+    private final Map<Path, Environment> rounds = new ConcurrentHashMap<>();
 
-    RatisHooks(Environment environment, Path log) {
-        this.environment = environment;
+    RatisHooks(Path log, Level level) {
         ExitUtils.disableSystemExit();
-        logTo(log);
+        logTo(log, level);
         logging.addTurboFilter(this);
         CodeInjectionForTesting.put(APPEND_ENTRIES, (follower, leader, arguments) -> {
             long term = ((AppendEntriesRequestProto) arguments[1]).getLeaderTerm();
-            environment.invariants().leads(MemberId.parse(leader.toString()).name(), term);
-            environment.counts().add("appends checked");
+            for (Environment environment : rounds.values()) {
+                if (environment.raftIds().contains(follower.toString())) {
+                    environment
+                            .invariants()
+                            .leads(MemberId.parse(leader.toString()).name(), term);
+                    environment.counts().add("appends checked");
+                }
+            }
             return true;
         });
     }
 
-    private void logTo(Path file) {
+    void attach(Path directory, Environment environment) {
+        rounds.put(directory, environment);
+    }
+
+    void detach(Path directory) {
+        rounds.remove(directory);
+    }
+
+    private void logTo(Path file, Level level) {
         PatternLayoutEncoder encoder = new PatternLayoutEncoder();
         encoder.setContext(logging);
         encoder.setPattern("%d{HH:mm:ss.SSS} %-5level [%thread] %logger{0} %msg%n%ex{8}");
         encoder.start();
         logFile.setContext(logging);
         logFile.setFile(file.toString());
+        logFile.setAppend(false);
         logFile.setEncoder(encoder);
         logFile.setImmediateFlush(false);
         logFile.start();
         for (String name : LOGGERS) {
             Logger logger = logging.getLogger(name);
-            logger.setLevel(Level.INFO);
+            logger.setLevel(level);
             logger.setAdditive(false);
             logger.addAppender(logFile);
         }
@@ -84,22 +101,28 @@ final class RatisHooks extends TurboFilter implements AutoCloseable {
                 return FilterReply.ACCEPT; // The question whether tracing is enabled.
             }
             traced(format);
-        } else if (!environment.threads().isUndisturbed()) {
-            environment
-                    .threads()
-                    .pass(Threads.LogCall.of(
-                            logger.getName(),
-                            format == null ? "" : format,
-                            arguments == null ? NO_ARGUMENTS : arguments));
+            return FilterReply.NEUTRAL;
+        }
+        // A call does not name its round, so a round that stalls threads must run alone.
+        for (Environment environment : rounds.values()) {
+            if (!environment.threads().isUndisturbed()) {
+                environment
+                        .threads()
+                        .pass(Threads.LogCall.of(
+                                logger.getName(),
+                                format == null ? "" : format,
+                                arguments == null ? NO_ARGUMENTS : arguments));
+            }
         }
         return FilterReply.NEUTRAL;
     }
 
     private void traced(String operation) {
         Matcher opened = OPENED_FOR_WRITING.matcher(operation);
-        if (opened.find()) {
+        Environment environment = opened.find() ? rounds.get(Path.of(opened.group(1))) : null;
+        if (environment != null) {
             try {
-                environment.disks().opened(new Disks.Write(opened.group(1), fileOf(opened.group(2))));
+                environment.disks().opened(new Disks.Write(opened.group(2), fileOf(opened.group(3))));
             } catch (IOException e) {
                 RatisHooks.<RuntimeException>throwUnchecked(e);
             }

@@ -17,9 +17,8 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 
-/** One seed: starts a new cluster, runs a few {@link Episodes}, ends all faults, and waits for convergence. */
+/** One seed: runs a new cluster in one {@link Mode}, while the {@link Invariants} are checked. */
 final class Round {
-    static final String LOG_FILE = "members.log";
     static final String THREADS_FILE = "threads.txt";
 
     private static final int EPISODES = 6;
@@ -33,6 +32,13 @@ final class Round {
     private final Random random;
     private final Environment environment;
 
+    enum Mode {
+        /** Runs a few {@link Episodes}, ends all faults, and waits for convergence. */
+        SAFETY,
+        /** See {@link Liveness}. */
+        LIVENESS
+    }
+
     Round(long seed, Path directory, Counts counts) {
         this.directory = directory;
         // Random's first values are similar for consecutive seeds.
@@ -44,24 +50,31 @@ final class Round {
         return environment.schedule();
     }
 
-    /** @throws Violation the first one; the directory then has the members' log and the stacks of all threads */
-    void run() throws IOException, InterruptedException {
-        Settings settings = Settings.draw(random);
+    /** @throws Violation the first one; the directory then has the stacks of all threads */
+    void run(Mode mode, RatisHooks hooks) throws IOException, InterruptedException {
+        Settings settings = mode == Mode.SAFETY ? Settings.draw(random) : Settings.drawOfAnySize(random);
         schedule().note(settings.toString());
-        try (RatisHooks hooks = new RatisHooks(environment, directory.resolve(LOG_FILE));
-                Cluster cluster = new Cluster(directory, settings, environment)) {
+        hooks.attach(directory, environment);
+        try (Cluster cluster = new Cluster(directory, settings, environment)) {
             try {
-                injectFaults(cluster);
-                converge(cluster);
+                if (mode == Mode.SAFETY) {
+                    injectFaults(cluster);
+                    converge(cluster);
+                } else {
+                    new Liveness(cluster, environment, random).run();
+                }
             } catch (Violation e) {
                 schedule().note(e.getMessage());
                 cluster.members()
                         .forEach(member -> schedule()
                                 .note("  " + member.name() + ": "
-                                        + member.ratis().log().status()));
+                                        + member.ratis().log().status() + ", "
+                                        + Observer.configuration(member.division())));
                 Files.writeString(directory.resolve(THREADS_FILE), stacks());
                 throw e;
             }
+        } finally {
+            hooks.detach(directory);
         }
         environment.invariants().check();
     }

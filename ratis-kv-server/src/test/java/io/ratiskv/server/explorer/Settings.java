@@ -16,8 +16,10 @@ import org.apache.ratis.util.TimeDuration;
  * contain many elections, purges and snapshot installations.
  *
  * @param direct whether entries and heartbeats use the direct connections instead of gRPC
+ * @param failover whether the members run {@link Failover}
  */
-record Settings(int founders, boolean direct, int segmentBytes, int snapshotEveryEntries, int entriesKept) {
+record Settings(
+        int founders, boolean direct, int segmentBytes, int snapshotEveryEntries, int entriesKept, boolean failover) {
     static final String CLUSTER = "explorer";
     static final int ELECTION_MILLIS_MAX = 600;
 
@@ -30,7 +32,19 @@ record Settings(int founders, boolean direct, int segmentBytes, int snapshotEver
                 random.nextBoolean(),
                 1024 << random.nextInt(4),
                 20 << random.nextInt(4),
-                random.nextInt(4) == 0 ? 30 : 0);
+                random.nextInt(4) == 0 ? 30 : 0,
+                false);
+    }
+
+    /** One to five founders; in half of the rounds, a member that lags receives the log instead of a snapshot. */
+    static Settings drawOfAnySize(Random random) {
+        return new Settings(
+                List.of(1, 2, 3, 3, 3, 4, 5, 5).get(random.nextInt(8)),
+                random.nextBoolean(),
+                2048,
+                random.nextBoolean() ? 60 : 100_000,
+                0,
+                true);
     }
 
     /** @param group empty for a member that joins later */

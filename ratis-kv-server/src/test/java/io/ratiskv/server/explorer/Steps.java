@@ -80,7 +80,7 @@ final class Steps {
 
     Fault disk(String name, Set<Disks.File> files, Disks.Effect effect, long millis) {
         note("writes of " + name + " to " + files + ": " + effect, millis);
-        return environment.disks().disturb(name, files, effect, millis);
+        return environment.disks().disturb(name, files::contains, effect, millis);
     }
 
     void stallThreads(Threads.Area area, long millis) {
@@ -170,6 +170,10 @@ final class Steps {
         if (adds || to.size() < VOTERS_MIN) {
             to.add(cluster.startNewMember());
         }
+        return changeMembers(leader, from, to);
+    }
+
+    BooleanSupplier changeMembers(String leader, List<GroupMember> from, List<GroupMember> to) {
         return on(
                 leader,
                 "change the voters to " + to.stream().map(GroupMember::name).toList(),
