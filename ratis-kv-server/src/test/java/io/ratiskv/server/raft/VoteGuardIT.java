@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.List;
@@ -133,7 +134,8 @@ class VoteGuardIT {
     @ValueSource(strings = {"an entry", "a snapshot", "its disk"})
     void a_member_that_learns_of_its_removal_votes_until_a_leader_confirms_it(String source) throws Exception {
         Confirming n2 = new Confirming();
-        Server server = NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", group.port("n2")))
+        Server server = NettyServerBuilder.forAddress(
+                        new InetSocketAddress(InetAddress.getLoopbackAddress(), group.port("n2")))
                 .addService(n2)
                 .build()
                 .start();

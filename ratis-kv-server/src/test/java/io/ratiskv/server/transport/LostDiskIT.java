@@ -21,6 +21,7 @@ import io.ratiskv.server.KvServer;
 import io.ratiskv.server.ServerParts;
 import io.ratiskv.server.apply.RestoredStateInit;
 import io.ratiskv.server.apply.StateLimits;
+import io.ratiskv.server.command.LogFormat;
 import io.ratiskv.server.config.ServerConfig;
 import io.ratiskv.server.raft.disk.DurableFiles;
 import io.ratiskv.server.raft.disk.NewMemberDisk;
@@ -143,6 +144,11 @@ class LostDiskIT {
     @Test
     void a_restored_member_does_not_yield_to_a_returning_member_and_both_report_the_other_history() throws Exception {
         String history = grow();
+        // The store has the id only after a write that follows the leader's poll of the log formats.
+        await().atMost(TIMEOUT).until(() -> {
+            put("paid", 0, 1, 2);
+            return status(0).getLogFormat() >= LogFormat.HISTORY_IDS;
+        });
         stop(0, 1, 2);
         Path state = root.resolve("state");
         RestoredStateInit.make(data(0).resolve("store"), state, StateLimits.defaults(), 1_000, "test", Set.of());
