@@ -5,6 +5,7 @@ import io.ratiskv.server.consensus.Leadership;
 import io.ratiskv.server.consensus.Leadership.Voters;
 import io.ratiskv.server.consensus.LogStatus;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -19,8 +20,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Makes a leader give way when its followers have been waiting for it for about two seconds. Its heartbeats would
  * otherwise prevent an election. A leader must store entries, apply them, and exchange requests on the client port,
- * where reads are confirmed. Each of these is compared with what the followers achieve, not with a deadline, so a
- * cluster that is slow as a whole keeps its leader.
+ * where reads are confirmed. Storing and applying are compared with what the followers achieve, not with a deadline, so
+ * a cluster that is equally slow everywhere keeps its leader.
  *
  * <p>A leader without a majority steps down, so that its clients look for another. Ratis checks that only when it has
  * had no event for an election timeout, and never while a new member catches up.
@@ -67,8 +68,10 @@ public final class FailingLeader {
 
     private int checksBehind;
     private int checksDisconnected;
-    private int attempts;
-    private long notBeforeNanos;
+    /** By reason, so that a period of overload does not delay the reaction to a hung disk. */
+    private final Map<String, Attempt> lastAttempts = new HashMap<>();
+
+    private record Attempt(int retry, long nextNanos) {}
 
     /**
      * @param executor runs the transfer, and may be blocked until it completes
@@ -87,7 +90,6 @@ public final class FailingLeader {
         this.executor = executor;
         this.electionTimeout = electionTimeout;
         this.nanoTime = nanoTime;
-        this.notBeforeNanos = nanoTime.getAsLong();
     }
 
     /** Called twice a second. */
@@ -95,7 +97,7 @@ public final class FailingLeader {
         boolean diskHoldsUp = raft.diskHoldsUp(); // In any other role, this resets the measurement.
         LogStatus log = leadership.status();
         if (!log.isLeader()) {
-            reports.poll(List.of());
+            reports.poll(List.of(), log.appliedIndex());
             return;
         }
         if (log.term() != term) {
@@ -113,7 +115,9 @@ public final class FailingLeader {
             checksBehind = 0;
         }
         checksBehind++;
-        checksDisconnected = voters.isMajority(select(followers, reports::isDisconnected)) ? checksDisconnected + 1 : 0;
+        boolean disconnected =
+                voters.isMajority(followers) && !isMajorityWithLeader(voters, select(followers, reports::isConnected));
+        checksDisconnected = disconnected ? checksDisconnected + 1 : 0;
 
         if (hasLostMajority(voters, followers)) {
             giveWay("no majority responds to it", Set.of());
@@ -126,30 +130,29 @@ public final class FailingLeader {
         } else if (checksDisconnected >= FAILED_CHECKS) {
             resign("requests between it and a majority fail on the client port. Check the network", followers);
         }
-        reports.poll(voters.current().stream()
-                .filter(peer -> !peer.memberId().equals(voters.self()))
-                .toList());
+        reports.poll(
+                voters.current().stream()
+                        .filter(peer -> !peer.memberId().equals(voters.self()))
+                        .toList(),
+                log.appliedIndex());
     }
 
     /** One check is not enough: after a pause of this process, the responses have not been read yet. */
     private boolean hasLostMajority(Voters voters, Set<String> followers) {
-        Set<String> responding = new HashSet<>(followers);
-        responding.add(voters.self());
         boolean before = hadMajority;
-        hadMajority =
-                voters.isMajority(responding) || nanoTime.getAsLong() - leadsSinceNanos < electionTimeout.toNanos();
+        hadMajority = isMajorityWithLeader(voters, followers)
+                || nanoTime.getAsLong() - leadsSinceNanos < electionTimeout.toNanos();
         return !before && !hadMajority;
     }
 
     private void resign(String reason, Set<String> successors) {
         long now = nanoTime.getAsLong();
-        if (successors.isEmpty() || givingWay || now - notBeforeNanos < 0) {
+        Attempt last = lastAttempts.getOrDefault(reason, new Attempt(-1, now));
+        if (successors.isEmpty() || givingWay || now - last.nextNanos() < 0) {
             return;
         }
-        if (now - notBeforeNanos > BACKOFF.max().toNanos()) {
-            attempts = 0;
-        }
-        notBeforeNanos = now + BACKOFF.delay(attempts++).toNanos();
+        int retry = now - last.nextNanos() > BACKOFF.max().toNanos() ? 0 : last.retry() + 1;
+        lastAttempts.put(reason, new Attempt(retry, now + BACKOFF.delay(retry).toNanos()));
         giveWay(reason, successors);
     }
 
@@ -172,6 +175,12 @@ public final class FailingLeader {
                 givingWay = false;
             }
         });
+    }
+
+    private static boolean isMajorityWithLeader(Voters voters, Set<String> followers) {
+        Set<String> members = new HashSet<>(followers);
+        members.add(voters.self());
+        return voters.isMajority(members);
     }
 
     private static Set<String> select(Set<String> ids, Predicate<String> condition) {

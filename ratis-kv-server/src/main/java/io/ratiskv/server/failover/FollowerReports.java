@@ -21,7 +21,8 @@ public final class FollowerReports {
     private final Function<Peer, CompletableFuture<FailoverState>> stateOf;
     private final Map<String, Long> applied = new ConcurrentHashMap<>();
     private final Map<String, Boolean> connected = new ConcurrentHashMap<>();
-    private volatile long appliedMaxAtPoll = UNKNOWN;
+    private long leaderAppliedAtPoll = UNKNOWN;
+    private long appliedMaxAtPoll = UNKNOWN;
     private volatile long appliedMaxAtPreviousPoll = UNKNOWN;
 
     /** Both functions send a request, which fails if the member does not respond in time. */
@@ -32,8 +33,13 @@ public final class FollowerReports {
         this.stateOf = stateOf;
     }
 
-    /** Polls these members, and forgets all others. */
-    void poll(List<Peer> followers) {
+    /**
+     * Polls these members, and forgets all others. A follower that is behind the leader's previous applied index is not
+     * asked for its state: that takes the lock of its log on a network thread, and its disk may hold up that lock.
+     */
+    void poll(List<Peer> followers, long leaderApplied) {
+        long expected = leaderAppliedAtPoll;
+        leaderAppliedAtPoll = leaderApplied;
         Set<String> ids = Set.copyOf(followers.stream().map(Peer::memberId).toList());
         applied.keySet().retainAll(ids);
         connected.keySet().retainAll(ids);
@@ -43,9 +49,11 @@ public final class FollowerReports {
             String id = peer.memberId();
             appliedIndexOf
                     .apply(peer)
-                    .whenComplete((index, failure) -> applied.put(id, failure == null ? index : UNKNOWN));
-            stateOf.apply(peer)
-                    .whenComplete((state, failure) -> connected.put(id, failure == null && state.reachesLeader()));
+                    .whenComplete((index, failure) -> applied.put(id, failure == null ? index : UNKNOWN))
+                    .thenCompose(index -> index < expected
+                            ? CompletableFuture.completedFuture(true)
+                            : stateOf.apply(peer).thenApply(FailoverState::reachesLeader))
+                    .whenComplete((reaches, failure) -> connected.put(id, failure == null && reaches));
         }
     }
 
@@ -62,8 +70,8 @@ public final class FollowerReports {
         return applied.values().stream().reduce(UNKNOWN, Math::max);
     }
 
-    /** Whether requests between the client ports of the leader and this follower fail in either direction. */
-    boolean isDisconnected(String memberId) {
-        return !connected.getOrDefault(memberId, true);
+    /** Whether requests between the client ports of the leader and this follower work in both directions, as far as known. */
+    boolean isConnected(String memberId) {
+        return connected.getOrDefault(memberId, true);
     }
 }

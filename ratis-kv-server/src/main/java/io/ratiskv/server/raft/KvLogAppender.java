@@ -17,11 +17,14 @@ import java.util.BitSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.grpc.server.GrpcLogAppender;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.server.leader.FollowerInfo;
@@ -50,7 +53,8 @@ import org.slf4j.LoggerFactory;
  * <p><b>Failures.</b> Ratis 3.3.0 replaces a failed appender only if its follower is already a member. A new member
  * that is catching up would receive nothing more, so the change would either never end or admit a member that receives
  * no entries. Such an appender therefore restarts itself. A purge of the log is not a failure; see
- * {@link EntriesToSend}. An entry that cannot be read stops this member, because its follower would never catch up.
+ * {@link EntriesToSend}. An entry that stays unreadable stops this member if the others can do without it, because its
+ * follower would never catch up.
  *
  * <p><b>Lost responses.</b> Reconnecting loses the responses in flight. Ratis 3.3.0 continues after the affected
  * entries and learns that they arrived only from the response to the next entry, because heartbeat responses do not
@@ -80,6 +84,9 @@ class KvLogAppender extends GrpcLogAppender {
 
     private static final long VERIFY_WAIT_MILLIS_MAX = 500;
 
+    /** A lack of file descriptors, for example, may pass. */
+    private static final int READ_ATTEMPTS = 3;
+
     private final TimeDuration stagingTimeout;
     private final SnapshotVerifier verifier;
     private final SnapshotConsent consent;
@@ -96,6 +103,8 @@ class KvLogAppender extends GrpcLogAppender {
     private final LostReplyDetector lostReplies = new LostReplyDetector(System::nanoTime);
     private boolean lastChunkSent;
     private int preparations;
+    private long unreadableIndex = -1;
+    private int failedReads;
     /** The follower's tables of the snapshot that the gate prepares, or that is being sent. */
     private volatile CompletableFuture<KeptTablesResponse> kept = new CompletableFuture<>();
 
@@ -124,7 +133,7 @@ class KvLogAppender extends GrpcLogAppender {
     @Override
     public void run() throws IOException {
         try {
-            while (failsBeforeFollowerIsMember()) {
+            while (failsAndMustResume()) {
                 CHECK_INTERVAL
                         .sleep(); // Pause, so that a permanent failure is not retried thousands of times a second.
                 checkProgress();
@@ -138,14 +147,15 @@ class KvLogAppender extends GrpcLogAppender {
     }
 
     /** Runs Ratis' loop until it is stopped, or fails. */
-    private boolean failsBeforeFollowerIsMember() throws IOException {
+    private boolean failsAndMustResume() throws IOException {
         try {
             super.run();
             return false;
         } catch (IOException | RuntimeException e) {
             // Stopping an appender interrupts its read, and the next leader may truncate the log.
             if (e instanceof RaftLogIOException && isRunning()) {
-                haltOnUnreadableLog(e);
+                onUnreadableLog(e);
+                return true;
             }
             if (!isRunning() || getServer().getRaftConf().getPeer(getFollowerId()) != null) {
                 throw e;
@@ -155,16 +165,36 @@ class KvLogAppender extends GrpcLogAppender {
         }
     }
 
-    private void haltOnUnreadableLog(Exception e) {
-        String advice = MachineFault.isCauseOf(e)
-                ? "Fix the fault of this machine, and start the member again."
-                : "Check the disk. Then, " + StoreException.REFILL + ".";
-        ((KvStateMachine) getServer().getStateMachine())
-                .faults()
-                .halt(
-                        "The Raft log cannot be read from entry "
-                                + getFollower().getNextIndex() + ", which another member needs. " + advice,
-                        e);
+    /** A member cannot start again with a damaged log, so one that the cluster needs keeps serving. */
+    private void onUnreadableLog(Exception e) {
+        long index = getFollower().getNextIndex();
+        failedReads = index == unreadableIndex ? failedReads + 1 : 1;
+        unreadableIndex = index;
+        String what = "The Raft log cannot be read from entry " + index + ", which another member needs. ";
+        if (failedReads >= READ_ATTEMPTS && othersAreMajority()) {
+            String advice = MachineFault.isCauseOf(e)
+                    ? "Fix the fault of this machine, and start the member again."
+                    : "Check the disk. Then, " + StoreException.REFILL + ".";
+            ((KvStateMachine) getServer().getStateMachine()).faults().halt(what + advice, e);
+        } else if (failedReads == 1) {
+            LOG.error(
+                    "{}The read is retried. If it keeps failing, take a backup before you restart this member.",
+                    what,
+                    e);
+        }
+    }
+
+    private boolean othersAreMajority() {
+        List<RaftPeerId> responsive = LeadershipTransfer.successors(
+                getServer().getInfo().getRoleInfoProto(),
+                getServer().properties().maxRpcTimeoutMs());
+        RaftConfiguration conf = getServer().getRaftConf();
+        return Stream.of(conf.getCurrentPeers(), conf.getPreviousPeers())
+                .allMatch(voters -> voters.isEmpty()
+                        || voters.stream()
+                                        .filter(voter -> responsive.contains(voter.getId()))
+                                        .count()
+                                > voters.size() / 2);
     }
 
     /**

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ratiskv.server.command.LogPosition;
 import io.ratiskv.server.consensus.FailoverState;
 import io.ratiskv.server.consensus.Leadership.Peer;
+import io.ratiskv.server.consensus.Leadership.Voters;
 import io.ratiskv.server.consensus.LogStatus;
 import io.ratiskv.server.consensus.LogStatus.Role;
 import io.ratiskv.server.fakes.FakeLeadership;
@@ -106,6 +107,34 @@ class FailingLeaderTest {
         slowDisk = true;
         check(5);
         assertThat(resignations).hasSize(10);
+    }
+
+    @Test
+    void the_backoff_for_one_reason_does_not_delay_another() {
+        unreachable = Set.of("n2", "n3");
+        check(CHECKS_PER_MINUTE);
+        resignations.clear();
+        slowDisk = true;
+        check(1);
+        assertThat(resignations).hasSize(1);
+    }
+
+    @Test
+    void a_leader_of_four_resigns_if_it_reaches_the_client_port_of_only_one_follower() {
+        leadership.become(new Voters("n1", FakeLeadership.peers("n1", "n2", "n3", "n4"), List.of()));
+        silences = Map.of("n2", 0L, "n3", 0L, "n4", 0L);
+        reported.put("n4", applied);
+        unreachable = Set.of("n2", "n3");
+        check(1 + FAILED_CHECKS);
+        assertThat(resignations).hasSize(1);
+    }
+
+    @Test
+    void lagging_followers_are_not_asked_whether_they_reach_the_leader() {
+        applied = 100;
+        withoutLeader = Set.of("n2", "n3");
+        check(CHECKS_PER_MINUTE);
+        assertThat(resignations).isEmpty();
     }
 
     @Test

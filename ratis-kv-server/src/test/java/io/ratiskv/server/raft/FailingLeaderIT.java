@@ -20,11 +20,17 @@ class FailingLeaderIT {
     Path root;
 
     @Test
-    void a_leader_stops_if_it_cannot_read_an_entry_that_a_follower_needs() throws Exception {
-        try (LocalGroup group = new LocalGroup(root, 1)) {
-            RatisMember leader = group.start("n1");
+    void a_leader_that_cannot_read_an_entry_for_a_follower_stops_once_the_others_are_a_majority() throws Exception {
+        try (LocalGroup group = new LocalGroup(root, 3)) {
+            for (String id : IDS) {
+                group.start(id);
+            }
             group.putIncompressible("fill", 30);
-            try (Stream<Path> files = Files.walk(group.directoryOf("n1"))) {
+            group.awaitAllApplied();
+            GroupMember added = group.startOutside("n4");
+            String leader = group.leader();
+            String intact = leader.equals("n1") ? "n2" : "n1";
+            try (Stream<Path> files = Files.walk(group.directoryOf(leader))) {
                 Path segment = files.filter(
                                 file -> file.getFileName().toString().startsWith("log_0-"))
                         .findFirst()
@@ -34,10 +40,13 @@ class FailingLeaderIT {
                 Files.write(segment, bytes);
             }
 
-            beginAdding(leader, group.startOutside("n2"));
+            group.stop(intact);
+            beginAdding(group.member(leader), added);
+            await().during(Duration.ofSeconds(4)).atMost(LocalGroup.TIMEOUT).until(group.faults::isEmpty);
+            group.start(intact);
 
             await().atMost(LocalGroup.TIMEOUT).until(() -> !group.faults.isEmpty());
-            assertThat(group.faults.get(0)).startsWith("n1: The Raft log cannot be read");
+            assertThat(group.faults.get(0)).startsWith(leader + ": The Raft log cannot be read");
         }
     }
 
