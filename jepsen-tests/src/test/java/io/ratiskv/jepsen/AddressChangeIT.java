@@ -15,6 +15,7 @@ import io.ratiskv.jepsen.cluster.Poll;
 import io.ratiskv.jepsen.nemesis.Nemeses;
 import io.ratiskv.jepsen.nemesis.Nemesis;
 import io.ratiskv.testing.RequiredTools;
+import io.ratiskv.testing.TestSeed;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
@@ -83,7 +84,7 @@ class AddressChangeIT {
         for (Nemesis nemesis : Nemeses.of(cluster).select("dns")) {
             // Each fault takes its four causes in turn.
             for (int seed = 0; seed < 4; seed++) {
-                String description = nemesis.name() + ", " + nemesis.begin(new Random(seed));
+                String description = nemesis.name() + ", " + nemesis.begin(new Random(TestSeed.get() + seed));
                 nemesis.end();
                 System.out.println(description);
                 assertThat(nemesis.evidence()).as(description).isPresent();

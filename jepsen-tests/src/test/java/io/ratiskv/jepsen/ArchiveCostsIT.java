@@ -28,7 +28,6 @@ import org.junit.jupiter.api.Test;
 
 /** Prints what the archive costs, for docs/internals/benchmarking.md. It asserts no figure. */
 @Tag("soak")
-@Tag("alone")
 class ArchiveCostsIT {
     private static final int KEYS = 100_000;
     private static final String PREFIX = "archive/";

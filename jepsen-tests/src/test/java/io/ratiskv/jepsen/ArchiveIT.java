@@ -25,6 +25,7 @@ import io.ratiskv.jepsen.nemesis.Nemesis;
 import io.ratiskv.jepsen.nemesis.Pace;
 import io.ratiskv.jepsen.nemesis.Schedule;
 import io.ratiskv.jepsen.nemesis.Timeline;
+import io.ratiskv.testing.TestSeed;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -40,7 +41,7 @@ import org.junit.jupiter.api.Test;
 /** Archives a cluster during faults and during an upgrade, and compares restores with the cluster's own history. */
 @Tag("soak")
 class ArchiveIT {
-    private static final long SEED = Long.getLong("archive.seed", 1);
+    private static final long SEED = Long.getLong("archive.seed", TestSeed.get());
     private static final Duration FAULT_TIME = Duration.ofSeconds(Long.getLong("archive.seconds", 180));
     private static final int RESTORES = Integer.getInteger("archive.restores", 5);
 
@@ -102,9 +103,10 @@ class ArchiveIT {
                 + timeline.problems());
         assertThat(timeline.violations()).isEmpty();
         assertThat(timeline.problems()).isEmpty();
+        assertThat(timeline.unseen()).as("faults without evidence").isEmpty();
     }
 
-    /** The old build is {@code -Dold.build}, which must be release 0.2, or by default this build with log format 4. */
+    /** The old members are this build, limited to log format 4. */
     @Test
     void a_restore_crosses_an_upgrade_and_the_change_from_log_format_4_to_5() throws IOException {
         try (LocalCluster cluster =
@@ -113,12 +115,10 @@ class ArchiveIT {
             Map<Member, ServerCommand> upgraded = new HashMap<>();
             for (Member member : cluster.members()) {
                 upgraded.put(member, member.command());
-                member.startNextAs(Scenario.oldBuild()
-                        .map(old -> old.command(member.command()))
-                        .orElseGet(() -> limitedToFormat4(member.command())));
+                member.startNextAs(limitedToFormat4(member.command()));
             }
             ClusterArchive.start(cluster);
-            // Release 0.2 does not serve its log, so the archive needs one new member. The leader remains an old one.
+            // The archive begins during the upgrade. The leader remains an old one.
             Member first = cluster.follower();
             Scenario.restartAs(cluster, first, upgraded.get(first));
 

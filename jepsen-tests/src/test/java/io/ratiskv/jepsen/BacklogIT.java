@@ -39,7 +39,6 @@ import org.junit.jupiter.api.Timeout;
  * stuck group. Prints heap usage and start time, relative to those with 200,000 messages.
  */
 @Tag("soak")
-@Tag("alone")
 class BacklogIT {
     private static final int MESSAGES = Integer.getInteger("backlog.messages", 1_000_000);
 

@@ -3,11 +3,9 @@ package io.ratiskv.jepsen;
 import static io.ratiskv.jepsen.Scenario.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ratiskv.client.KvClient;
 import io.ratiskv.jepsen.cluster.LocalCluster;
 import io.ratiskv.jepsen.cluster.Member;
 import io.ratiskv.jepsen.cluster.ServerCommand;
-import io.ratiskv.jepsen.workload.LedgerWorkload;
 import io.ratiskv.testing.FreePorts;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -18,10 +16,9 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A member that must not start logs the reason and exits. A member that is asked to stop violates no guarantee. */
+/** A member that must not start logs the reason and exits. */
 class BadStartIT {
     private static final int FAULT = 1;
     private static final int BAD_CONFIGURATION = 2;
@@ -113,25 +110,6 @@ class BadStartIT {
         member.startNextAs(command);
     }
 
-    // RollingRestartIT does so with each member, and no request may fail.
-    @Tag("soak")
-    @Test
-    void a_graceful_shutdown_of_the_leader_causes_no_failed_write_and_no_unknown_outcome() {
-        cluster.members().stream().filter(m -> !m.process().isAlive()).forEach(BadStartIT::restarted);
-        try (Scenario scenario = new Scenario()) {
-            List<KvClient> clients = scenario.clients(cluster, 2);
-            LedgerWorkload ledger = LedgerWorkload.start("drain/", clients, 4);
-            Member leader = cluster.awaitLeader(TIMEOUT);
-            leader.process().terminate();
-            assertThat(leader.process().awaitExit(TIMEOUT)).hasValue(0);
-            cluster.awaitLeaderOtherThan(leader, TIMEOUT);
-            restarted(leader);
-            ledger.stop();
-            assertThat(ledger.verify(clients.get(0))).as(ledger.summary()).isEmpty();
-            assertThat(ledger.summary()).contains("not applied 0", "unknown 0");
-        }
-    }
-
     /** One that does not run; two are enough for the others. Tests leave it stopped, with its own settings. */
     private static Member stopped() {
         return cluster.members().stream()
@@ -142,11 +120,6 @@ class BadStartIT {
                     member.kill();
                     return member;
                 });
-    }
-
-    private static void restarted(Member member) {
-        member.start();
-        cluster.awaitServing(TIMEOUT);
     }
 
     private static void assertRefused(Member member, int exitCode, String... named) {

@@ -32,7 +32,6 @@ class DiskFullIT {
     private static final int VALUE_BYTES = 64 * 1024;
 
     @Test
-    @Tag("smoke")
     void below_the_required_free_space_puts_are_refused_and_reads_and_deletes_continue() {
         try (LocalCluster cluster =
                         LocalCluster.start(Scenario.spec("disk-reserve").members(1));

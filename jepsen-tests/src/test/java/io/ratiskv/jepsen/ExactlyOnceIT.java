@@ -5,15 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.ratiskv.client.KvClient;
-import io.ratiskv.jepsen.cluster.ClusterSpec;
 import io.ratiskv.jepsen.cluster.LocalCluster;
 import io.ratiskv.jepsen.cluster.Member;
-import io.ratiskv.jepsen.cluster.ServerCommand;
 import io.ratiskv.jepsen.proxy.ProxyFaults;
 import io.ratiskv.jepsen.proxy.ProxyFaults.Duplicates;
 import io.ratiskv.jepsen.workload.CounterWorkload;
 import io.ratiskv.jepsen.workload.TransactWorkload;
-import io.ratiskv.testing.RequiredTools;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,13 +19,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class ExactlyOnceIT {
-    private static final long SEED = 20_260_101;
+    private static final long SEED = Long.getLong("tests.seed", 20_260_101);
     private static final int INCREMENTS = 300;
     private static final int INCREMENTS_OF_EACH_WAY = 60;
     private static final int IN_FLIGHT = 8;
 
     @Test
-    @Tag("smoke")
     void increments_through_a_lossy_network_and_changes_of_leader_count_once() {
         try (LocalCluster cluster =
                         LocalCluster.start(Scenario.spec("exactly-once").proxied(SEED));
@@ -99,26 +95,6 @@ class ExactlyOnceIT {
             }
             assertThat(run.join().problems()).as("%s", run.join()).isEmpty();
             assertThat(cuts).isGreaterThan(5);
-        }
-    }
-
-    // The kill matrix has the same sabotage.
-    @Tag("soak")
-    @Test
-    void the_workloads_detect_duplicate_writes_when_the_session_table_is_disabled() {
-        RequiredTools.require(
-                ServerCommand.exists(ServerCommand.SABOTAGED_MAIN),
-                "no server that can be sabotaged on the class path");
-        ClusterSpec spec =
-                Scenario.spec("no-sessions").sabotage("no-sessions").members(1).proxied(SEED);
-        try (LocalCluster cluster = LocalCluster.start(spec);
-                Scenario scenario = new Scenario()) {
-            cluster.setFaults(ProxyFaults.lossy(0.3, 0.1));
-            List<KvClient> clients = scenario.clients(cluster, 2);
-            TransactWorkload transact = TransactWorkload.start("transact/", clients, 2, 2);
-            CounterWorkload.Result result = new CounterWorkload("counter", clients, IN_FLIGHT).run(200);
-            assertThat(result.problems()).as("%s", result).isNotEmpty();
-            assertThat(transact.stop()).isNotEmpty();
         }
     }
 }

@@ -13,6 +13,7 @@ import io.ratiskv.jepsen.fault.FileDamage;
 import io.ratiskv.jepsen.fault.LogFiles;
 import io.ratiskv.jepsen.nemesis.Nemeses;
 import io.ratiskv.jepsen.nemesis.Nemesis;
+import io.ratiskv.testing.TestSeed;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -39,7 +40,7 @@ class ForgottenEntriesIT {
     private static void inject(String fault) {
         try (LocalCluster cluster = LocalCluster.start(Scenario.spec(fault))) {
             Nemesis nemesis = Nemeses.of(cluster).named(fault);
-            nemesis.begin(new Random(1));
+            nemesis.begin(new Random(TestSeed.get()));
             nemesis.end();
 
             assertThat(nemesis.evidence()).isPresent();

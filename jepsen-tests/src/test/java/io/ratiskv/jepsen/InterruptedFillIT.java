@@ -28,7 +28,6 @@ import org.junit.jupiter.api.Test;
 
 /** Fills a follower over a throttled link while a client writes, and counts the bytes on that link. */
 @Tag("soak")
-@Tag("alone")
 class InterruptedFillIT {
     private static final long MIB = 1 << 20;
     private static final long STORE_BYTES = Long.getLong("fill.mib", 64) * MIB;

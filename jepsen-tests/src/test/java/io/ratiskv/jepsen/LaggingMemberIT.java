@@ -30,24 +30,6 @@ class LaggingMemberIT {
 
     @Test
     @Tag("soak")
-    void a_follower_wiped_while_idle_recovers_from_the_log() {
-        try (LocalCluster cluster = LocalCluster.start(Scenario.spec("wiped-idle"));
-                Scenario scenario = new Scenario()) {
-            KvClient client = scenario.client(cluster);
-            for (int i = 0; i < 50; i++) {
-                client.put("k" + i, "v" + i);
-            }
-            HashResponse before = cluster.awaitSameState(TIMEOUT);
-            Member follower = cluster.follower();
-            follower.killAndWipe();
-            follower.start();
-            HashResponse after = cluster.awaitSameState(TIMEOUT);
-            assertThat(after.getRevision()).isEqualTo(before.getRevision());
-        }
-    }
-
-    @Test
-    @Tag("soak")
     void a_wiped_member_catches_up_after_a_long_absence_under_write_load() {
         try (LocalCluster cluster = LocalCluster.start(Scenario.spec("wiped-long-away"));
                 Scenario scenario = new Scenario()) {
@@ -89,7 +71,7 @@ class LaggingMemberIT {
                     .until(() -> !FileDamage.find(wiped.dataDirectory(), "MANIFEST.ratiskv")
                             .isEmpty());
 
-            // Standing still, not killed: see the test below.
+            // Paused here; CoreFaultsIT kills the member instead.
             Member lagging = cluster.follower();
             lagging.process().pause();
             fillLog(cluster, clients.get(0));
@@ -102,20 +84,6 @@ class LaggingMemberIT {
             cluster.awaitLeaderOtherThan(leader, TIMEOUT);
             assertThat(new CounterWorkload("counter/2", clients, 4).run(100).problems())
                     .isEmpty();
-        }
-    }
-
-    /** Ratis starts sending while the member is down, and waits 24 s for a response before it retries. */
-    @Test
-    @Tag("soak")
-    void a_killed_member_whose_log_the_others_no_longer_have_gets_a_snapshot_under_load() throws IOException {
-        try (LocalCluster cluster = LocalCluster.start(shortLog("snapshot-install-killed"));
-                Scenario scenario = new Scenario()) {
-            List<KvClient> clients = scenario.clients(cluster, 2);
-            Member lagging = cluster.follower();
-            lagging.kill();
-            fillLog(cluster, clients.get(0));
-            assertComesBackUnderLoad(cluster, lagging, clients, lagging::start);
         }
     }
 

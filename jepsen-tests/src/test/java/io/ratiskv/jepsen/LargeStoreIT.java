@@ -34,7 +34,6 @@ import org.junit.jupiter.api.condition.OS;
  * table of docs/reference/sizing.md. At most two copies of the store exist at a time, and none is left afterwards.
  */
 @Tag("soak")
-@Tag("alone")
 @EnabledOnOs(OS.LINUX) // Bytes are read from /proc.
 class LargeStoreIT {
     private static final long MIB = 1 << 20;

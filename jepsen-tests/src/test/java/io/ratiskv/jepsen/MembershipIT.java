@@ -11,7 +11,6 @@ import io.ratiskv.client.MembershipException;
 import io.ratiskv.jepsen.cluster.LocalCluster;
 import io.ratiskv.jepsen.cluster.Member;
 import io.ratiskv.jepsen.cluster.Poll;
-import io.ratiskv.jepsen.workload.LedgerWorkload;
 import io.ratiskv.protocol.StatusResponse;
 import java.nio.file.Files;
 import java.time.Duration;
@@ -19,7 +18,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
@@ -30,71 +28,42 @@ class MembershipIT {
     private static final Duration LONG = TIMEOUT.multipliedBy(2);
 
     @Test
-    void three_members_become_five_and_three_again_while_clients_write() {
-        try (LocalCluster cluster = cluster("three-five-three", 5);
+    void the_history_stays_linearizable_while_members_are_added_replaced_and_removed() {
+        try (LocalCluster cluster = cluster("linearizable", 5);
                 Scenario scenario = new Scenario()) {
-            List<KvClient> clients = scenario.clients(cluster, 2);
-            LedgerWorkload ledger = LedgerWorkload.start("ledger/", clients, 2);
-            KvClient admin = clients.get(0);
+            KvClient operator = scenario.client(cluster);
+            List<Member> current = new CopyOnWriteArrayList<>(cluster.members().subList(0, 3));
 
-            assertThat(add(admin, cluster.member("n4"))).isTrue();
-            assertThat(add(admin, cluster.member("n5"))).isTrue();
-            assertThat(add(admin, cluster.member("n5"))).isFalse();
-            assertThat(names(admin)).containsExactlyInAnyOrder("n1", "n2", "n3", "n4", "n5");
+            scenario.assertConsistentDuring(cluster, () -> current, () -> {
+                for (Member added : cluster.members().subList(3, 5)) {
+                    change(operator, adding(added));
+                    current.add(added);
+                }
+                assertThat(names(operator)).containsExactly("n1", "n2", "n3", "n4", "n5");
 
-            Member leader = cluster.awaitLeader(TIMEOUT);
-            Member other = cluster.members().stream()
-                    .filter(m -> m != leader && !m.id().equals("n5"))
-                    .findFirst()
-                    .orElseThrow();
-            other.kill();
-            for (Member leaving : List.of(leader, other)) {
-                assertThat(admin.admin().change(MembershipChange.remove(leaving.id())))
-                        .isTrue();
-                assertThat(admin.admin().change(MembershipChange.remove(leaving.id())))
-                        .isFalse();
-            }
-            assertThat(names(admin)).hasSize(3).doesNotContain(leader.id(), other.id());
-            assertThat(leader.process().awaitExit(TIMEOUT)).isEqualTo(OptionalInt.of(0));
+                Member leader = cluster.awaitLeader(TIMEOUT);
+                current.remove(leader);
+                Member dead = current.remove(0);
+                dead.kill();
+                change(operator, MembershipChange.remove(leader.id()));
+                change(operator, MembershipChange.remove(dead.id()));
+                assertThat(leader.process().awaitExit(TIMEOUT)).hasValue(0);
+                List<String> remaining = current.stream().map(Member::id).toList();
 
-            int before = ledger.acknowledged();
-            await("the remaining three to accept writes")
-                    .atMost(TIMEOUT)
-                    .until(() -> ledger.acknowledged() > before + 50);
-            ledger.stop();
-            assertThat(ledger.verify(admin)).as(ledger.summary()).isEmpty();
-        }
-    }
+                // The replacement runs at the address that the dead member has left.
+                Member replaced = current.remove(0);
+                replaced.kill();
+                dead.killAndWipe();
+                dead.set("member.id", replaced.id())
+                        .set("cluster.bootstrap", "false")
+                        .start();
+                Poll.until("the replacement to listen", LONG, dead::status);
+                change(operator, MembershipChange.replace(replaced.id(), dead.raftEndpoint(), dead.endpoint()));
+                current.add(dead);
 
-    @Test
-    @Tag("soak")
-    void a_wiped_member_does_not_help_elect_a_leader_that_lacks_an_acknowledged_write() {
-        try (LocalCluster cluster = cluster("wiped-voter", 3);
-                Scenario scenario = new Scenario()) {
-            KvClient client = scenario.client(cluster);
-            client.put("first", "1");
-            Member leader = cluster.awaitLeader(TIMEOUT);
-            List<Member> followers =
-                    cluster.members().stream().filter(m -> m != leader).toList();
-            Member behind = followers.get(0);
-            Member wiped = followers.get(1);
-            behind.process().pause();
-            client.put("acknowledged", "by two");
-            leader.kill();
-            wiped.killAndWipe();
-            behind.process().resume();
-            wiped.start();
-
-            // The only member that has the write is down, so no leader may be elected until it returns.
-            await("no leader without the write")
-                    .during(Duration.ofSeconds(10))
-                    .atMost(LONG)
-                    .until(() -> !leads(behind) && !leads(wiped));
-
-            leader.start();
-            cluster.awaitServing(LONG);
-            assertThat(client.get("acknowledged").orElseThrow().valueText()).isEqualTo("by two");
-            cluster.awaitSameState(LONG);
+                current.forEach(member -> cluster.awaitServing(member, LONG));
+                assertThat(names(operator)).isEqualTo(remaining);
+            });
         }
     }
 
@@ -120,44 +89,6 @@ class MembershipIT {
                     .isEqualTo(incarnations(cluster.member("n2")))
                     .isEqualTo(incarnations(cluster.member("n3")))
                     .hasSize(3);
-        }
-    }
-
-    @Test
-    @Tag("soak")
-    void a_member_can_be_replaced_at_another_address_and_a_removed_member_can_be_added_again() {
-        try (LocalCluster cluster = cluster("replaced", 4);
-                Scenario scenario = new Scenario()) {
-            KvClient client = scenario.client(cluster);
-            client.put("kept", "yes");
-            Member elsewhere = cluster.member("n4");
-            Member moving = cluster.members().stream()
-                    .filter(m -> m != elsewhere && m != cluster.awaitLeader(TIMEOUT))
-                    .findFirst()
-                    .orElseThrow();
-            // The process at n4's address is restarted with the other member's ID.
-            moving.kill();
-            elsewhere.killAndWipe();
-            elsewhere.set("member.id", moving.id()).start();
-            MembershipChange move =
-                    MembershipChange.replace(moving.id(), elsewhere.raftEndpoint(), elsewhere.endpoint());
-            await("the replacement to respond").atMost(LONG).ignoreExceptions().until(() -> {
-                client.admin().change(move);
-                return true;
-            });
-            assertThat(client.admin().change(move)).isFalse();
-            cluster.awaitServing(elsewhere, LONG);
-
-            assertThat(client.admin().change(MembershipChange.remove(moving.id())))
-                    .isTrue();
-            assertThat(elsewhere.process().awaitExit(TIMEOUT)).isEqualTo(OptionalInt.of(0));
-            elsewhere.start();
-            MembershipChange again = MembershipChange.add(moving.id(), elsewhere.raftEndpoint(), elsewhere.endpoint());
-            await("the removed member to respond")
-                    .atMost(LONG)
-                    .ignoreExceptions()
-                    .until(() -> client.admin().change(again));
-            cluster.awaitServing(elsewhere, LONG);
         }
     }
 
@@ -199,42 +130,6 @@ class MembershipIT {
         }
     }
 
-    @Test
-    @Tag("soak")
-    void the_history_stays_linearizable_while_members_are_added_replaced_and_removed() {
-        try (LocalCluster cluster = cluster("linearizable", 6);
-                Scenario scenario = new Scenario()) {
-            KvClient operator = scenario.client(cluster);
-            List<Member> current = new CopyOnWriteArrayList<>(cluster.members().subList(0, 3));
-            scenario.assertConsistentDuring(cluster, () -> current, () -> {
-                for (Member added : cluster.members().subList(3, 5)) {
-                    operator.admin().change(adding(added));
-                    current.add(added);
-                }
-                operator.admin().change(MembershipChange.moveLeader("n4"));
-
-                Member dead = cluster.member("n1");
-                Member replacement = cluster.member("n6");
-                dead.kill();
-                replacement.killAndWipe();
-                replacement.set("member.id", dead.id()).start();
-                Poll.until("the replacement to listen", LONG, replacement::status);
-                operator.admin()
-                        .change(MembershipChange.replace(
-                                dead.id(), replacement.raftEndpoint(), replacement.endpoint()));
-                current.set(0, replacement);
-
-                // The leader, then a follower.
-                for (String removed : List.of("n4", "n2")) {
-                    operator.admin().change(MembershipChange.remove(removed));
-                    current.remove(cluster.member(removed));
-                }
-                current.forEach(member -> cluster.awaitServing(member, LONG));
-            });
-            assertThat(names(operator)).containsExactly("n1", "n3", "n5");
-        }
-    }
-
     /** Starts a cluster that n1 to n3 form. Any further members are running and wait to be added. */
     private static LocalCluster cluster(String name, int members) {
         LocalCluster cluster = prepared(name, members);
@@ -254,15 +149,20 @@ class MembershipIT {
         }
     }
 
+    private static void change(KvClient admin, MembershipChange change) {
+        assertThat(request(admin, change)).as("%s has an effect", change).isTrue();
+        assertThat(request(admin, change)).as("its repetition has an effect").isFalse();
+    }
+
     /** Repeats a refused change: on a busy machine, a running member can miss the leader's timeout. */
-    private static boolean add(KvClient admin, Member member) {
-        return await(member.id() + " to be added")
+    private static boolean request(KvClient admin, MembershipChange change) {
+        return await(change.toString())
                 .atMost(LONG)
                 .pollInSameThread()
                 .ignoreExceptionsMatching(failure -> failure instanceof MembershipException refused
                         && (refused.reason() == MembershipException.Reason.UNREACHABLE
                                 || refused.reason() == MembershipException.Reason.QUORUM))
-                .until(() -> admin.admin().change(adding(member)), changed -> true);
+                .until(() -> admin.admin().change(change), changed -> true);
     }
 
     private static LocalCluster prepared(String name, int members) {
@@ -294,11 +194,5 @@ class MembershipIT {
         return status.orElseThrow().getMembersList().stream()
                 .collect(Collectors.toMap(
                         io.ratiskv.protocol.Member::getId, io.ratiskv.protocol.Member::getIncarnation));
-    }
-
-    private static boolean leads(Member member) {
-        return member.status()
-                .filter(s -> s.getRole() == StatusResponse.Role.LEADER)
-                .isPresent();
     }
 }

@@ -18,6 +18,7 @@ import io.ratiskv.jepsen.cluster.ServerCommand;
 import io.ratiskv.jepsen.workload.Clients;
 import io.ratiskv.protocol.StatusResponse;
 import io.ratiskv.protocol.Welcome;
+import io.ratiskv.testing.TestSeed;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -49,7 +50,7 @@ import org.junit.jupiter.api.Timeout;
  * always starts with its original settings, and a majority always keeps its disks. After each step the cluster must
  * become complete without an operator, every client must write again, and no acknowledged write may be missing.
  *
- * <p>{@code -Dmembership.seed} repeats a sequence, and {@code -Dmembership.steps} sets the length of the long ones.
+ * <p>{@code -Dmembership.seed} repeats a sequence, and {@code -Dmembership.steps} sets its length.
  */
 class MembershipSequenceIT {
     private static final int LONG_STEPS = Integer.getInteger("membership.steps", 30);
@@ -72,22 +73,16 @@ class MembershipSequenceIT {
 
     @Test
     @Tag("soak")
-    void a_cluster_that_has_grown_from_one_member_survives_a_short_sequence() throws IOException {
-        run(1, Long.getLong("membership.seed", 1), 2);
-    }
-
-    @Test
-    @Tag("soak")
     @Timeout(3_600)
     void a_cluster_that_has_grown_from_one_member_survives_a_long_sequence() throws IOException {
-        run(1, Long.getLong("membership.seed", System.nanoTime()), LONG_STEPS);
+        run(1, Long.getLong("membership.seed", TestSeed.get()), LONG_STEPS);
     }
 
     @Test
     @Tag("soak")
     @Timeout(3_600)
     void a_cluster_that_three_members_have_founded_survives_a_long_sequence() throws IOException {
-        run(3, Long.getLong("membership.seed", System.nanoTime()), LONG_STEPS);
+        run(3, Long.getLong("membership.seed", TestSeed.get()), LONG_STEPS);
     }
 
     private static void run(int founders, long seed, int steps) throws IOException {

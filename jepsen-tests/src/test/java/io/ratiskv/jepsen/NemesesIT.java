@@ -9,14 +9,11 @@ import io.ratiskv.jepsen.cluster.ClusterSpec;
 import io.ratiskv.jepsen.cluster.LocalCluster;
 import io.ratiskv.jepsen.nemesis.Nemeses;
 import io.ratiskv.jepsen.nemesis.Nemesis;
-import io.ratiskv.jepsen.nemesis.Pace;
-import io.ratiskv.jepsen.nemesis.Schedule;
-import io.ratiskv.jepsen.nemesis.Timeline;
 import io.ratiskv.jepsen.workload.LedgerWorkload;
+import io.ratiskv.testing.TestSeed;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -44,37 +41,13 @@ class NemesesIT {
     @Test
     @Tag("soak")
     void every_available_fault_kind_takes_effect_and_is_healed() {
-        tryEach(spec("nemeses-all"), "all");
+        tryEach(Scenario.spec("nemeses-all").everyFault(TestSeed.get()), "all");
     }
 
     @Test
     @Tag("soak")
     void a_member_at_another_members_address_is_not_mistaken_for_it() {
         tryEach(Scenario.spec("nemeses-taken-address").members(5), "taken-address");
-    }
-
-    @Test
-    @Tag("soak")
-    void two_minutes_of_mixed_faults_lose_no_acknowledged_write() {
-        try (LocalCluster cluster = LocalCluster.start(spec("nemeses-mixed"));
-                Scenario scenario = new Scenario()) {
-            Nemeses nemeses = Nemeses.of(cluster);
-            List<KvClient> clients = scenario.clients(cluster, 2);
-            LedgerWorkload ledger = LedgerWorkload.start("ledger/", clients, 4);
-            Timeline timeline = new Timeline(System.nanoTime());
-            try (Schedule schedule = Schedule.start(nemeses.available(), Pace.BRISK, 1, timeline, nemeses::heal)) {
-                LockSupport.parkNanos(TimeUnit.MINUTES.toNanos(2));
-            }
-            assertThat(timeline.problems()).isEmpty();
-            awaitMore(ledger);
-            ledger.stop();
-            assertThat(ledger.verify(clients.get(0))).as(ledger.summary()).isEmpty();
-            cluster.awaitSameState(TIMEOUT);
-        }
-    }
-
-    private static ClusterSpec spec(String name) {
-        return Scenario.spec(name).everyFault(1);
     }
 
     private static void tryEach(ClusterSpec spec, String faults) {
@@ -99,7 +72,7 @@ class NemesesIT {
     private static void tryOne(Nemesis nemesis, LocalCluster cluster, LedgerWorkload ledger) {
         String what;
         try {
-            what = nemesis.begin(new Random(7));
+            what = nemesis.begin(new Random(TestSeed.get()));
             LockSupport.parkNanos(LASTS.toNanos());
         } finally {
             nemesis.end();

@@ -37,7 +37,6 @@ class PausedLeaderIT {
     private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(15);
 
     @Test
-    @Tag("smoke")
     void a_resumed_leader_never_serves_a_stale_read() throws IOException {
         try (LocalCluster cluster = LocalCluster.start(spec("paused-leader"));
                 Scenario scenario = new Scenario()) {

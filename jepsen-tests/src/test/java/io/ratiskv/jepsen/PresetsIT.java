@@ -1,13 +1,11 @@
 package io.ratiskv.jepsen;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
+import io.ratiskv.jepsen.fault.NativeCode;
 import io.ratiskv.jepsen.run.Preset;
-import io.ratiskv.jepsen.run.Reports;
 import io.ratiskv.jepsen.run.RunOutcome;
 import io.ratiskv.jepsen.run.RunPlan;
-import io.ratiskv.jepsen.run.Runner;
 import io.ratiskv.testing.RequiredTools;
+import io.ratiskv.testing.TestSeed;
 import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -19,13 +17,12 @@ class PresetsIT {
     @ParameterizedTest
     @EnumSource(Preset.class)
     void every_check_passes(Preset preset) {
-        RunPlan plan = preset.plan(1);
+        RequiredTools.require(NativeCode.unavailable());
+        RunPlan plan = preset.plan(TestSeed.get());
         long seconds = Long.getLong("preset.seconds", plan.duration().toSeconds());
 
-        RunOutcome outcome = new Runner(plan.lasting(Duration.ofSeconds(seconds)), progress -> {}).run();
+        RunOutcome outcome = FaultRuns.assertValid(plan.lasting(Duration.ofSeconds(seconds)));
 
-        System.out.println(Reports.summary(outcome) + "report: " + Reports.write(outcome));
-        assertThat(outcome.status()).as(Reports.summary(outcome)).isEqualTo(RunOutcome.Status.VALID);
         outcome.skippedFaults().forEach(RequiredTools::missing);
     }
 }

@@ -22,11 +22,9 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Breaks connections and kills leaders between the delivery of a message and the commit of its handler's work. */
-@Tag("smoke")
 class QueueFaultsIT {
     private static final int MESSAGES = 60;
     private static final int LEADER_DIES_AT = 20;

@@ -17,7 +17,6 @@ import org.junit.jupiter.api.Test;
  * Measures one team's put latency alone and while another team sends ten times its rate quota. Prints the latencies.
  */
 @Tag("soak")
-@Tag("alone")
 class QuotaFloodIT {
     private static final int SECONDS = Integer.getInteger("flood.seconds", 20);
     private static final int STEADY_RATE = Integer.getInteger("flood.steady-rate", 500);

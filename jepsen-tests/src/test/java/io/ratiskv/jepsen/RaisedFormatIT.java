@@ -75,17 +75,6 @@ class RaisedFormatIT {
         }
     }
 
-    // ReplicatedStateTest and FormatGateTest of the server find the same without processes.
-    @Test
-    @Tag("soak")
-    void a_new_cluster_uses_the_latest_log_format_automatically() {
-        try (LocalCluster cluster =
-                        LocalCluster.start(Scenario.spec("began-with-format").members(1));
-                Scenario scenario = new Scenario()) {
-            awaitRaised(cluster, cluster.members().get(0), scenario.client(cluster));
-        }
-    }
-
     /** Until the version before refuses to start on what a member has: then the member is put back. */
     private static void awaitRaised(LocalCluster cluster, Member member, KvClient client) {
         ServerCommand present = member.command();

@@ -10,6 +10,7 @@ import io.ratiskv.jepsen.cluster.LocalCluster;
 import io.ratiskv.jepsen.cluster.Member;
 import io.ratiskv.jepsen.load.Load;
 import io.ratiskv.jepsen.workload.Clients;
+import io.ratiskv.testing.TestSeed;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.FileVisitResult;
@@ -33,7 +34,6 @@ import org.junit.jupiter.api.Test;
  * transferred.
  */
 @Tag("soak")
-@Tag("alone")
 class RefillUnderLoadIT {
     private static final Duration DURATION = Duration.ofSeconds(Long.getLong("refill.seconds", 600));
     private static final int KEYS = Integer.getInteger("refill.keys", 100_000);
@@ -65,7 +65,7 @@ class RefillUnderLoadIT {
                         .attemptTimeout(Duration.ofSeconds(20))
                         .build()) {
             Load.concurrent(IN_FLIGHT, KEYS, n -> put(client, n, n)).await().requireNoFailure();
-            Random random = new Random(1);
+            Random random = new Random(TestSeed.get());
             try (Load writes = Load.concurrent(IN_FLIGHT, Load.UNLIMITED, n -> put(client, random.nextInt(KEYS), n));
                     Load sampler =
                             Load.sequential(1, n -> CompletableFuture.runAsync(() -> sampleDiskUsage(cluster)))) {

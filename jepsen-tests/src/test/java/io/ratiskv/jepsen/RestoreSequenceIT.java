@@ -24,6 +24,7 @@ import io.ratiskv.sync.Follow;
 import io.ratiskv.sync.Outbox;
 import io.ratiskv.sync.OutboxTable;
 import io.ratiskv.sync.TableSync;
+import io.ratiskv.testing.TestSeed;
 import io.ratiskv.testing.database.PostgresServer;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -105,7 +106,11 @@ class RestoreSequenceIT {
     @Test
     @Tag("soak")
     void every_row_takes_effect_once_through_a_long_sequence_that_also_restores_the_target() throws Exception {
-        run("sequence-long", Long.getLong("archive.seed", 1), Integer.getInteger("sequence.restores", 12), true);
+        run(
+                "sequence-long",
+                Long.getLong("archive.seed", TestSeed.get()),
+                Integer.getInteger("sequence.restores", 12),
+                true);
     }
 
     private void run(String name, long seed, int restores, boolean restoresTarget) throws Exception {

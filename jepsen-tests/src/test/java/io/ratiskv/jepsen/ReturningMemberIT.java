@@ -41,7 +41,6 @@ class ReturningMemberIT {
     }
 
     @Test
-    @Tag("smoke")
     void a_wiped_leader_rejoins_automatically_with_a_new_incarnation() {
         client.put("kept", "yes");
         Member leader = cluster.awaitLeader(TIMEOUT);

@@ -19,7 +19,6 @@ class RollingRestartIT {
 
     @Test
     @Tag("soak")
-    @Tag("alone")
     void repeated_rolling_restarts_fail_no_request_of_clients_with_default_settings() throws InterruptedException {
         restartUnderLoad(
                 ClusterSpec.named("rolling-restarts").productionJvm("512m"),

@@ -20,6 +20,7 @@ import io.ratiskv.jepsen.workload.Clients;
 import io.ratiskv.jepsen.workload.LedgerWorkload;
 import io.ratiskv.jepsen.workload.Meter;
 import io.ratiskv.jepsen.workload.RegisterWorkload;
+import io.ratiskv.testing.TestSeed;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -79,7 +80,7 @@ final class Scenario implements AutoCloseable {
     void assertConsistentDuring(LocalCluster cluster, Supplier<List<Member>> members, Runnable steps) {
         List<KvClient> writers = clients(cluster, 2);
         Meter meter = new Meter(100, 60_000);
-        RegisterWorkload registers = RegisterWorkload.start(writers, 4, 8, 1, meter);
+        RegisterWorkload registers = RegisterWorkload.start(writers, 4, 8, TestSeed.get(), meter);
         LedgerWorkload ledger = LedgerWorkload.start("ledger/", writers, 2);
         try (ClusterObserver observer = ClusterObserver.over(members)) {
             awaitProgress(meter);

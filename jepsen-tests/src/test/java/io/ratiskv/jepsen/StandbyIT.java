@@ -16,6 +16,7 @@ import io.ratiskv.jepsen.history.Call;
 import io.ratiskv.jepsen.history.QueueMessage;
 import io.ratiskv.jepsen.history.QueueRequest.Commit;
 import io.ratiskv.jepsen.history.Recorded;
+import io.ratiskv.testing.TestSeed;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -33,7 +34,7 @@ import org.junit.jupiter.api.Test;
  * members are started again, because their history shows exactly what it must hold.
  */
 class StandbyIT {
-    private static final long SEED = Long.getLong("archive.seed", 1);
+    private static final long SEED = Long.getLong("archive.seed", TestSeed.get());
     private static final String QUEUE_KEYS = "queue/";
 
     @Test

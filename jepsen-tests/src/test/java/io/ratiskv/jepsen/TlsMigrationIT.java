@@ -36,7 +36,6 @@ import org.junit.jupiter.api.Test;
  * -Dold.build=DIRECTORY}, or by default that of this build.
  */
 @Tag("soak")
-@Tag("alone")
 class TlsMigrationIT {
     private static final Duration DEADLINE = Duration.ofSeconds(10);
     private static final String ACCEPT_PLAINTEXT = "--security.accept-plaintext=true";

@@ -12,12 +12,14 @@ import io.ratiskv.client.MembershipChange;
 import io.ratiskv.client.ProtocolMismatchException;
 import io.ratiskv.client.Put;
 import io.ratiskv.jepsen.cluster.ClusterSpec;
+import io.ratiskv.jepsen.cluster.Distribution;
 import io.ratiskv.jepsen.cluster.LocalCluster;
 import io.ratiskv.jepsen.cluster.Member;
 import io.ratiskv.jepsen.cluster.Poll;
 import io.ratiskv.jepsen.cluster.ServerCommand;
 import io.ratiskv.jepsen.load.Load;
 import io.ratiskv.jepsen.workload.Clients;
+import io.ratiskv.protocol.StatusResponse;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
@@ -30,12 +32,11 @@ import org.junit.jupiter.api.Test;
 /**
  * Upgrades three members under load, with a rollback in between. Each build leads the other and sends it a snapshot.
  *
- * <p>The old build is {@code -Dold.build=DIRECTORY}, or by default this build. The new members run as
+ * <p>The old build is {@code -Dold.build=DIRECTORY}, which must have another version. The new members run as
  * {@link ServerCommand#NEXT_MAIN}, for which {@code protect} is a command of a new log format. The cluster must reject
  * it while an old member remains and accept it afterwards. From then on, the old build must refuse to start.
  */
 @Tag("soak")
-@Tag("alone")
 class UpgradeIT {
     /** Together more than two log segments, so that a wiped member needs a snapshot. */
     private static final int KEYS = 14_000;
@@ -65,12 +66,14 @@ class UpgradeIT {
     }
 
     private void upgrade(ClusterSpec spec, List<String> argumentsOfFirst) throws IOException, InterruptedException {
+        Distribution old = Scenario.oldBuild()
+                .orElseThrow(() ->
+                        new AssertionError("-Dold.build must name the previous release; ./check faults builds it"));
         spec.productionJvm("512m").setting("raft.log-segment-bytes", "8MiB").setting("raft.log-preserved-entries", "0");
         try (LocalCluster cluster = LocalCluster.prepare(spec)) {
             for (Member member : cluster.members()) {
                 ServerCommand own = member.command();
-                oldCommands.put(
-                        member, Scenario.oldBuild().map(old -> old.command(own)).orElse(own));
+                oldCommands.put(member, old.command(own));
                 newCommands.put(member, own.running(ServerCommand.NEXT_MAIN));
                 member.startNextAs(oldBuild(member)).start();
             }
@@ -87,7 +90,11 @@ class UpgradeIT {
 
                 Member first = cluster.follower();
                 newCommands.put(first, newBuild(first).with(argumentsOfFirst.toArray(String[]::new)));
+                String oldVersion = status(first).getVersion();
                 Scenario.restartAs(cluster, first, newBuild(first), EXIT_CODES);
+                assertThat(status(first).getVersion())
+                        .as("the version after the upgrade from old.build")
+                        .isNotEqualTo(oldVersion);
                 traffic.awaitPuts(PUTS_BETWEEN_STEPS);
                 wipeAndAwaitSnapshot(cluster, first);
 
@@ -122,10 +129,13 @@ class UpgradeIT {
         member.killAndWipe();
         member.start();
         cluster.awaitServing(member, TIMEOUT);
-        assertThat(Poll.until(member.id() + " to report its status", TIMEOUT, member::status)
-                        .getSnapshotIndex())
+        assertThat(status(member).getSnapshotIndex())
                 .as("the snapshot index of %s", member.id())
                 .isPositive();
+    }
+
+    private static StatusResponse status(Member member) {
+        return Poll.until(member.id() + " to report its status", TIMEOUT, member::status);
     }
 
     private void assertOldBuildRefusesToStart(LocalCluster cluster, Member member) {

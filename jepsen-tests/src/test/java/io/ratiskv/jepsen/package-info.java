@@ -1,6 +1,6 @@
 /**
- * Tests real members under real faults. Start with {@link io.ratiskv.jepsen.KillIT}. Long tests are tagged
- * {@code soak}, and also {@code alone} if they need an otherwise idle machine.
+ * Tests real members under real faults. Start with {@link io.ratiskv.jepsen.CoreFaultsIT}. Long tests are tagged
+ * {@code soak}.
  *
  * <p>Invariant: a test shows that its fault happened, for example by a higher term, an exited process or a proxy's
  * counter.

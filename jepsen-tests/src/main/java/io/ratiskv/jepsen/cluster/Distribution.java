@@ -1,5 +1,6 @@
 package io.ratiskv.jepsen.cluster;
 
+import io.ratiskv.testing.Checkout;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -11,12 +12,9 @@ import java.util.stream.Stream;
 
 /**
  * Locates another build of the server, to run alongside this one. It is either a directory that contains the jars
- * (directly or in {@code lib}), or a source tree in which {@code bin/jepsen help} has been run, which builds the tree
- * and records its class path.
+ * (directly or in {@code lib}), or a checkout in which {@code bin/build cli} has been run.
  */
 public final class Distribution {
-    private static final Path WRITTEN_DOWN = Path.of("jepsen-tests", "target", "jepsen.classpath");
-
     private final String classPath;
 
     private Distribution(String classPath) {
@@ -26,10 +24,9 @@ public final class Distribution {
     /** @throws IllegalArgumentException if there is no server in it, with what was expected */
     public static Distribution in(Path directory) {
         try {
-            Path file = directory.resolve(WRITTEN_DOWN);
-            if (Files.exists(file)) {
-                return new Distribution(
-                        ShippedPrograms.memberJars(Files.readString(file).strip()));
+            Path built = directory.resolve("cli/target").toAbsolutePath();
+            if (Files.exists(built.resolve("member.classpath"))) {
+                return new Distribution(Checkout.classPath(built, "member"));
             }
             for (Path jars : List.of(directory.resolve("lib"), directory)) {
                 List<Path> found = jarsIn(jars);
@@ -43,7 +40,7 @@ public final class Distribution {
             throw new UncheckedIOException(e);
         }
         throw new IllegalArgumentException("no build of the server in " + directory + ": name a directory of its jars,"
-                + " or a source tree in which 'bin/jepsen help' was run");
+                + " or a checkout in which 'bin/build cli' was run");
     }
 
     private static List<Path> jarsIn(Path directory) throws IOException {

@@ -39,7 +39,7 @@ import picocli.CommandLine.Spec;
             "0:All checks passed.",
             "1:A guarantee was violated.",
             "2:The arguments are invalid.",
-            "3:The result is inconclusive: too few calls or faults took effect, or a checker reached a limit."
+            "3:A round was inconclusive twice: too few calls or faults took effect, or a checker reached a limit."
         })
 final class RunCommand implements Callable<Integer> {
     enum Namespaces {
@@ -61,7 +61,7 @@ final class RunCommand implements Callable<Integer> {
     @Nullable
     Preset preset;
 
-    @Option(names = "--minutes", paramLabel = "N", description = "The total duration of the faults. Default: 1.")
+    @Option(names = "--minutes", paramLabel = "N", description = "How long faults are drawn at random. Default: 1.")
     @Nullable
     Long minutes;
 
@@ -87,7 +87,8 @@ final class RunCommand implements Callable<Integer> {
             names = "--faults",
             paramLabel = "NAME",
             split = ",",
-            description = "Faults and groups of faults, or none. -NAME removes one. Default: process.")
+            description = "Faults and groups of faults, or none. -NAME removes one. A round lasts until each fault that"
+                    + " is named individually has left evidence. Default: process.")
     @Nullable
     List<String> faults;
 
@@ -171,9 +172,11 @@ final class RunCommand implements Callable<Integer> {
                     round.duration().toSeconds(),
                     round.workloads().size(),
                     round.faults().isEmpty() ? "none" : String.join(",", round.faults()));
-            RunOutcome outcome = new Runner(round, progress -> print(out, progress)).run();
-            out.println(Reports.summary(outcome) + "report: " + Reports.write(outcome));
-            outcomes.add(outcome.withoutCalls());
+            outcomes.add(Runner.repeatIfInconclusive(round, attempt -> {
+                RunOutcome outcome = new Runner(attempt, progress -> print(out, progress)).run();
+                out.println(Reports.summary(outcome) + "report: " + Reports.write(outcome));
+                return outcome.withoutCalls();
+            }));
         }
         if (rounds.size() > 1) {
             out.println(Reports.lines(outcomes).stripTrailing());

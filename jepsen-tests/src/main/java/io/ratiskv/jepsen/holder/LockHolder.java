@@ -30,7 +30,7 @@ public final class LockHolder implements Runnable {
     private static final Duration ATTEMPT_TIMEOUT = Duration.ofMillis(250);
     private static final Duration CALL_DEADLINE = Duration.ofSeconds(5);
     private static final int WRITES_MAX = 6;
-    private static final int REST_MAX_MILLIS = 25;
+    private static final int REST_MAX_MILLIS = 100;
     private static final int STALE_EVERY = 4;
     private static final long STOP_TIMEOUT_SECONDS = 8;
 

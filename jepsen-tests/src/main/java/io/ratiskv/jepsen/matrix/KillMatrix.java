@@ -17,7 +17,7 @@ import java.util.function.Consumer;
 
 /**
  * Runs each mutant until a checker catches it or its time budget is spent. It also runs the same plans without
- * sabotage, which must find no violation.
+ * sabotage, which must be valid.
  *
  * <p>Not thread-safe.
  */
@@ -29,16 +29,11 @@ public final class KillMatrix {
     static final Duration CLEAN = Duration.ofSeconds(20);
 
     private final long firstSeed;
-    private final List<Duration> runs;
     private final Consumer<Trial> report;
 
-    /**
-     * @param runs the duration of each attempt to catch a mutant; not empty
-     * @param report called as soon as each trial completes
-     */
-    KillMatrix(long firstSeed, List<Duration> runs, Consumer<Trial> report) {
+    /** @param report called as soon as each trial completes */
+    KillMatrix(long firstSeed, Consumer<Trial> report) {
         this.firstSeed = firstSeed;
-        this.runs = List.copyOf(runs);
         this.report = report;
     }
 
@@ -47,13 +42,13 @@ public final class KillMatrix {
      *
      * @param names the mutants to run; all if empty
      * @param cleanSeeds the number of runs of each plan without sabotage
-     * @return whether every mutant was caught and no clean run found a violation
+     * @return whether every mutant was caught and every clean run was valid
      * @throws IllegalArgumentException if a mutant does not exist
      */
     public static boolean run(Set<String> names, int cleanSeeds, long seed, PrintStream out) {
         List<Mutant> mutants = Mutants.named(names);
         MatrixTable table = new MatrixTable(out);
-        KillMatrix matrix = new KillMatrix(seed, RUNS, table::line);
+        KillMatrix matrix = new KillMatrix(seed, table::line);
         List<Trial> broken = mutants.stream().map(matrix::kill).toList();
         List<Trial> clean = matrix.clean(mutants, cleanSeeds);
         table.markdown(broken, clean);
@@ -64,8 +59,8 @@ public final class KillMatrix {
     Trial kill(Mutant mutant) {
         double seconds = 0;
         Trial last = null;
-        for (int i = 0; i < runs.size(); i++) {
-            RunOutcome outcome = run(mutant.plan(firstSeed + i, runs.get(i)));
+        for (int i = 0; i < RUNS.size(); i++) {
+            RunOutcome outcome = run(mutant.plan(firstSeed + i, RUNS.get(i)));
             seconds += seconds(outcome.took());
             last = trial(mutant, true, outcome, seconds);
             if (last.isAsExpected()) {
@@ -85,7 +80,7 @@ public final class KillMatrix {
             for (int i = 0; i < seeds; i++) {
                 RunPlan plan = mutant.clean(firstSeed + i, CLEAN);
                 if (done.add(plan.named(""))) {
-                    RunOutcome outcome = run(plan);
+                    RunOutcome outcome = Runner.repeatIfInconclusive(plan, KillMatrix::run);
                     Trial trial = trial(mutant, false, outcome, seconds(outcome.took()));
                     report.accept(trial);
                     trials.add(trial);
@@ -119,7 +114,7 @@ public final class KillMatrix {
                 seconds(outcome.plan().duration()),
                 caught,
                 others,
-                outcome.undecided().stream().filter(mutant::isExpected).toList(),
+                outcome.undecided(),
                 firstViolation(outcome, caught.isEmpty() ? others : caught),
                 outcome.calls(),
                 outcome.faults().stream().map(FaultSpan::nemesis).toList(),

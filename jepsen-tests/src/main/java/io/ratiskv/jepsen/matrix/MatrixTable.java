@@ -6,6 +6,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Prints the kill matrix: one line as each trial completes, and Markdown tables at the end. */
 final class MatrixTable {
@@ -19,7 +20,7 @@ final class MatrixTable {
     void line(Trial trial) {
         String verdict = trial.sabotaged()
                 ? trial.isAsExpected() ? "caught by " + String.join(", ", trial.caught()) : "SURVIVED"
-                : trial.isAsExpected() ? "silent" : "FALSE ALARM of " + String.join(", ", all(trial));
+                : trial.isAsExpected() ? "silent" : "NOT VALID: " + String.join(", ", all(trial));
         out.printf(
                 Locale.ROOT,
                 "%-26s %-8s %5.1f s  seed %-4d %7d calls  %s%n",
@@ -89,7 +90,8 @@ final class MatrixTable {
     }
 
     private static List<String> all(Trial trial) {
-        return java.util.stream.Stream.concat(trial.caught().stream(), trial.others().stream())
+        return Stream.of(trial.caught(), trial.others(), trial.undecided())
+                .flatMap(List::stream)
                 .toList();
     }
 

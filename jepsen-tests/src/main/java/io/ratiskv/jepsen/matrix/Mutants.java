@@ -52,7 +52,7 @@ final class Mutants {
                 restored("snapshot-without-sessions", "a snapshot omits the sessions"),
                 restored("snapshot-too-old", "a snapshot lacks the last writes that it claims"),
                 Mutant.of("unsafe-flush", "acknowledged before fsync", "set", "register")
-                        .under("power-cut"),
+                        .under("power-cut-all"),
                 // Watches.
                 Mutant.of("watch-resume-off-by-one", "a watch starts one revision too late", "watch"),
                 Mutant.of(

@@ -12,7 +12,7 @@ import java.util.List;
  * @param active the seconds for which workloads and faults were active in the last run
  * @param caught the expected checkers that reported a violation in the last run
  * @param others the other checkers that reported one
- * @param undecided the expected checkers that reached no verdict in the last run
+ * @param undecided the checkers that reached no verdict in the last run
  * @param violation the first violation as text, or empty
  * @param calls the number of calls recorded in the last run
  * @param faults the kinds of the faults in the last run
@@ -40,10 +40,9 @@ record Trial(
     }
 
     /**
-     * Returns whether an expected checker caught the mutant or, without sabotage, whether the run completed without a
-     * violation.
+     * Returns whether an expected checker caught the mutant or, without sabotage, whether every check was valid.
      */
     boolean isAsExpected() {
-        return sabotaged ? !caught.isEmpty() : calls > 0 && caught.isEmpty() && others.isEmpty();
+        return sabotaged ? !caught.isEmpty() : calls > 0 && caught.isEmpty() && others.isEmpty() && undecided.isEmpty();
     }
 }

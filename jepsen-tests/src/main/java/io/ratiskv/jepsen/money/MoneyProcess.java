@@ -1,6 +1,7 @@
 package io.ratiskv.jepsen.money;
 
 import io.ratiskv.jepsen.cluster.Distribution;
+import io.ratiskv.jepsen.cluster.LocalCluster;
 import io.ratiskv.jepsen.cluster.Poll;
 import io.ratiskv.jepsen.cluster.ServerCommand;
 import io.ratiskv.jepsen.cluster.ServerProcess;
@@ -12,6 +13,7 @@ import io.ratiskv.jepsen.money.Transfer.Protocol;
 import io.ratiskv.jepsen.money.Transfer.Report;
 import io.ratiskv.jepsen.wire.Identity;
 import java.io.File;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -84,6 +86,25 @@ final class MoneyProcess implements AutoCloseable {
                 1 + random.nextInt(COUNT_MAX / places.size()),
                 stopStep,
                 settings.tellers());
+    }
+
+    /** Starts a process that does not halt itself. */
+    void startWithoutHalt() {
+        start("none", 0, "", settings.tellers());
+    }
+
+    /** Kills it while one of its threads is held at this step in its first database. */
+    void killAt(String namedStep) throws IOException {
+        Breakpoint breakpoint =
+                breakpoint(NamedStep.at(namedStep, settings.places().get(0)));
+        breakpoint.arm();
+        Poll.until(
+                "service " + settings.name() + " to reach " + namedStep,
+                LocalCluster.START_TIMEOUT,
+                () -> Optional.of(breakpoint).filter(Breakpoint::isHit));
+        process.kill();
+        breakpoint.release();
+        deaths.merge(namedStep, 1, Integer::sum);
     }
 
     /** Kills it and restarts it only to recover unfinished work, without new transfers. */

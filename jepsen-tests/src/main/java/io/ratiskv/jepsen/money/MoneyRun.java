@@ -228,6 +228,34 @@ public final class MoneyRun implements AutoCloseable {
         }
     }
 
+    /**
+     * Makes a short run without random faults. It kills the called service after it has prepared a branch, and the root
+     * once before and once after a decision.
+     */
+    public static Outcome killDuringCommits(ClusterSpec spec) throws IOException, InterruptedException, SQLException {
+        Plan plan =
+                new Plan(Databases.SHARED, Duration.ZERO, Duration.ZERO, 4, false, 0, Sabotage.NONE, Optional.empty());
+        try (MoneyRun run = new MoneyRun(plan, spec)) {
+            run.startDatabases();
+            long begun = System.nanoTime();
+            MoneyProcess root = run.service(Transfer.A);
+            MoneyProcess called = run.service(Transfer.B);
+            called.startWithoutHalt();
+            root.startWithoutHalt();
+            run.awaitServices();
+            Poll.until(
+                    "a transfer of each protocol",
+                    LocalCluster.START_TIMEOUT,
+                    () -> Optional.of(run.done()).filter(done -> done.size() == Protocol.values().length));
+            called.killAt("after-prepare");
+            called.startWithoutHalt();
+            root.killAt("after-decision");
+            root.startWithoutHalt();
+            root.killAt("before-decision");
+            return run.finish(Duration.ofNanos(System.nanoTime() - begun));
+        }
+    }
+
     private void startDatabases() throws IOException, InterruptedException, SQLException {
         for (String place : plan.databases().places()) {
             if (servers.isEmpty() || plan.databases() != Databases.SHARED) {

@@ -12,7 +12,10 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.function.BiFunction;
 
-/** Skews one member's clocks; half of the time it is the leader's. Evidence: how often the member read them. */
+/**
+ * Skews one member's clocks. The first fault and half of the later ones hit the leader, whose clock expires leases.
+ * Evidence: how often the member read them.
+ */
 final class ClockSkew implements Nemesis {
     private static final int HOURS_MAX = 24;
     private static final int AHEAD_SECONDS_MAX = 60;
@@ -23,6 +26,7 @@ final class ClockSkew implements Nemesis {
     private final List<Member> wrong = new ArrayList<>();
     private long readAtBegin;
     private long read;
+    private boolean isFirst = true;
 
     private ClockSkew(String name, LocalCluster cluster, BiFunction<ClockFault, Random, String> fault) {
         this.name = name;
@@ -85,7 +89,8 @@ final class ClockSkew implements Nemesis {
     public String begin(Random random) {
         read = 0;
         readAtBegin = 0;
-        List<Member> chosen = (random.nextBoolean() ? Victims.LEADER : Victims.ONE).choose(cluster, random);
+        List<Member> chosen = (random.nextBoolean() || isFirst ? Victims.LEADER : Victims.ONE).choose(cluster, random);
+        isFirst = false;
         List<String> what = new ArrayList<>();
         for (Member member : chosen) {
             ClockFault clock = member.clock().orElseThrow();

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Evidence: the lagging member, the wiped member, and the write that only the killed leader has.
  */
 final class ForgottenVote implements Nemesis {
-    private static final Duration TIMEOUT = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = LocalCluster.START_TIMEOUT;
     /** Longer than several elections, and than one election on a busy machine. */
     private static final Duration WATCHED = Duration.ofSeconds(10);
 

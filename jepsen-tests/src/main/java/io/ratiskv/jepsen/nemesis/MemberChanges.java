@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Evidence: the member that left and returned, or the new leader.
  */
 final class MemberChanges implements Nemesis {
-    private static final Duration TIMEOUT = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = LocalCluster.START_TIMEOUT;
 
     /** The number of entries that a member may still lack when it becomes a voter. */
     private static final long GAP = 100;

@@ -21,7 +21,13 @@ public final class Nemeses {
             "process",
             List.of("kill-leader", "kill-one", "kill-majority", "kill-all", "pause-leader", "pause-one"),
             "partition",
-            List.of("partition-half", "partition-one-way", "partition-leader", "partition-ring", "partition-reject"),
+            List.of(
+                    "partition-half",
+                    "partition-one-way",
+                    "partition-leader",
+                    "partition-ring",
+                    "partition-reject",
+                    "isolate-leader"),
             "packets",
             List.of("net-delay", "net-loss", "net-duplicate", "net-reorder"),
             "proxy",
@@ -29,7 +35,7 @@ public final class Nemeses {
             "clock",
             List.of("clock-step", "clock-hour", "clock-drift"),
             "disk",
-            List.of("slow-fsync", "failing-fsync", "disk-full", "power-cut"),
+            List.of("slow-fsync", "failing-fsync", "disk-full", "power-cut", "power-cut-all"),
             "damage",
             List.of("torn-tail", "bit-flip", "lost-log-tail", "rolled-back-disk", "wipe-one", "wipe-leader"),
             "members",
@@ -60,6 +66,7 @@ public final class Nemeses {
         add(Partition.leader(cluster, cuts));
         add(Partition.ring(cluster, cuts));
         add(new RejectingPartition(cluster));
+        add(new IsolatedLeader(cluster, cuts));
         add(SlowNetwork.delay(cluster));
         add(new LossyNetwork(cluster));
         add(SlowNetwork.duplicate(cluster));
@@ -71,6 +78,7 @@ public final class Nemeses {
         add(FailingDisk.failing(cluster));
         add(FailingDisk.full(cluster));
         add(new PowerCut(cluster));
+        add(new ClusterPowerCut(cluster));
         add(DataLoss.tornTail(cluster));
         add(DataLoss.bitFlip(cluster));
         add(ForgottenEntries.lostLogTail(cluster));

@@ -11,9 +11,6 @@ import java.time.Duration;
  * @param concurrentMax the maximum number of concurrent faults, at least 1
  */
 public record Pace(Duration interval, Duration lastsMin, Duration lastsMax, int concurrentMax) {
-    /** A fault about every 4 s, each for 2 to 5 s, at most two at a time. */
-    public static final Pace BRISK = new Pace(Duration.ofSeconds(4), Duration.ofSeconds(2), Duration.ofSeconds(5), 2);
-
     public Pace {
         if (interval.isNegative() || interval.isZero() || lastsMin.isNegative() || lastsMax.compareTo(lastsMin) < 0) {
             throw new IllegalArgumentException("invalid pace: " + interval + ", " + lastsMin + " to " + lastsMax);

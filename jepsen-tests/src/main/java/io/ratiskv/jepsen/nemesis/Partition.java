@@ -47,8 +47,13 @@ final class Partition implements Nemesis {
 
     /** The leader alone. */
     static Partition leader(LocalCluster cluster, Cuts cuts) {
-        return new Partition("partition-leader", cluster, cuts, (c, random) -> {
-            List<Member> alone = Processes.leader(c, random);
+        return isolating("partition-leader", cluster, cuts, Victims.LEADER);
+    }
+
+    /** Separates the victims from all other members. */
+    static Partition isolating(String name, LocalCluster cluster, Cuts cuts, Victims victims) {
+        return new Partition(name, cluster, cuts, (c, random) -> {
+            List<Member> alone = victims.choose(c, random);
             List<Member> others =
                     c.members().stream().filter(m -> !alone.contains(m)).toList();
             return apart(c, alone, others);

@@ -10,7 +10,8 @@ import java.util.Random;
 /**
  * Generates the endless sequence of a schedule's choices: the kind of fault, its start, its duration and its own seed.
  * The same seed, kinds and pace produce the same sequence, whatever the cluster does. Kinds are drawn without
- * replacement, so that even short runs include all of them.
+ * replacement, so no kind recurs before every other has been drawn. A run with fewer steps than kinds therefore lacks
+ * some; {@link Schedule#complete} adds those that it requires.
  *
  * <p>Not thread-safe.
  */

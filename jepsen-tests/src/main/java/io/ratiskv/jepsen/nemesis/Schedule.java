@@ -3,10 +3,12 @@ package io.ratiskv.jepsen.nemesis;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.LockSupport;
@@ -21,20 +23,19 @@ import org.jspecify.annotations.Nullable;
  * serves no client. A fault that is due waits while its own kind is active, while too many faults are active, while the
  * schedule is {@linkplain #hold held}, and, if it must run alone, while any other is active.
  *
- * <p>One fault can mask another; for example, no disk is synced while there is no leader. Kinds that have left no
- * evidence by the end are therefore retried before healing, one at a time and with increasing durations. Stop the
- * schedule while the workloads are still running.
+ * <p>The random schedule may not reach a kind, and one fault can mask another; for example, no disk is synced while
+ * there is no leader. Before healing, the {@linkplain #complete required} and the masked kinds are therefore injected
+ * one at a time, until each has left evidence. Stop the schedule while the workloads are still running.
  *
  * <p>Runs on its own thread. Only one thread may call its public methods.
  */
 public final class Schedule implements AutoCloseable {
-    /**
-     * How often a kind that left no evidence is retried at the end. Each retry lasts twice as long as the previous one.
-     */
+    /** How often a kind without evidence is injected at the end. Each attempt lasts twice as long as the previous. */
     static final int TRIES_AT_THE_END = 4;
 
     private final Map<String, Nemesis> nemeses = new TreeMap<>();
     private final Plan plan;
+    private final Random finalSeeds;
     private final Pace pace;
     private final Timeline timeline;
     private final Runnable healEverything;
@@ -47,12 +48,15 @@ public final class Schedule implements AutoCloseable {
     private long behindNanos;
     private boolean stopping;
     private boolean held;
+    private volatile List<String> required = List.of();
+    private volatile Runnable awaitRecovery = () -> {};
 
     private record Running(Nemesis nemesis, Timeline.Entry entry, long endsNanos) {}
 
     private Schedule(Collection<Nemesis> chosen, Pace pace, long seed, Timeline timeline, Runnable healEverything) {
         chosen.forEach(nemesis -> nemeses.put(nemesis.name(), nemesis));
         this.plan = new Plan(seed, nemeses.keySet(), pace);
+        this.finalSeeds = new Random(seed);
         this.pace = pace;
         this.timeline = timeline;
         this.healEverything = healEverything;
@@ -85,8 +89,25 @@ public final class Schedule implements AutoCloseable {
         }
     }
 
-    /** Ends every fault, heals everything and returns when that is done; what did not work is in the timeline. */
-    public void stop() {
+    /**
+     * Ends the random schedule, and returns immediately. The schedule then injects the kinds that lack evidence, and
+     * heals the cluster.
+     *
+     * @param kinds the chosen kinds that must leave evidence even if they have not been drawn, in their order
+     * @param recovery waits, for a limited time, until the cluster has recovered from the previous fault
+     */
+    public void complete(List<String> kinds, Runnable recovery) {
+        required = List.copyOf(kinds);
+        awaitRecovery = recovery;
+        requestStop();
+    }
+
+    /** Returns whether the last fault has ended and the cluster has been healed. */
+    public boolean isOver() {
+        return !thread.isAlive();
+    }
+
+    private void requestStop() {
         lock.lock();
         try {
             stopping = true;
@@ -94,6 +115,11 @@ public final class Schedule implements AutoCloseable {
         } finally {
             lock.unlock();
         }
+    }
+
+    /** Ends every fault, heals everything and returns when that is done; what did not work is in the timeline. */
+    public void stop() {
+        requestStop();
         try {
             thread.join();
         } catch (InterruptedException e) {
@@ -126,28 +152,39 @@ public final class Schedule implements AutoCloseable {
         } finally {
             // End them in reverse order, because a fault may depend on an earlier one.
             while (!running.isEmpty()) {
-                end(running.get(running.size() - 1));
+                endNewestWhenDue();
             }
-            timeline.unseen().forEach(this::tryAgain);
+            Set<String> kinds = new LinkedHashSet<>(required);
+            kinds.addAll(timeline.unseen());
+            kinds.forEach(this::injectUntilEvidence);
             guarded("healing", healEverything);
         }
     }
 
-    /**
-     * Retries a kind alone until it leaves evidence. Gives up after any fault has failed, which already makes the run
-     * inconclusive.
-     */
-    private void tryAgain(String kind) {
-        Duration lasts = pace.lastsMin();
-        for (int i = 0; i < TRIES_AT_THE_END && timeline.unseen().contains(kind); i++) {
-            if (!timeline.problems().isEmpty()) {
-                return;
+    /** Gives up after any fault has failed or has observed a violation, which already decides the run. */
+    private void injectUntilEvidence(String kind) {
+        Duration lasts = pace.lastsMax();
+        for (int i = 0; i < TRIES_AT_THE_END && !timeline.hasEvidence(kind) && !hasFailed(); i++) {
+            guarded("the recovery before " + kind, awaitRecovery);
+            if (!hasFailed()) {
+                begin(new Plan.Step(kind, Duration.ZERO, lasts, finalSeeds.nextLong()));
+                endNewestWhenDue();
+                lasts = lasts.multipliedBy(2);
             }
-            begin(new Plan.Step(kind, Duration.ZERO, lasts, plan.next().seed()));
-            LockSupport.parkNanos(lasts.toNanos());
-            end(running.get(running.size() - 1));
-            lasts = lasts.multipliedBy(2);
         }
+    }
+
+    private boolean hasFailed() {
+        return !timeline.problems().isEmpty() || !timeline.violations().isEmpty();
+    }
+
+    /** A fault that is cut short could leave evidence without having had its effect. */
+    private void endNewestWhenDue() {
+        Running fault = running.get(running.size() - 1);
+        while (fault.endsNanos - System.nanoTime() > 0) {
+            LockSupport.parkNanos(fault.endsNanos - System.nanoTime());
+        }
+        end(fault);
     }
 
     private boolean mayBegin(Plan.Step step) {

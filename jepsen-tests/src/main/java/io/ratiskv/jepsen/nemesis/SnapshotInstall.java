@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class SnapshotInstall implements Nemesis {
     private static final String DROPS_LOG = "--raft.log-preserved-entries=0";
-    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     /** More than two segments of the minimum size, 8 MiB. */
     private static final int VALUES = 70;

@@ -84,6 +84,11 @@ public final class Timeline {
         return unseen;
     }
 
+    /** Returns whether a fault of this kind has ended and left evidence. */
+    public synchronized boolean hasEvidence(String kind) {
+        return entries.stream().anyMatch(entry -> entry.seen && entry.nemesis.equals(kind));
+    }
+
     private long nanos() {
         return System.nanoTime() - beganNanos;
     }

@@ -88,6 +88,11 @@ final class ConcurrentWorkloads {
         return running.stream().allMatch(r -> r.meter().stopped() || r.meter().fewestOk() >= least);
     }
 
+    /** See {@link Meter#throttle}. */
+    void throttle(boolean now) {
+        running.forEach(r -> r.meter().throttle(now));
+    }
+
     /** Prevents all workloads from starting further calls. */
     void stop() {
         running.forEach(r -> r.meter().stop());

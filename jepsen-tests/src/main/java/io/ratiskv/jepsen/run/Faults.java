@@ -30,6 +30,7 @@ final class Faults implements AutoCloseable {
     private final List<String> skipped;
     private final @Nullable Schedule schedule;
     private final int leastKinds;
+    private final List<String> required;
 
     private Faults(
             RunPlan plan,
@@ -38,6 +39,7 @@ final class Faults implements AutoCloseable {
             List<String> skipped,
             @Nullable Schedule schedule) {
         this.leastKinds = MinimumActivity.leastKinds(plan.duration(), plan.faultInterval(), possible.size());
+        this.required = plan.requiredFaults();
         this.timeline = timeline;
         this.possible = possible;
         this.skipped = skipped;
@@ -73,6 +75,23 @@ final class Faults implements AutoCloseable {
         }
     }
 
+    /** See {@link Schedule#complete}. */
+    void complete(Runnable awaitRecovery) {
+        if (schedule != null) {
+            schedule.complete(
+                    required.stream().filter(possibleNames()::contains).toList(), awaitRecovery);
+        }
+    }
+
+    /** See {@link Schedule#isOver}. */
+    boolean isOver() {
+        return schedule == null || schedule.isOver();
+    }
+
+    private List<String> possibleNames() {
+        return possible.stream().map(Nemesis::name).toList();
+    }
+
     /** Ends all faults and heals. */
     @Override
     public void close() {
@@ -86,9 +105,9 @@ final class Faults implements AutoCloseable {
         return timeline.activeFaults();
     }
 
-    /** Returns whether enough kinds have started that the run need not be extended. */
+    /** Returns whether enough kinds have started, or are required, that the random schedule may end. */
     boolean didEnough() {
-        return timeline.counts().size() >= leastKinds;
+        return Math.max(timeline.counts().size(), required.size()) >= leastKinds;
     }
 
     List<FaultSpan> spans() {
@@ -101,16 +120,17 @@ final class Faults implements AutoCloseable {
     }
 
     Verdict verdict() {
-        return verdict(timeline, possible.stream().map(Nemesis::name).toList(), leastKinds);
+        return verdict(timeline, required, possibleNames(), leastKinds);
     }
 
     /**
      * Returns an unknown verdict if a fault failed or left no evidence, or if too few kinds ran.
      *
+     * @param required the kinds that must have left evidence, even if they are unavailable
      * @param possible the requested kinds that are available
      * @param leastKinds how many of them must have run
      */
-    static Verdict verdict(Timeline timeline, List<String> possible, int leastKinds) {
+    static Verdict verdict(Timeline timeline, List<String> required, List<String> possible, int leastKinds) {
         int begun = timeline.spans().size();
         Set<String> kinds = timeline.counts().keySet();
         List<Violation> broken = timeline.violations().stream()
@@ -121,6 +141,9 @@ final class Faults implements AutoCloseable {
         }
         List<String> troubles = new ArrayList<>(timeline.problems());
         timeline.unseen().forEach(kind -> troubles.add(kind + " left no evidence"));
+        required.stream()
+                .filter(kind -> !kinds.contains(kind))
+                .forEach(kind -> troubles.add(kind + " was not injected"));
         if (kinds.size() < leastKinds) {
             troubles.add("faults of " + kinds.size() + " kinds out of " + possible.size() + ", at least " + leastKinds
                     + " are needed");

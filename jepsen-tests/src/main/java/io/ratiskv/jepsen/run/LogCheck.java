@@ -29,6 +29,7 @@ final class LogCheck {
             "failing-fsync",
             "disk-full",
             "power-cut",
+            "power-cut-all",
             "torn-tail",
             "bit-flip",
             "lost-log-tail",
@@ -47,8 +48,15 @@ final class LogCheck {
             Set.of("rolling-restart", "remove-member", "stale-disk", "address-change", "slow-dns");
 
     /** Faults that make a leader step down while it applies entries. */
-    private static final Set<String> STEP_DOWNS =
-            Set.of("pause-leader", "pause-one", "move-leader", "partition-leader", "partition-half", "slow-fsync");
+    private static final Set<String> STEP_DOWNS = Set.of(
+            "pause-leader",
+            "pause-one",
+            "move-leader",
+            "partition-leader",
+            "partition-half",
+            "partition-one-way",
+            "isolate-leader",
+            "slow-fsync");
 
     /** Errors that faults lead to by design. */
     private static final List<Expected> EXPECTED = List.of(

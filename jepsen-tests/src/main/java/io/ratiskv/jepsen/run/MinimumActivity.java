@@ -12,8 +12,7 @@ import java.util.function.LongPredicate;
 
 /**
  * Decides whether a run did enough for its verdicts to be meaningful. Each operation needs a minimum number of
- * successes, and each kind of fault must have left evidence. A run that is too short for every kind must reach a
- * fraction of them.
+ * successes. Of the faults that a plan selects by group, a run must reach as many kinds as its duration allows.
  */
 final class MinimumActivity {
     /** Successful calls of each function that a run of two minutes or more must have. */

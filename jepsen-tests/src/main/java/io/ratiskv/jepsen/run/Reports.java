@@ -1,5 +1,6 @@
 package io.ratiskv.jepsen.run;
 
+import io.ratiskv.jepsen.nemesis.FaultSpan;
 import io.ratiskv.jepsen.nemesis.Nemeses;
 import io.ratiskv.jepsen.report.Page;
 import io.ratiskv.jepsen.report.Report;
@@ -9,6 +10,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -78,7 +80,7 @@ public final class Reports {
                 Report.Result.valueOf(outcome.status().name()),
                 facts(outcome),
                 plan.command(),
-                plan.duration(),
+                faultTime(outcome),
                 outcome.workloads(),
                 outcome.checks(),
                 outcome.faults(),
@@ -86,12 +88,18 @@ public final class Reports {
                 files(outcome.directory()));
     }
 
+    private static Duration faultTime(RunOutcome outcome) {
+        return Duration.ofNanos(outcome.faults().stream()
+                .mapToLong(FaultSpan::endedNanos)
+                .reduce(outcome.plan().duration().toNanos(), Math::max));
+    }
+
     private static List<Fact> facts(RunOutcome outcome) {
         RunPlan plan = outcome.plan();
         List<Fact> facts = new ArrayList<>(List.of(
                 new Fact("Seed", Long.toString(plan.seed())),
                 new Fact("Members", plan.members() + (plan.hosts() ? ", in network namespaces" : ", on loopback")),
-                new Fact("Under faults", plan.duration().toSeconds() + " s"),
+                new Fact("Under faults", faultTime(outcome).toSeconds() + " s"),
                 new Fact("Whole run", outcome.took().toSeconds() + " s"),
                 new Fact("Calls recorded", String.format(Locale.ROOT, "%,d", outcome.calls())),
                 new Fact(

@@ -1,5 +1,6 @@
 package io.ratiskv.jepsen.run;
 
+import io.ratiskv.jepsen.nemesis.Nemeses;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
@@ -7,6 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /**
@@ -16,9 +18,9 @@ import java.util.function.Consumer;
  * @param root the directory that contains all runs
  * @param members 1, 3 or 5
  * @param seed determines all random choices of the workloads and the fault schedule
- * @param duration how long workloads and faults are active, excluding startup, recovery and checking
+ * @param duration how long faults are drawn at random; the run then continues for its {@link #requiredFaults}
  * @param workloads names from {@link Workloads#names()}
- * @param faults names of faults and groups, as {@link io.ratiskv.jepsen.nemesis.Nemeses#names} accepts them
+ * @param faults names of faults and groups, as {@link Nemeses#names} accepts them
  * @param faultInterval the mean time between the starts of two faults
  * @param hosts whether each member runs in its own network namespace, which needs root, instead of on loopback
  * @param hostNames whether members are addressed by host name; enables the DNS faults and disables the proxy faults
@@ -85,6 +87,12 @@ public record RunPlan(
                 Optional.empty(),
                 Map.of(),
                 false);
+    }
+
+    /** Returns the faults that are named individually, not only by their group. Each must leave evidence. */
+    public List<String> requiredFaults() {
+        Set<String> selected = Nemeses.names(String.join(",", faults));
+        return faults.stream().filter(selected::contains).distinct().toList();
     }
 
     /** Returns the command that repeats this plan. It makes the same choices, but timing differs between runs. */

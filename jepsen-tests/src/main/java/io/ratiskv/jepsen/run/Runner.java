@@ -24,8 +24,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
@@ -41,7 +44,7 @@ import java.util.stream.Collectors;
  *       index in time.
  *   <li>{@code one-cluster}: no term had two leaders, no index two states, and no member reported a difference.
  *   <li>{@code logs}: the logs contain only expected errors.
- *   <li>{@code faults}: each planned kind left evidence.
+ *   <li>{@code faults}: each required kind, and each other kind that was injected, left evidence.
  *   <li>{@code enough}: each operation of each workload succeeded often enough for the verdicts to be meaningful.
  * </ul>
  *
@@ -60,7 +63,15 @@ public final class Runner {
     private static final Duration SAME_STATE_TIMEOUT = Duration.ofSeconds(30);
     private static final Duration CALL_DEADLINE = Duration.ofSeconds(5);
     private static final Duration REPORT_EVERY = Duration.ofSeconds(1);
+    private static final Duration POLL_EVERY = Duration.ofMillis(50);
     private static final int CLIENTS = 4;
+
+    /** The successful calls that show that the workloads have recovered from a fault. */
+    private static final int RECOVERY_CALLS = 100;
+    /** How long the workloads get for them; a slow workload never makes so many. */
+    private static final Duration RECOVERY_CALLS_TIMEOUT = Duration.ofSeconds(10);
+    /** How long the workloads may continue after the last fault, until their rare operations have succeeded. */
+    private static final Duration ENOUGH_CALLS_TIMEOUT = Duration.ofSeconds(60);
 
     private final RunPlan plan;
     private final Consumer<Progress> progress;
@@ -70,6 +81,7 @@ public final class Runner {
     private final List<Verdict> checks = new ArrayList<>();
     private List<FaultSpan> spans = List.of();
     private List<String> skippedFaults = List.of();
+    private Meter.Counts reported = new Meter.Counts(0, 0, 0);
 
     /**
      * @param progress called about once a second, by the thread that runs
@@ -98,6 +110,17 @@ public final class Runner {
                 throw new IllegalArgumentException("no workload '" + name + "'; there are " + Workloads.names());
             }
         }
+    }
+
+    /**
+     * Executes the plan, and once more on a new cluster if the outcome is inconclusive. A violation is never repeated.
+     *
+     * @param run executes one attempt
+     * @return the outcome of the last attempt
+     */
+    public static RunOutcome repeatIfInconclusive(RunPlan plan, Function<RunPlan, RunOutcome> run) {
+        RunOutcome first = run.apply(plan);
+        return first.status() == RunOutcome.Status.UNKNOWN ? run.apply(plan.named(plan.name() + "-repeated")) : first;
     }
 
     /** Executes the run, which takes minutes. No process remains when it returns. */
@@ -158,22 +181,29 @@ public final class Runner {
         ConcurrentWorkloads workloads =
                 ConcurrentWorkloads.start(plan, clients, pinned, cluster.directory(), beganNanos);
         Faults faults = Faults.start(plan, cluster, beganNanos);
-        Duration active;
         try {
-            active = watch(workloads, faults, beganNanos);
+            drawFaults(workloads, faults, beganNanos);
+            completeFaults(cluster, workloads, faults, beganNanos);
+            workloads.throttle(true);
+            boolean isLive = check("liveness", () -> {
+                awaitListening(cluster);
+                try (DiskProbe disk = DiskProbe.in(cluster.directory())) {
+                    return liveness(cluster, disk);
+                }
+            });
+            workloads.throttle(false);
+            if (isLive && plan.sabotage().isEmpty()) {
+                awaitCalls(workloads);
+                waitAtMost(ENOUGH_CALLS_TIMEOUT, () -> workloads.didEnough(MinimumActivity.least(plan.duration())));
+            }
         } finally {
             faults.close();
             workloads.stop();
             observer.close();
         }
+        Duration active = Duration.ofNanos(System.nanoTime() - beganNanos);
         spans = faults.spans();
         skippedFaults = faults.skipped();
-        check("liveness", () -> {
-            awaitListening(cluster);
-            try (DiskProbe disk = DiskProbe.in(cluster.directory())) {
-                return liveness(cluster, disk);
-            }
-        });
         results.addAll(workloads.finish());
         checks.add(Checks.compare(
                 "same-state",
@@ -231,13 +261,30 @@ public final class Runner {
 
     private boolean comesUp(LocalCluster cluster) {
         return check("serves", () -> {
-            cluster.awaitLeader(LocalCluster.START_TIMEOUT);
-            // A sabotaged member need not serve what it should; that is for the workloads to find.
-            if (plan.sabotage().isEmpty()) {
-                cluster.awaitServing(LocalCluster.START_TIMEOUT);
-            }
+            awaitServing(cluster);
             return plan.members() + " members up";
         });
+    }
+
+    private void awaitServing(LocalCluster cluster) {
+        cluster.awaitLeader(LocalCluster.START_TIMEOUT);
+        // A sabotaged member need not serve what it should; that is for the workloads to find.
+        if (plan.sabotage().isEmpty()) {
+            cluster.awaitServing(LocalCluster.START_TIMEOUT);
+        }
+    }
+
+    private static void awaitCalls(ConcurrentWorkloads workloads) {
+        long wanted = workloads.counts().ok() + RECOVERY_CALLS;
+        waitAtMost(RECOVERY_CALLS_TIMEOUT, () -> workloads.counts().ok() >= wanted);
+    }
+
+    /** A timeout is no failure here, because the check {@code enough} judges what the workloads have done. */
+    private static void waitAtMost(Duration timeout, BooleanSupplier condition) {
+        long deadline = System.nanoTime() + timeout.toNanos();
+        while (!condition.getAsBoolean() && System.nanoTime() - deadline < 0) {
+            LockSupport.parkNanos(POLL_EVERY.toNanos());
+        }
     }
 
     private void openClients(LocalCluster cluster) {
@@ -253,23 +300,47 @@ public final class Runner {
         }
     }
 
-    /** Reports progress until the run is over, and returns its duration. */
-    private Duration watch(ConcurrentWorkloads workloads, Faults faults, long beganNanos) {
-        Meter.Counts before = new Meter.Counts(0, 0, 0);
+    /** Returns when the random schedule has lasted long enough. */
+    private void drawFaults(ConcurrentWorkloads workloads, Faults faults, long beganNanos) {
         Duration since = Duration.ZERO;
         Uptime uptime = new Uptime();
         while (MinimumActivity.continues(plan, since, least -> workloads.didEnough(least) && faults.didEnough())) {
-            long left = plan.duration().minus(since).toNanos();
-            LockSupport.parkNanos(left > 0 ? Math.min(left, REPORT_EVERY.toNanos()) : REPORT_EVERY.toNanos());
-            Meter.Counts now = workloads.counts();
-            since = Duration.ofNanos(System.nanoTime() - beganNanos);
-            progress.accept(new Progress(since, now, now.minus(before), faults.activeFaults()));
-            uptime.add(now.minus(before));
+            Progress now = report(workloads, faults, beganNanos);
+            since = now.since();
+            uptime.add(now.lastSecond());
             // A sabotaged cluster may never serve, and its defect must appear under faults within its budget.
             faults.hold(plan.sabotage().isEmpty() && uptime.isShort());
-            before = now;
         }
-        return since;
+    }
+
+    /**
+     * Returns when the faults that lacked evidence are over. A slow recovery continues under a reduced load, because a
+     * restarted member cannot catch up on a saturated machine.
+     */
+    private void completeFaults(LocalCluster cluster, ConcurrentWorkloads workloads, Faults faults, long beganNanos) {
+        long fullLoadNanos = plan.faultInterval().plus(REPORT_EVERY).toNanos();
+        AtomicLong throttleAt = new AtomicLong(System.nanoTime() + fullLoadNanos);
+        faults.complete(() -> {
+            awaitServing(cluster);
+            throttleAt.set(System.nanoTime() + RECOVERY_CALLS_TIMEOUT.toNanos() + fullLoadNanos);
+            awaitCalls(workloads);
+            throttleAt.set(System.nanoTime() + fullLoadNanos);
+        });
+        while (!faults.isOver() && !Thread.currentThread().isInterrupted()) {
+            report(workloads, faults, beganNanos);
+            workloads.throttle(System.nanoTime() - throttleAt.get() > 0);
+        }
+    }
+
+    /** Waits until the next report is due, and makes it. */
+    private Progress report(ConcurrentWorkloads workloads, Faults faults, long beganNanos) {
+        LockSupport.parkNanos(REPORT_EVERY.toNanos());
+        Meter.Counts total = workloads.counts();
+        Progress now = new Progress(
+                Duration.ofNanos(System.nanoTime() - beganNanos), total, total.minus(reported), faults.activeFaults());
+        reported = total;
+        progress.accept(now);
+        return now;
     }
 
     private boolean check(String name, Callable<String> question) {

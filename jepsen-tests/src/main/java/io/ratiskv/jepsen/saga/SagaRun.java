@@ -4,6 +4,7 @@ import io.ratiskv.client.KvClient;
 import io.ratiskv.client.recipes.JdbcInbox;
 import io.ratiskv.jepsen.cluster.ClusterSpec;
 import io.ratiskv.jepsen.cluster.LocalCluster;
+import io.ratiskv.jepsen.cluster.Member;
 import io.ratiskv.jepsen.cluster.Poll;
 import io.ratiskv.jepsen.cluster.ServerCommand;
 import io.ratiskv.jepsen.cluster.ServerProcess;
@@ -35,7 +36,8 @@ import java.util.stream.Stream;
 /**
  * Runs sagas of two versions, all in progress at the same time, in two processes. The processes are killed at random,
  * upgraded to a build that also knows the second version, rolled back, and upgraded again. Some additional sagas have a
- * compensation that always fails.
+ * compensation that always fails. Once, all processes and members are killed between the effect of a step and the
+ * commit of its result, so that every run repeats a step.
  *
  * <p>Not thread-safe.
  */
@@ -112,7 +114,7 @@ public final class SagaRun implements AutoCloseable {
         nextKillNanos = begun + plan.killEvery().toNanos();
         replaceAll(1);
         inParallel(plan.ill(), i -> sagas.start(SagaService.ill(), "ill-" + i, ""));
-        inParallel(half, i -> sagas.start(versions.get(0), id(1, i), ""));
+        killAfterFirstEffect(() -> inParallel(half, i -> sagas.start(versions.get(0), id(1, i), "")));
         replaceAll(2);
         inParallel(half, i -> sagas.start(versions.get(1), id(2, i), ""));
         await("all sagas to wait", "SELECT count(*) FROM effect WHERE step LIKE '%take'", 2L * half);
@@ -133,6 +135,34 @@ public final class SagaRun implements AutoCloseable {
 
         int stuck = skipIll();
         return new Outcome(live, older, newer, kills, wrong(), awaitEnd(), stuck);
+    }
+
+    /** A table lock holds the first steps until the members are dead, and cannot record their results. */
+    private void killAfterFirstEffect(Runnable startSagas) throws SQLException {
+        try (Connection connection = database.dataSource().getConnection();
+                Statement statement = connection.createStatement()) {
+            connection.setAutoCommit(false);
+            statement.execute("LOCK TABLE effect");
+            startSagas.run();
+            awaitAny("a step to begin", "pg_locks WHERE NOT granted");
+            cluster.members().forEach(Member::kill);
+            connection.commit();
+        }
+        awaitAny("a step to take effect", "effect");
+        processes.forEach(ServerProcess::kill);
+        kills += PROCESSES;
+        cluster.members().forEach(Member::start);
+        cluster.awaitServing(LocalCluster.START_TIMEOUT);
+    }
+
+    private void awaitAny(String what, String rows) {
+        Poll.until(what, LocalCluster.START_TIMEOUT, () -> {
+            try {
+                return Optional.of(number("SELECT count(*) FROM " + rows)).filter(count -> count > 0);
+            } catch (SQLException e) {
+                throw new IllegalStateException("the database failed while the run waited for " + what, e);
+            }
+        });
     }
 
     private static String id(int version, int number) {

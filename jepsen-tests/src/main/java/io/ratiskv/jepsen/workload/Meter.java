@@ -17,7 +17,7 @@ import java.util.function.LongSupplier;
  */
 public final class Meter {
     /** The longest that a waiting thread sleeps, so that it notices {@link #stop} in time. */
-    private static final long PAUSE_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(20);
+    private static final long PAUSE_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(200);
 
     private final long intervalNanos;
     private final long callsMax;
@@ -30,6 +30,7 @@ public final class Meter {
     private final LongAdder fail = new LongAdder();
     private final LongAdder info = new LongAdder();
     private volatile boolean stopped;
+    private volatile int slowdown = 1;
 
     /**
      * How calls ended so far.
@@ -89,7 +90,7 @@ public final class Meter {
             return false;
         }
         // Late by more than one interval: the rest of the delay is forgiven.
-        if (!nextNanos.compareAndSet(next, Math.max(next, now - intervalNanos) + intervalNanos)) {
+        if (!nextNanos.compareAndSet(next, Math.max(next, now - intervalNanos) + intervalNanos * slowdown)) {
             return false;
         }
         if (begun.incrementAndGet() > callsMax) {
@@ -110,6 +111,11 @@ public final class Meter {
             case FAIL -> fail.increment();
             case INFO -> info.increment();
         }
+    }
+
+    /** Reduces the rate to a tenth, or restores it. */
+    public void throttle(boolean now) {
+        slowdown = now ? 10 : 1;
     }
 
     /** Prevents further calls from starting. */

@@ -14,10 +14,8 @@ import io.ratiskv.client.UnavailableException;
 import io.ratiskv.jepsen.cluster.Member;
 import java.time.Duration;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("smoke")
 class ThreeMemberContractIT extends KvContract {
     /** Far beyond the two calls that are to end, and what they would take if they had no deadline of their own. */
     private static final Duration TIMEOUT = Duration.ofMinutes(3);

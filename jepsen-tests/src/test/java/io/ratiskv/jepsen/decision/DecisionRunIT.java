@@ -15,7 +15,6 @@ import org.junit.jupiter.api.Test;
  */
 final class DecisionRunIT {
     @Test
-    @Tag("smoke")
     void all_participants_match_the_reported_outcome_despite_failovers() throws Exception {
         try (DecisionRun run = new DecisionRun(spec("decisions-short"), 8)) {
             assertThat(run.killLeaders(2, Duration.ofMinutes(2))).isEqualTo(2);

@@ -2,29 +2,30 @@ package io.ratiskv.jepsen.matrix;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.time.Duration;
+import io.ratiskv.testing.TestSeed;
 import java.util.List;
-import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
-/** Runs one mutant that is caught within seconds, and the whole matrix. */
+/** Runs the whole kill matrix. */
+@Tag("soak")
 class KillMatrixIT {
-    /** Tried in this order until one is enough; the longer ones are for machines that do much else. */
-    private static final List<Duration> SHORT =
-            List.of(Duration.ofSeconds(3), Duration.ofSeconds(10), Duration.ofSeconds(30));
+    private final KillMatrix matrix = new KillMatrix(TestSeed.get(), new MatrixTable(System.out)::line);
 
-    @Test
-    @Tag("soak")
-    void a_short_run_detects_the_lost_at_page_end_mutant() {
-        Mutant mutant = Mutants.named(Set.of("lost-at-page-end")).get(0);
-        Trial trial = new KillMatrix(1, SHORT, ignored -> {}).kill(mutant);
-        assertThat(trial.caught()).as("%s", trial).isNotEmpty();
+    static List<Mutant> mutants() {
+        return Mutants.all();
+    }
+
+    @ParameterizedTest
+    @MethodSource("mutants")
+    void the_mutant_is_detected(Mutant mutant) {
+        assertThat(matrix.kill(mutant)).matches(Trial::isAsExpected);
     }
 
     @Test
-    @Tag("soak")
-    void every_mutant_is_detected_without_false_positives() {
-        assertThat(KillMatrix.run(Set.of(), 1, 1, System.out)).isTrue();
+    void the_same_plans_are_valid_on_unmodified_members() {
+        assertThat(matrix.clean(mutants(), 1)).allMatch(Trial::isAsExpected);
     }
 }

@@ -1,4 +1,4 @@
-/** A few mutants in every build; {@code bin/jepsen matrix} runs them all. */
+/** Tests of the kill matrix. */
 @NullMarked
 package io.ratiskv.jepsen.matrix;
 

@@ -12,6 +12,7 @@ import io.ratiskv.jepsen.money.MoneyRun.Plan;
 import io.ratiskv.jepsen.money.Transfer.Protocol;
 import io.ratiskv.jepsen.money.Transfer.Report;
 import io.ratiskv.testing.RequiredTools;
+import io.ratiskv.testing.TestSeed;
 import io.ratiskv.testing.database.MysqlServer.Product;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -30,10 +31,19 @@ import org.junit.jupiter.params.provider.EnumSource;
  * duration, and {@code -Dold.build} the build on whose jars the service with the released API runs. {@code FaultsIT} in
  * the transactions module kills the root at each step and takes only seconds.
  */
-@Tag("soak")
 class MoneyIT {
+    @Test
+    void money_is_conserved_if_services_are_killed_between_the_phases_of_a_commit() throws Exception {
+        Outcome outcome = MoneyRun.killDuringCommits(
+                ClusterSpec.named("money").members(1).setting("storage.min-free-bytes", "0"));
+
+        assertThat(outcome.verdicts()).as(outcome.summary()).allMatch(Verdict::valid);
+        assertThat(outcome.uncaught()).isEmpty();
+    }
+
     @ParameterizedTest
     @EnumSource(names = {"SHARED", "SEPARATE"})
+    @Tag("soak")
     void money_is_conserved_while_services_leaders_and_databases_fail(Databases databases) throws Exception {
         Outcome outcome = run(databases, Sabotage.NONE, 120);
 
@@ -43,6 +53,7 @@ class MoneyIT {
     }
 
     @Test
+    @Tag("soak")
     void money_is_conserved_over_three_kinds_of_database_with_kills_at_every_step() throws Exception {
         Outcome outcome = run(Databases.ALL, Sabotage.NONE, 600);
 
@@ -53,12 +64,14 @@ class MoneyIT {
 
     @ParameterizedTest
     @EnumSource(value = Sabotage.class, names = "NONE", mode = EnumSource.Mode.EXCLUDE)
+    @Tag("soak")
     void every_disabled_mechanism_is_detected_by_its_checker(Sabotage sabotage) throws Exception {
         assertDetected(Databases.SHARED, sabotage);
     }
 
     @ParameterizedTest
     @EnumSource(value = Sabotage.class, names = "NONE", mode = EnumSource.Mode.EXCLUDE)
+    @Tag("soak")
     void every_disabled_mechanism_is_also_detected_on_mysql_and_mariadb_alone(Sabotage sabotage) throws Exception {
         assertDetected(Databases.XA, sabotage);
     }
@@ -105,7 +118,7 @@ class MoneyIT {
                 interval,
                 12,
                 databases == Databases.ALL,
-                Long.getLong("money.seed", 1),
+                Long.getLong("money.seed", TestSeed.get()),
                 sabotage,
                 Optional.ofNullable(System.getProperty("old.build"))
                         .map(Path::of)

@@ -11,6 +11,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class PlanTest {
+    private static final Pace PACE = new Pace(Duration.ofSeconds(4), Duration.ofSeconds(2), Duration.ofSeconds(5), 2);
     private static final List<String> KINDS = List.of("kill", "pause", "cut", "drift");
 
     @Test
@@ -43,20 +44,20 @@ class PlanTest {
             Duration gap = step.at().minus(at);
             assertThat(gap)
                     .isBetween(
-                            Pace.BRISK.interval().dividedBy(2),
-                            Pace.BRISK.interval().multipliedBy(3).dividedBy(2));
-            assertThat(step.lasts()).isBetween(Pace.BRISK.lastsMin(), Pace.BRISK.lastsMax());
+                            PACE.interval().dividedBy(2),
+                            PACE.interval().multipliedBy(3).dividedBy(2));
+            assertThat(step.lasts()).isBetween(PACE.lastsMin(), PACE.lastsMax());
             at = step.at();
         }
     }
 
     @Test
     void a_plan_without_kinds_is_refused() {
-        assertThatThrownBy(() -> new Plan(1, List.of(), Pace.BRISK)).isInstanceOf(IllegalArgumentException.class);
+        assertThatThrownBy(() -> new Plan(1, List.of(), PACE)).isInstanceOf(IllegalArgumentException.class);
     }
 
     private static List<Plan.Step> steps(long seed, List<String> kinds, int count) {
-        Plan plan = new Plan(seed, kinds, Pace.BRISK);
+        Plan plan = new Plan(seed, kinds, PACE);
         return Stream.generate(plan::next).limit(count).toList();
     }
 }

@@ -178,6 +178,17 @@ class ScheduleTest {
     }
 
     @Test
+    void required_kinds_that_were_not_drawn_follow_in_their_order_each_after_a_recovery() {
+        Pace rare = new Pace(Duration.ofHours(1), Duration.ZERO, Duration.ZERO, 2);
+        try (Schedule schedule = Schedule.start(all, rare, 5, timeline, healed::incrementAndGet)) {
+            schedule.complete(List.of("wipe", "cut"), () -> calls.add("recover"));
+        }
+
+        assertThat(String.join(", ", calls))
+                .matches("recover, begin wipe \\d+, end wipe, recover, begin cut \\d+, end cut");
+    }
+
+    @Test
     void an_active_fault_appears_in_the_timeline_before_it_ends() {
         Timeline.Entry entry = timeline.begin("kill", "n1");
         FaultSpan open = timeline.spans().get(0);

@@ -3,6 +3,7 @@ package io.ratiskv.jepsen.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ratiskv.jepsen.checker.Verdict;
+import io.ratiskv.jepsen.checker.Violation;
 import io.ratiskv.jepsen.cluster.Poll;
 import io.ratiskv.jepsen.history.Completion;
 import io.ratiskv.jepsen.history.FakeCall;
@@ -82,12 +83,44 @@ class ChecksTest {
         int least = MinimumActivity.leastKinds(Duration.ofMinutes(3), Duration.ofSeconds(5), kinds.size());
         assertThat(least).isEqualTo(12);
         for (String kind : kinds.subList(0, least)) {
-            assertThat(Faults.verdict(timeline, kinds, least).result()).isEqualTo(Verdict.Result.UNKNOWN);
+            assertThat(Faults.verdict(timeline, List.of(), kinds, least).result())
+                    .isEqualTo(Verdict.Result.UNKNOWN);
             timeline.begin(kind, "").end(Optional.of("seen"));
         }
-        assertThat(Faults.verdict(timeline, kinds, least).valid()).isTrue();
+        assertThat(Faults.verdict(timeline, List.of(), kinds, least).valid()).isTrue();
         timeline.begin("kind-12", "").end(Optional.empty());
-        assertThat(Faults.verdict(timeline, kinds, least).summary()).contains("kind-12 left no evidence");
+        assertThat(Faults.verdict(timeline, List.of(), kinds, least).summary()).contains("kind-12 left no evidence");
+    }
+
+    @Test
+    void the_verdict_is_unknown_without_a_fault_that_the_plan_names_individually() {
+        List<String> required = RunPlan.of("x", 1, List.of("set"))
+                .faults(List.of("process", "power-cut", "bit-flip", "-bit-flip"), Duration.ofSeconds(1))
+                .requiredFaults();
+        Timeline timeline = new Timeline(0);
+        timeline.begin("kill-one", "").end(Optional.of("seen"));
+
+        Verdict verdict = Faults.verdict(timeline, required, List.of("kill-one"), 1);
+
+        assertThat(verdict.result()).isEqualTo(Verdict.Result.UNKNOWN);
+        assertThat(verdict.summary()).isEqualTo("power-cut was not injected");
+    }
+
+    @Test
+    void only_an_inconclusive_run_is_repeated_and_only_once() {
+        assertThat(attempts(Verdict.unknown("check", 0, ""))).containsExactly("x", "x-repeated");
+        assertThat(attempts(Verdict.of("check", 1, "", List.of()))).containsExactly("x");
+        assertThat(attempts(Verdict.of("check", 1, "", List.of(new Violation("", List.of())))))
+                .containsExactly("x");
+    }
+
+    private List<String> attempts(Verdict verdict) {
+        List<String> names = new ArrayList<>();
+        Runner.repeatIfInconclusive(RunPlan.of("x", 1, List.of("set")), plan -> {
+            names.add(plan.name());
+            return new RunOutcome(plan, directory, Duration.ZERO, List.of(), List.of(verdict), List.of(), List.of());
+        });
+        return names;
     }
 
     @Test

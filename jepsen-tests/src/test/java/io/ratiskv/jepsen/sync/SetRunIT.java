@@ -17,6 +17,7 @@ import io.ratiskv.sync.Differences;
 import io.ratiskv.sync.Follow;
 import io.ratiskv.sync.Job;
 import io.ratiskv.sync.TableSync;
+import io.ratiskv.testing.TestSeed;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -46,7 +47,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  */
 class SetRunIT {
     private static final Duration DURATION = Duration.ofSeconds(Long.getLong("sets.seconds", 600));
-    private static final long SEED = Long.getLong("sets.seed", 1);
+    private static final long SEED = Long.getLong("sets.seed", TestSeed.get());
     private static final int MEMBERS = 3;
 
     /** The readers must see so many new states and own writes during and after each fault. */
@@ -83,24 +84,24 @@ class SetRunIT {
     }
 
     @Test
-    @Tag("soak")
     void every_snapshot_is_a_committed_state_and_waiting_readers_see_their_writes() throws Exception {
-        startSet(Engine.POSTGRESQL, Engine.POSTGRESQL);
-        // A pause within a database transaction would take the 10 s of its idle timeout.
-        Map<String, Meanwhile> faults = serverFaults();
-        faults.put("kill a capture", () -> inject(captures, Fault.KILL, List.of(Step.AFTER_STORE_COMMIT)));
-        faults.put("pause a capture", () -> inject(captures, Fault.PAUSE, List.of(Step.AFTER_DATABASE_COMMIT)));
-        faults.put("kill a follower", () -> inject(followers, Fault.KILL, List.of(Step.BEFORE_DATABASE_COMMIT)));
-        faults.put("pause a follower", () -> inject(followers, Fault.PAUSE, List.of(Step.AFTER_DATABASE_COMMIT)));
+        startSet(Engine.POSTGRESQL, Engine.POSTGRESQL, 1);
+        awaitProgress();
 
-        run(faults, Duration.ZERO);
+        clients.restock();
+        inject("kill a capture", () -> inject(captures, Fault.KILL, List.of(Step.AFTER_STORE_COMMIT)));
+        inject("kill a follower", () -> inject(followers, Fault.KILL, List.of(Step.BEFORE_DATABASE_COMMIT)));
+        inject("kill the leader", this::killLeader);
+
+        clients.close();
+        assertCopyIsComplete(0);
     }
 
     @ParameterizedTest
     @CsvSource({"POSTGRESQL, MYSQL", "MYSQL, POSTGRESQL"})
     @Tag("soak")
     void no_fault_at_any_step_shows_a_partial_or_earlier_state(Engine from, Engine to) throws Exception {
-        startSet(from, to);
+        startSet(from, to, MEMBERS);
         Map<String, Meanwhile> faults = serverFaults();
         for (Fault fault : Fault.values()) {
             String verb = fault.name().toLowerCase(Locale.ROOT);
@@ -155,8 +156,8 @@ class SetRunIT {
         sync = closeLater(TableSync.of(db));
     }
 
-    private void startSet(Engine from, Engine to) throws Exception {
-        start("set-" + from + "-" + to, from, to, MEMBERS);
+    private void startSet(Engine from, Engine to, int members) throws Exception {
+        start("set-" + from + "-" + to, from, to, members);
         Shop.addConstraints(target);
         source.administer(TableSync.ddl(SetProcesses.capture(sourcePool)));
         target.administer(TableSync.ddl(SetProcesses.follower(targetPool)));
@@ -198,8 +199,7 @@ class SetRunIT {
         System.out.println(name + " with seed " + SEED + " ran for "
                 + Duration.ofNanos(System.nanoTime() - begun).toSeconds() + " s; faults: " + injected + "; clients: "
                 + clients.summary());
-        assertThat(clients.violations()).isEmpty();
-        assertCopyIsComplete();
+        assertCopyIsComplete(1);
     }
 
     /** Injects the faults in random order, again and again. */
@@ -261,7 +261,8 @@ class SetRunIT {
         assertThat(clients.violations()).isEmpty();
     }
 
-    private void assertCopyIsComplete() throws Exception {
+    private void assertCopyIsComplete(int restores) throws Exception {
+        assertThat(clients.violations()).isEmpty();
         // These pools have no connections from before a crash.
         DataSource from = source.newPool();
         DataSource to = target.newPool();
@@ -278,8 +279,8 @@ class SetRunIT {
         }
         // The repair after a further rewind could hide a lost change.
         assertThat(sync.status(SetProcesses.capture(from)).rewinds())
-                .as("the rewinds, of which the restore causes one")
-                .isEqualTo(1);
+                .as("the rewinds, of which each restore causes one")
+                .isEqualTo(restores);
         captures.awaitReady();
         followers.awaitReady();
         cluster.requireAlive();

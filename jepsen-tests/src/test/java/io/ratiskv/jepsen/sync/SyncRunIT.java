@@ -21,6 +21,7 @@ import io.ratiskv.sync.Differences;
 import io.ratiskv.sync.Job;
 import io.ratiskv.sync.SyncException;
 import io.ratiskv.sync.TableSync;
+import io.ratiskv.testing.TestSeed;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
@@ -62,7 +63,7 @@ class SyncRunIT {
 
     private static final int VERIFY_PAUSE_MILLIS = 500;
 
-    private final Random random = new Random(Long.getLong("sync.seed", 1));
+    private final Random random = new Random(Long.getLong("sync.seed", TestSeed.get()));
     private final Deque<AutoCloseable> opened = new ArrayDeque<>();
     private final List<SyncDatabase> databases = new ArrayList<>();
     private final Map<SyncDatabase, Writers> writers = new LinkedHashMap<>();

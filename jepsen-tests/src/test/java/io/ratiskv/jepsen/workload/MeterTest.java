@@ -29,6 +29,13 @@ class MeterTest {
     }
 
     @Test
+    void a_throttled_meter_admits_a_tenth_of_its_rate() {
+        Meter meter = meter(100, 1_000);
+        meter.throttle(true);
+        assertThat(begunWithin(meter, 1_000)).isEqualTo(10);
+    }
+
+    @Test
     void unused_rate_does_not_accumulate_into_a_burst() {
         Meter meter = meter(100, 1_000);
         now.addAndGet(TimeUnit.SECONDS.toNanos(5));

@@ -147,7 +147,7 @@ final class Shop implements Application {
     private @Nullable Books books;
     private @Nullable Remedies remedies;
     private Release release;
-    private boolean isUpgraded;
+    private boolean wasOn04;
     private boolean hasDefaults;
     private String clusterId = "";
 
@@ -270,7 +270,7 @@ final class Shop implements Application {
                 migration("rename-table", Schema::renameTable),
                 migration("recreate-table", Schema::recreateTable),
                 migration("drop-table", Schema::dropTable),
-                new Procedure("rotate-partitions", random -> schemas.get(0).rotatePartitions(random, isUpgraded)));
+                new Procedure("rotate-partitions", random -> schemas.get(0).rotatePartitions(random, wasOn04)));
     }
 
     /** Applies a migration to both schemas. */
@@ -314,8 +314,8 @@ final class Shop implements Application {
 
     @Override
     public void upgrade(Release next) {
+        wasOn04 = release.is04();
         release = next;
-        isUpgraded = true;
         deployBoth();
     }
 

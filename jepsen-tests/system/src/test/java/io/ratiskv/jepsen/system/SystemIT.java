@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ratiskv.jepsen.cluster.Directories;
 import io.ratiskv.testing.RequiredTools;
+import io.ratiskv.testing.TestSeed;
 import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,7 +31,7 @@ import org.junit.jupiter.api.Timeout;
  */
 @Tag("soak")
 class SystemIT {
-    private final long seed = Long.getLong("system.seed", 1);
+    private final long seed = Long.getLong("system.seed", TestSeed.get());
     private final Duration duration = Duration.ofMinutes(Long.getLong("system.minutes", 0));
     private final Release release = Release.underTest();
     private final Path directory = Path.of(System.getProperty("system.directory", "target/system-runs"))
@@ -114,11 +115,11 @@ class SystemIT {
         return new StoreProcedures(site).upgradeTo(release);
     }
 
-    /** With {@code old.build}, the seeds in {@code system.old-seeds} begin on it; by default, the odd ones. */
+    /** With {@code old.build}, the seeds in {@code system.old-seeds} begin on it; by default, all do. */
     private Release firstRelease() {
         boolean upgrades = listed("system.old-seeds")
                 .map(seeds -> seeds.contains(Long.toString(seed)))
-                .orElse(seed % 2 != 0);
+                .orElse(true);
         return Release.previous().filter(previous -> upgrades).orElse(release);
     }
 

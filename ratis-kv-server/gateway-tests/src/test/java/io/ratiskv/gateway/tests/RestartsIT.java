@@ -28,6 +28,7 @@ import io.ratiskv.jepsen.cluster.Member;
 import io.ratiskv.jepsen.history.History;
 import io.ratiskv.jepsen.history.HistoryRecorder;
 import io.ratiskv.jepsen.history.HistoryRecorder.Invocation;
+import io.ratiskv.testing.TestSeed;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -89,19 +90,29 @@ class RestartsIT {
     }
 
     @Test
-    @Tag("soak")
-    void restarts_cause_no_wrong_response_no_lost_write_and_no_missed_or_repeated_watch_event() throws Exception {
-        run(1);
+    void kills_and_pauses_cause_no_wrong_response_no_lost_write_and_no_missed_or_repeated_watch_event()
+            throws Exception {
+        run(() -> {
+            pauseTheLeader();
+            killTheLeaderWithItsGateway();
+        });
     }
 
     @Test
     @Tag("soak")
     void many_rounds_of_restarts_cause_no_wrong_response_no_lost_write_and_no_missed_or_repeated_watch_event()
             throws Exception {
-        run(Integer.getInteger("restarts.rounds", 10));
+        run(() -> {
+            for (int round = 0; round < Integer.getInteger("restarts.rounds", 10); round++) {
+                cluster.members().forEach(this::restartWithItsGateway);
+                pauseTheLeader();
+                killTheLeaderWithItsGateway();
+                killTheLeaderAlone();
+            }
+        });
     }
 
-    private void run(int rounds) throws Exception {
+    private void run(Runnable faults) throws Exception {
         Client shared = client(gateways);
         KV kv = shared.getKVClient();
         long first = newestRevision(kv) + 1;
@@ -110,16 +121,12 @@ class RestartsIT {
         gateways.forEach(gateway -> watches.add(watch(client(List.of(gateway)), first)));
         List<Future<?>> running = new ArrayList<>();
         for (int i = 0; i < WORKERS; i++) {
-            Random random = new Random(i);
+            Random random = new Random(TestSeed.get() + i);
             running.add(workers.submit(() -> work(kv, random)));
         }
 
         awaitWrites();
-        for (int round = 0; round < rounds; round++) {
-            cluster.members().forEach(this::restartWithItsGateway);
-            killTheLeaderWithItsGateway();
-            killTheLeaderAlone();
-        }
+        faults.run();
         stopped = true;
         for (Future<?> worker : running) {
             worker.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
@@ -153,6 +160,16 @@ class RestartsIT {
         assertThat(member.process().awaitExit(TIMEOUT)).hasValue(0);
         awaitWrites();
         startAgain(member);
+    }
+
+    private void pauseTheLeader() {
+        Member leader = cluster.awaitLeader(TIMEOUT);
+        leader.process().pause();
+        cluster.awaitLeaderOtherThan(leader, TIMEOUT);
+        awaitWrites();
+        leader.process().resume();
+        cluster.awaitServing(leader, TIMEOUT);
+        awaitWrites();
     }
 
     private void killTheLeaderWithItsGateway() {

@@ -1,0 +1,26 @@
+package io.ratiskv.jepsen;
+
+import io.ratiskv.jepsen.cluster.Hosts;
+import io.ratiskv.jepsen.run.RunPlan;
+import io.ratiskv.jepsen.workload.Workloads;
+import io.ratiskv.testing.TestSeed;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Runs every workload under a random, overlapping selection of all faults that this machine supports. */
+@Tag("soak")
+class MixedFaultsIT {
+    @ParameterizedTest
+    @CsvSource({"3, 0", "3, 1", "3, 2", "5, 3"})
+    void every_check_passes(int members, int round) {
+        FaultRuns.assertValid(RunPlan.of("mixed-" + round, TestSeed.get() + round, Workloads.names())
+                .members(members)
+                .lasting(Duration.ofMinutes(2))
+                .faults(List.of("all"), Duration.ofSeconds(5))
+                .onHosts(Hosts.unavailable().isEmpty())
+                .opsPerSecond(200));
+    }
+}
