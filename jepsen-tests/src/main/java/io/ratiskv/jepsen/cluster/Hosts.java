@@ -52,7 +52,7 @@ public final class Hosts implements AutoCloseable {
      *
      * @param proxied whether this JVM gets an additional address for each host's proxy
      */
-    static Hosts up(int count, boolean proxied) {
+    public static Hosts up(int count, boolean proxied) {
         if (count < 1 || count > FIRST_PROXY - FIRST_HOST - 1) {
             throw new IllegalArgumentException(count + " hosts");
         }

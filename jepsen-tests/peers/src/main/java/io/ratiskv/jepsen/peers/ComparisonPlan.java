@@ -17,7 +17,7 @@ import java.util.Locale;
  * @param firstTime how long a scenario without a warm-up runs
  * @param keys the number of keys that are written before the workloads start
  * @param loadKeys the number of keys that the {@code load} scenario writes
- * @param trials the number of leader kills in the {@code failover} scenario
+ * @param trials the number of leader failures in a {@code failover} scenario
  * @param directory the directory for logs and data
  */
 record ComparisonPlan(

@@ -64,7 +64,8 @@ import picocli.CommandLine.ParseResult;
                     + " operations in flight; add and transact increment one key;"
                     + " put:R/s and the others start R operations per second; first:WORKLOAD runs a workload on a new cluster without a warm-up;"
                     + " watch@NxW keeps N puts in flight for W watchers; load writes many keys and restarts the"
-                    + " cluster; failover kills the leader. A name without @N selects all of its entries in this list,"
+                    + " cluster; failover kills the leader, and failover:frozen, failover:isolated and failover:disk"
+                    + " make it fail in other ways. A name without @N selects all of its entries in this list,"
                     + " and 'all' the whole list:",
             "  " + Scenario.ALL_NAMES,
             "",
@@ -138,7 +139,7 @@ public final class PeersCommand extends Benchmark {
     @Option(
             names = "--trials",
             paramLabel = "N",
-            description = "Number of leader kills per round of the failover workload.")
+            description = "Number of leader failures per round of a failover workload.")
     private int trials = 10;
 
     @Option(

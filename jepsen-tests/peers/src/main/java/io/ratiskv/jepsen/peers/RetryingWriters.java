@@ -3,15 +3,17 @@ package io.ratiskv.jepsen.peers;
 import io.ratiskv.cli.bench.load.Target;
 import io.ratiskv.jepsen.cluster.Poll;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.Optional;
-import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntConsumer;
 
 /**
- * Runs writers that each keep one write in flight, and measures the longest interval without an acknowledged write. A
+ * Runs writers that each keep one write in flight, and measures the longest time that one of them has waited. A
  * write that fails or times out is retried on another connection. Thread-safe.
  */
 final class RetryingWriters implements AutoCloseable {
@@ -30,7 +32,7 @@ final class RetryingWriters implements AutoCloseable {
     private volatile boolean stopped;
     private long acknowledged;
     private long failed;
-    private long lastNanos = System.nanoTime();
+    private final long[] lastNanos = new long[WRITERS];
     private long longestNanos;
 
     /** Creates writers that choose among the first {@code keys} keys of the target's data. */
@@ -41,31 +43,48 @@ final class RetryingWriters implements AutoCloseable {
     }
 
     void start() {
+        Arrays.fill(lastNanos, System.nanoTime());
         for (int i = 0; i < WRITERS; i++) {
-            write(i, new SplittableRandom(i));
+            keepWriting(i, i);
         }
     }
 
-    private void write(int lane, SplittableRandom random) {
+    private void keepWriting(int writer, int lane) {
+        write(target, lane, served -> {
+            acknowledge(writer);
+            keepWriting(writer, served);
+        });
+    }
+
+    /** Makes one write with another client after a delay, and returns how many seconds it took with its retries. */
+    CompletableFuture<Double> writeOnce(Target client, int lane, Duration delay) {
+        CompletableFuture<Double> seconds = new CompletableFuture<>();
+        long startNanos = System.nanoTime() + delay.toNanos();
+        Runnable write = () -> write(client, lane, served -> seconds.complete((System.nanoTime() - startNanos) / 1e9));
+        timer.schedule(write, delay.toNanos(), TimeUnit.NANOSECONDS);
+        return seconds.orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+    }
+
+    /** @param written receives the lane on which the write has succeeded */
+    private void write(Target client, int lane, IntConsumer written) {
         if (stopped) {
             return;
         }
-        attempt(lane, random).whenComplete((done, failure) -> {
+        attempt(client, lane).whenComplete((done, failure) -> {
             if (failure == null) {
-                acknowledge();
-                write(lane, random);
+                written.accept(lane);
             } else {
                 fail();
                 if (!stopped) {
-                    timer.schedule(() -> write(lane + 1, random), PAUSE_MILLIS, TimeUnit.MILLISECONDS);
+                    timer.schedule(() -> write(client, lane + 1, written), PAUSE_MILLIS, TimeUnit.MILLISECONDS);
                 }
             }
         });
     }
 
-    private CompletableFuture<?> attempt(int lane, SplittableRandom random) {
+    private CompletableFuture<?> attempt(Target client, int lane) {
         try {
-            return target.put(lane, random.nextInt(keys), 0)
+            return client.put(lane, ThreadLocalRandom.current().nextInt(keys), 0)
                     .copy()
                     .orTimeout(attemptTimeout.toMillis(), TimeUnit.MILLISECONDS);
         } catch (RuntimeException e) {
@@ -73,11 +92,15 @@ final class RetryingWriters implements AutoCloseable {
         }
     }
 
-    private synchronized void acknowledge() {
+    private synchronized void acknowledge(int writer) {
         long now = System.nanoTime();
-        longestNanos = Math.max(longestNanos, now - lastNanos);
-        lastNanos = now;
+        longestNanos = Math.max(longestNanos, now - lastNanos[writer]);
+        lastNanos[writer] = now;
         acknowledged++;
+    }
+
+    private synchronized boolean haveAllWrittenSince(long nanos) {
+        return Arrays.stream(lastNanos).allMatch(last -> last - nanos > 0);
     }
 
     private synchronized void fail() {
@@ -101,13 +124,15 @@ final class RetryingWriters implements AutoCloseable {
         return failed;
     }
 
-    /** Waits for this many more acknowledged writes, in addition to those that may already be in flight. */
+    /** Waits for this many more acknowledged writes, beyond those in flight, and for one of each writer. */
     void awaitMore(int writes) {
         long before = acknowledged();
+        long since = System.nanoTime();
         Poll.until(
                 "writes to be acknowledged",
                 TIMEOUT,
-                () -> Optional.of(acknowledged()).filter(now -> now > before + writes + WRITERS));
+                () -> Optional.of(acknowledged())
+                        .filter(now -> now > before + writes + WRITERS && haveAllWrittenSince(since)));
     }
 
     @Override

@@ -20,7 +20,6 @@ import java.util.regex.Pattern;
  */
 record Scenario(String name, Optional<Workload> workload, int watchers, boolean first) {
     static final Scenario LOAD = new Scenario("load", Optional.empty(), 0, false);
-    static final Scenario FAILOVER = new Scenario("failover", Optional.empty(), 0, false);
 
     static final String ALL_NAMES =
             "put:20/s put@1 put@64 put@256 put@1000 put@4000 get@1 get@64 get@1000 local-get@256 mixed@1000"
@@ -57,8 +56,9 @@ record Scenario(String name, Optional<Workload> workload, int watchers, boolean 
         if (name.equals(LOAD.name)) {
             return LOAD;
         }
-        if (name.equals(FAILOVER.name)) {
-            return FAILOVER;
+        Scenario failover = new Scenario(name, Optional.empty(), 0, false);
+        if (failover.fault().isPresent()) {
+            return failover;
         }
         if (name.startsWith(FIRST + ":")) {
             Scenario warm = parse(name.substring(FIRST.length() + 1));
@@ -84,6 +84,17 @@ record Scenario(String name, Optional<Workload> workload, int watchers, boolean 
                     + " 100 watchers");
         }
         return new Scenario(name, Optional.of(workload), 0, false);
+    }
+
+    /** Returns how the leader fails; empty unless this is a {@code failover} scenario. */
+    Optional<LeaderFault> fault() {
+        return Arrays.stream(LeaderFault.values())
+                .filter(fault -> fault.workload.equals(name))
+                .findFirst();
+    }
+
+    boolean needsHosts() {
+        return name.equals(LeaderFault.ISOLATED.workload);
     }
 
     boolean runsOn(Store store) {

@@ -30,7 +30,8 @@ final class StoreComparison {
             Metric.CPU,
             Metric.RESIDENT_MAX,
             Metric.RESTART,
-            Metric.GAP);
+            Metric.GAP,
+            Metric.IDLE_GAP);
 
     private final List<Sample> samples;
 

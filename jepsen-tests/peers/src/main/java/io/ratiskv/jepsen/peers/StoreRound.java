@@ -13,6 +13,7 @@ import io.ratiskv.jepsen.peers.report.Metric;
 import io.ratiskv.jepsen.peers.report.Sample;
 import io.ratiskv.jepsen.peers.store.Store;
 import io.ratiskv.jepsen.peers.store.StoreCluster;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,7 +25,7 @@ import java.util.function.Consumer;
  * {@code failover} and the workloads without a warm-up each get their own. A failure becomes the error of a sample and does not stop the run.
  */
 final class StoreRound {
-    private static final int FAILOVER_KEYS = 10_000;
+    private static final int FAILOVER_KEYS = 100;
     private static final int FIRST_PARTS = 4;
     private static final Duration NO_TIME = Duration.ofMillis(1);
 
@@ -60,14 +61,18 @@ final class StoreRound {
                     List.of(Scenario.LOAD),
                     cluster -> report(Scenario.LOAD, new BulkLoad(cluster, data(plan.loadKeys())).run()));
         }
-        if (scenarios.contains(Scenario.FAILOVER)) {
-            inNewCluster(List.of(Scenario.FAILOVER), this::failover);
+        for (Scenario scenario : scenarios) {
+            if (scenario.fault().isPresent()) {
+                inNewCluster(List.of(scenario), cluster -> failover(cluster, scenario));
+            }
         }
     }
 
     private void inNewCluster(List<Scenario> scenarios, Measurement measurement) throws InterruptedException {
         succeeds(scenarios, () -> {
-            try (StoreCluster cluster = store.start(plan.directory().resolve(store.name()))) {
+            Path directory = plan.directory().resolve(store.name());
+            try (StoreCluster cluster =
+                    scenarios.get(0).needsHosts() ? store.startOnHosts(directory) : store.start(directory)) {
                 measurement.of(cluster);
             }
         });
@@ -192,12 +197,12 @@ final class StoreRound {
                 : StoreCluster.Access.LEADER;
     }
 
-    private void failover(StoreCluster cluster) throws Exception {
+    private void failover(StoreCluster cluster, Scenario scenario) throws Exception {
         Data data = data(FAILOVER_KEYS);
         try (Target target = cluster.connect(data, StoreCluster.Access.FAILOVER)) {
             load(cluster, target, data);
-            List<Double> gaps = new Failover(cluster, target, FAILOVER_KEYS, store.attemptTimeout()).run(plan.trials());
-            report(Scenario.FAILOVER, Sample.EMPTY.with(Metric.GAP, StoreComparison.median(gaps)));
+            Failover failover = new Failover(cluster, data, store.attemptTimeout());
+            report(scenario, failover.run(target, scenario.fault().orElseThrow(), plan.trials()));
         }
     }
 

@@ -57,8 +57,10 @@ public enum Metric {
     LOADED("loaded keys/s"),
     /** The time from starting all members, which were killed before, until each of them serves. */
     RESTART("restart s"),
-    /** The longest interval without an acknowledged write after the leader is killed. */
+    /** The longest time that a busy writer waits after the leader has failed. */
     GAP("gap s"),
+    /** The same for a client that was idle when the leader failed. */
+    IDLE_GAP("idle gap s"),
     REJECTED("rejected %"),
     /** Operations that neither succeeded in time nor were rejected: late, unsent, or with an unknown outcome. */
     LOST("late or lost %"),

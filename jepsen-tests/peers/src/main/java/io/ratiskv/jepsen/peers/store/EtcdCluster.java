@@ -5,18 +5,21 @@ import io.grpc.CallOptions;
 import io.grpc.ManagedChannel;
 import io.ratiskv.cli.bench.load.Data;
 import io.ratiskv.cli.bench.load.Target;
+import io.ratiskv.jepsen.cluster.Host;
+import io.ratiskv.jepsen.cluster.Hosts;
 import io.ratiskv.jepsen.cluster.ServerProcess;
 import io.ratiskv.testing.FreePorts;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
-/** Runs three etcd processes on the loopback interface. */
+/** Runs three etcd processes on the loopback interface, or each in its own network namespace. */
 final class EtcdCluster implements StoreCluster {
     /** The flags that differ from etcd's defaults, apart from addresses, names and directories. */
     static final List<String> FLAGS = List.of("--quota-backend-bytes=8589934592", "--log-level=warn");
@@ -26,25 +29,28 @@ final class EtcdCluster implements StoreCluster {
 
     private final Path binary;
     private final Path directory;
-    private final List<Integer> clientPorts;
-    private final List<Integer> peerPorts;
+    private final Optional<Hosts> hosts;
+    private final List<String> clientAddresses = new ArrayList<>();
+    private final List<String> peerAddresses = new ArrayList<>();
     private final List<ServerProcess> processes = new ArrayList<>();
     private final List<ManagedChannel> channels = new ArrayList<>();
 
-    EtcdCluster(Path binary, Path directory) {
+    EtcdCluster(Path binary, Path directory, boolean onHosts) {
         this.binary = binary;
         this.directory = directory;
         List<Integer> ports = FreePorts.free(2 * MEMBERS);
-        clientPorts = ports.subList(0, MEMBERS);
-        peerPorts = ports.subList(MEMBERS, 2 * MEMBERS);
+        hosts = onHosts ? Optional.of(Hosts.up(MEMBERS, false)) : Optional.empty();
         for (int i = 0; i < MEMBERS; i++) {
+            String host = onHosts ? hosts().get(i).address() : "127.0.0.1";
+            clientAddresses.add(host + ":" + ports.get(i));
+            peerAddresses.add(host + ":" + ports.get(MEMBERS + i));
             processes.add(new ServerProcess("etcd " + i, directory.resolve("n" + (i + 1))));
             channels.add(EtcdTarget.channel(endpoint(i)));
         }
     }
 
     /** Returns a member's command line, starting with the program. */
-    static List<String> commandLine(Path binary, Path directory, int member, List<Integer> client, List<Integer> peer) {
+    static List<String> commandLine(Path binary, Path directory, int member, List<String> client, List<String> peer) {
         StringBuilder cluster = new StringBuilder();
         for (int i = 0; i < client.size(); i++) {
             cluster.append(i == 0 ? "" : ",")
@@ -68,12 +74,12 @@ final class EtcdCluster implements StoreCluster {
         return line;
     }
 
-    private static String url(int port) {
-        return "http://127.0.0.1:" + port;
+    private static String url(String address) {
+        return "http://" + address;
     }
 
     private String endpoint(int member) {
-        return "127.0.0.1:" + clientPorts.get(member);
+        return clientAddresses.get(member);
     }
 
     @Override
@@ -82,8 +88,18 @@ final class EtcdCluster implements StoreCluster {
     }
 
     @Override
+    public List<Host> hosts() {
+        return hosts.map(Hosts::all).orElse(List.of());
+    }
+
+    @Override
     public void start(int member) {
-        processes.get(member).start(commandLine(binary, directory, member, clientPorts, peerPorts));
+        List<String> line = new ArrayList<>();
+        if (hosts.isPresent()) {
+            line.addAll(List.of("ip", "netns", "exec", hosts().get(member).namespace()));
+        }
+        line.addAll(commandLine(binary, directory, member, clientAddresses, peerAddresses));
+        processes.get(member).start(line);
         channels.get(member).resetConnectBackoff();
     }
 
@@ -155,5 +171,6 @@ final class EtcdCluster implements StoreCluster {
     public void close() {
         channels.forEach(ManagedChannel::shutdownNow);
         StoreCluster.super.close();
+        hosts.ifPresent(Hosts::close);
     }
 }

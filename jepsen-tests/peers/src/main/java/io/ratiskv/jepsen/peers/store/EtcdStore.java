@@ -90,12 +90,21 @@ public final class EtcdStore implements Store {
 
     @Override
     public StoreCluster start(Path directory) {
+        return start(directory, false);
+    }
+
+    @Override
+    public StoreCluster startOnHosts(Path directory) {
+        return start(directory, true);
+    }
+
+    private StoreCluster start(Path directory, boolean onHosts) {
         try {
             Directories.delete(directory);
             Files.createDirectories(directory);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        return ClusterStarter.started(new EtcdCluster(binary, directory));
+        return ClusterStarter.started(new EtcdCluster(binary, directory, onHosts));
     }
 }

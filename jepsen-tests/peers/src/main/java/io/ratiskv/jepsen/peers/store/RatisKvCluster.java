@@ -4,6 +4,8 @@ import io.ratiskv.cli.bench.load.Data;
 import io.ratiskv.cli.bench.load.Target;
 import io.ratiskv.cli.bench.store.RatisKvTarget;
 import io.ratiskv.client.KvClient;
+import io.ratiskv.jepsen.cluster.Host;
+import io.ratiskv.jepsen.cluster.Hosts;
 import io.ratiskv.jepsen.cluster.LocalCluster;
 import io.ratiskv.jepsen.cluster.Member;
 import io.ratiskv.jepsen.cluster.ServerProcess;
@@ -33,6 +35,11 @@ final class RatisKvCluster implements StoreCluster {
     @Override
     public List<ServerProcess> processes() {
         return cluster.members().stream().map(Member::process).toList();
+    }
+
+    @Override
+    public List<Host> hosts() {
+        return cluster.hosts().map(Hosts::all).orElse(List.of());
     }
 
     @Override

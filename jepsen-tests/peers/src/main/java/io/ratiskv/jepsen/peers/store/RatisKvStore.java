@@ -76,12 +76,21 @@ public final class RatisKvStore implements Store {
 
     @Override
     public StoreCluster start(Path directory) {
+        return new RatisKvCluster(LocalCluster.start(spec(directory)));
+    }
+
+    @Override
+    public StoreCluster startOnHosts(Path directory) {
+        return new RatisKvCluster(LocalCluster.start(spec(directory).hosts()));
+    }
+
+    private ClusterSpec spec(Path directory) {
         ClusterSpec spec = ClusterSpec.named(directory.getFileName().toString())
                 .root(directory.resolveSibling(""))
                 .productionJvm(programs, heap);
         if (limit) {
             spec.sabotage(EMPTY_STATE);
         }
-        return new RatisKvCluster(LocalCluster.start(spec));
+        return spec;
     }
 }

@@ -46,4 +46,9 @@ public interface Store {
      * @throws IllegalStateException if a member does not serve within {@link StoreCluster#START_TIMEOUT}
      */
     StoreCluster start(Path directory);
+
+    /** Like {@link #start}, with each member in its own network namespace. This needs root. */
+    default StoreCluster startOnHosts(@SuppressWarnings("unused") Path directory) { // Used by overriding methods.
+        throw new UnsupportedOperationException("the store " + name() + " runs only on the loopback interface");
+    }
 }

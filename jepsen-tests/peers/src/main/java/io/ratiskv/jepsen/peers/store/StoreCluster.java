@@ -2,6 +2,7 @@ package io.ratiskv.jepsen.peers.store;
 
 import io.ratiskv.cli.bench.load.Data;
 import io.ratiskv.cli.bench.load.Target;
+import io.ratiskv.jepsen.cluster.Host;
 import io.ratiskv.jepsen.cluster.Poll;
 import io.ratiskv.jepsen.cluster.ServerProcess;
 import java.time.Duration;
@@ -20,6 +21,11 @@ public interface StoreCluster extends AutoCloseable {
     /** The processes whose CPU time and memory count: the members, and whatever else the store needs. */
     default List<ServerProcess> allProcesses() {
         return processes();
+    }
+
+    /** The members' hosts; empty on the loopback interface. */
+    default List<Host> hosts() {
+        return List.of();
     }
 
     /** Starts a stopped member with its existing data. Does not wait until it serves. */

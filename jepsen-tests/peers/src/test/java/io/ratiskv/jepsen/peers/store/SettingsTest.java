@@ -17,7 +17,11 @@ class SettingsTest {
     @Test
     void etcd_runs_with_default_settings_except_for_the_backend_quota_and_the_log_level() {
         List<String> line = EtcdCluster.commandLine(
-                Path.of("/opt/etcd"), Path.of("/data"), 1, List.of(11, 12, 13), List.of(21, 22, 23));
+                Path.of("/opt/etcd"),
+                Path.of("/data"),
+                1,
+                List.of("127.0.0.1:11", "127.0.0.1:12", "127.0.0.1:13"),
+                List.of("127.0.0.1:21", "127.0.0.1:22", "127.0.0.1:23"));
         assertThat(line)
                 .containsExactly(
                         "/opt/etcd",
