@@ -51,13 +51,13 @@
                 <groupId>org.apache.maven.plugins</groupId>
                 <artifactId>maven-failsafe-plugin</artifactId>
                 <configuration>
-                    <!-- A test keeps less than one core busy, and most other modules wait for this one. -->
-                    <forkCount>3</forkCount>
+                    <!-- A test keeps less than one core busy, but each fork starts its own servers. -->
+                    <forkCount>2</forkCount>
                     <!-- Shading moves the base directory to that of the reduced POM. -->
                     <workingDirectory>${project.basedir}</workingDirectory>
                     <systemPropertyVariables>
-                        <!-- Each fork uses its own ports. Without the digit, Maven treats this as an unset property. -->
-                        <server.fork>0${surefire.forkNumber}</server.fork>
+                        <junit.jupiter.tempdir.factory.default>io.ratiskv.testing.MemoryTempDirs</junit.jupiter.tempdir.factory.default>
+                        <tests.on-disk>${tests.on-disk}</tests.on-disk>
                     </systemPropertyVariables>
                 </configuration>
             </plugin>

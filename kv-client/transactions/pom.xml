@@ -76,8 +76,8 @@
                     <!-- Shading moves the base directory to that of the reduced POM. -->
                     <workingDirectory>${project.basedir}</workingDirectory>
                     <systemPropertyVariables>
-                        <!-- Each fork uses its own ports. Without the digit, Maven treats this as an unset property. -->
-                        <server.fork>0${surefire.forkNumber}</server.fork>
+                        <junit.jupiter.tempdir.factory.default>io.ratiskv.testing.MemoryTempDirs</junit.jupiter.tempdir.factory.default>
+                        <tests.on-disk>${tests.on-disk}</tests.on-disk>
                     </systemPropertyVariables>
                 </configuration>
             </plugin>

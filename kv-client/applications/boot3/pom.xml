@@ -25,12 +25,10 @@
         <protobuf.version>3.25.8</protobuf.version>
         <!-- These tests are applications, and use the libraries' nullness annotations as an application does. -->
         <nullaway.tests>ERROR</nullaway.tests>
-        <!-- The servers of Engine. The other Boot version has the rest; -Ddatabases=POSTGRESQL,MYSQL,MARIADB runs all. -->
-        <databases>MYSQL</databases>
-        <!-- The basic tier runs these tests on Boot 4 only, so the extended tier runs all of them here. -->
+        <!-- The basic tier runs only Boot 4. The extended tier adds what depends on the version; see OnBothBoots. -->
         <maven.test.skip>${extended.skip}</maven.test.skip>
         <unit.tags>!soak</unit.tags>
-        <integration.tags>!soak</integration.tags>
+        <integration.tags>(!shortened | both-boots) &amp; !soak</integration.tags>
     </properties>
 
     <dependencyManagement>
@@ -127,7 +125,6 @@
                 <configuration>
                     <systemPropertyVariables>
                         <netty.version>${netty.version}</netty.version>
-                        <databases>${databases}</databases>
                     </systemPropertyVariables>
                 </configuration>
             </plugin>
@@ -135,6 +132,13 @@
     </build>
 
     <profiles>
+        <profile>
+            <id>named-test</id>
+            <activation><property><name>it.test</name></property></activation>
+            <properties>
+                <integration.tags>!soak</integration.tags>
+            </properties>
+        </profile>
         <profile>
             <id>faults</id>
             <properties>

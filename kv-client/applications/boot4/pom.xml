@@ -25,8 +25,6 @@
         <protobuf.version>4.36.2</protobuf.version>
         <!-- These tests are applications, and use the libraries' nullness annotations as an application does. -->
         <nullaway.tests>ERROR</nullaway.tests>
-        <!-- The servers of Engine. The other Boot version has the rest; -Ddatabases=POSTGRESQL,MYSQL,MARIADB runs all. -->
-        <databases>POSTGRESQL,MARIADB</databases>
     </properties>
 
     <dependencyManagement>
@@ -125,7 +123,6 @@
                 <configuration>
                     <systemPropertyVariables>
                         <netty.version>${netty.version}</netty.version>
-                        <databases>${databases}</databases>
                     </systemPropertyVariables>
                 </configuration>
             </plugin>

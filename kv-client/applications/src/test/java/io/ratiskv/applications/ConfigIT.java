@@ -14,7 +14,6 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.ratiskv.client.KvClient;
-import io.ratiskv.junit.KvCluster;
 import io.ratiskv.spring.KvConfig;
 import io.ratiskv.spring.KvConfigAutoConfiguration;
 import io.ratiskv.spring.KvConfigChangedEvent;
@@ -41,8 +40,8 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.annotation.Value;
@@ -67,10 +66,8 @@ import org.springframework.validation.annotation.Validated;
 import org.springframework.validation.beanvalidation.MethodValidationPostProcessor;
 
 /** Imported settings and their changes, with the Boot that this module is built with. */
-class ConfigIT {
-    @RegisterExtension
-    static final KvCluster cluster = KvCluster.members(1);
-
+@Tag("shortened")
+class ConfigIT extends SharedCluster {
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     private final String prefix = UUID.randomUUID() + "/";
@@ -284,6 +281,7 @@ class ConfigIT {
     }
 
     @Test
+    @OnBothBoots
     void a_live_update_rebinds_beans_including_deleted_keys_and_placeholders() {
         commit("host=a", "shop.url=http://${host}", "shop.id=${random.uuid}", "shop.workers=9", "shop.mail.sender=ann");
         commit("shop.hosts[0]=a", "shop.hosts[1]=b", "shop.partners.x=1", "shop.partners.y=2", "support.sender=bob");
@@ -358,6 +356,7 @@ class ConfigIT {
     }
 
     @Test
+    @OnBothBoots
     void a_bean_that_cannot_apply_a_change_keeps_its_values_and_is_reported_as_requiring_a_restart() {
         commit("limits.orders=1", "pool.maximum-pool-size=3", "pool.username=ann");
         start(List.of());
@@ -396,6 +395,7 @@ class ConfigIT {
     }
 
     @Test
+    @OnBothBoots
     void spring_clouds_refresh_neither_ends_the_updates_nor_bypasses_validation() {
         commit("greeting=one");
         start(List.of(Cloud.class));

@@ -11,7 +11,6 @@ import io.ratiskv.client.Codec;
 import io.ratiskv.client.KvClient;
 import io.ratiskv.client.QueueSpec;
 import io.ratiskv.client.Range;
-import io.ratiskv.junit.KvCluster;
 import io.ratiskv.spring.KvAutoConfiguration;
 import io.ratiskv.spring.KvTemplate;
 import io.ratiskv.spring.KvTransactional;
@@ -28,7 +27,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CancellationException;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 import org.slf4j.LoggerFactory;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
@@ -51,10 +49,7 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 import org.springframework.transaction.support.TransactionTemplate;
 
 /** Writes to the store inside transactions in which they take no part. */
-class DualWritesIT {
-    @RegisterExtension
-    static final KvCluster cluster = KvCluster.members(1);
-
+class DualWritesIT extends SharedCluster {
     private static final Duration WAIT_MAX = Duration.ofMinutes(1);
     private static final Saga<String> BUY = Tcc.named("buy", 1, Codec.TEXT)
             .participant("stock", step -> {}, step -> {}, step -> {})

@@ -1,14 +1,15 @@
 package io.ratiskv.applications;
 
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
-
+import io.ratiskv.testing.RequiredTools;
 import io.ratiskv.testing.database.DatabaseServer;
 import io.ratiskv.testing.database.MysqlServer;
 import io.ratiskv.testing.database.MysqlServer.Driver;
 import io.ratiskv.testing.database.MysqlServer.Product;
 import io.ratiskv.testing.database.PostgresServer;
+import io.ratiskv.testing.database.ServerMatrix;
 import java.io.IOException;
 import java.sql.SQLException;
+import java.util.List;
 import java.util.stream.Stream;
 
 /** The database servers under test. Each is used with its own driver. */
@@ -17,13 +18,16 @@ enum Engine {
     MYSQL,
     MARIADB;
 
-    /** The source of the engines that the system property {@code databases} selects; without it, of all. */
+    /**
+     * The source of the engines that the system property {@code databases} selects; without it, of those of the tier.
+     * The starter has no code for a particular server.
+     */
     static final String SELECTED = "io.ratiskv.applications.Engine#selected";
 
     static Stream<Engine> selected() {
         String selected = System.getProperty("databases");
         return selected == null
-                ? Stream.of(values())
+                ? ServerMatrix.ofTier(1, List.of(values())).stream()
                 : Stream.of(selected.split(",")).map(Engine::valueOf);
     }
 
@@ -32,8 +36,7 @@ enum Engine {
             return PostgresServer.start(16);
         }
         Product product = Product.valueOf(name());
-        // The rule of RequiredTools, whose jar would replace Boot's logging configuration.
-        assumeTrue(product.isAvailable() || System.getenv("CI") != null, product.unavailableMessage());
+        RequiredTools.require(product.isAvailable(), product.unavailableMessage());
         return MysqlServer.start(product, "--innodb-flush-log-at-trx-commit=1");
     }
 

@@ -11,7 +11,6 @@ import static org.jooq.impl.DSL.table;
 
 import com.zaxxer.hikari.HikariDataSource;
 import io.ratiskv.client.Message;
-import io.ratiskv.junit.KvCluster;
 import io.ratiskv.spring.KvOutbox;
 import io.ratiskv.spring.KvTemplate;
 import io.ratiskv.spring.KvTransactional;
@@ -52,8 +51,8 @@ import org.jooq.impl.SQLDataType;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.AfterParameterizedClassInvocation;
 import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
 import org.junit.jupiter.params.ParameterizedClass;
@@ -98,10 +97,8 @@ import org.springframework.transaction.support.TransactionTemplate;
 @ParameterizedClass
 @MethodSource(Engine.SELECTED)
 @SuppressWarnings("deprecation") // the deprecated mode must keep working
-class FrameworksIT {
-    @RegisterExtension
-    static final KvCluster cluster = KvCluster.members(1);
-
+@Tag("shortened")
+class FrameworksIT extends SharedCluster {
     private static final Duration LIMIT = Duration.ofMinutes(1);
     private static final String JDBC = "jdbc";
     private static final String NOTES = "note";
@@ -345,6 +342,7 @@ class FrameworksIT {
 
     @ParameterizedTest
     @ValueSource(classes = {Note.class, AutoNote.class, SequenceNote.class, TableNote.class})
+    @OnBothBoots
     void jpa_writes_follow_the_global_outcome_and_never_reuse_an_id(Class<? extends Labeled> type) {
         List<Long> ids = new ArrayList<>();
 
@@ -533,6 +531,7 @@ class FrameworksIT {
     }
 
     @Test
+    @OnBothBoots
     void an_entity_in_the_second_level_cache_can_be_read_but_not_written() {
         Map<String, ?> caching = Map.of(
                 "hibernate.cache.region.factory_class",
@@ -553,6 +552,7 @@ class FrameworksIT {
     }
 
     @Test
+    @OnBothBoots
     void a_table_generator_repeats_no_id_after_a_rollback_even_if_hibernate_acquires_its_connection_late() {
         Map<String, ?> late = Map.of("hibernate.connection.provider_disables_autocommit", "true");
         try (HikariDataSource pool = new HikariDataSource()) {
@@ -612,6 +612,7 @@ class FrameworksIT {
     }
 
     @Test
+    @OnBothBoots
     void requires_new_commits_on_its_own_only_inside_another_method() {
         cancel(in::global, () -> {
             in.requiresNew(() -> add("lost"));

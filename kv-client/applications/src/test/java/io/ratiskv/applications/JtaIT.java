@@ -48,8 +48,8 @@ import org.hibernate.SessionFactory;
 import org.hibernate.stat.Statistics;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.AfterParameterizedClassInvocation;
 import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
 import org.junit.jupiter.params.ParameterizedClass;
@@ -97,10 +97,9 @@ import org.springframework.web.client.RestClient;
  */
 @ParameterizedClass
 @MethodSource(Engine.SELECTED)
-class JtaIT {
-    @RegisterExtension
-    static final KvCluster cluster = KvCluster.members(1);
-
+@Tag("shortened")
+@OnBothBoots
+class JtaIT extends SharedCluster {
     private static final Duration LIMIT = Duration.ofMinutes(2);
     private static final List<AutoCloseable> started = new ArrayList<>();
 

@@ -10,7 +10,6 @@ import io.ratiskv.applications.FrameworksIT.TableNote;
 import io.ratiskv.applications.FrameworksIT.Vehicle;
 import io.ratiskv.applications.JtaIT.Service;
 import io.ratiskv.client.internal.defaults.Defaults;
-import io.ratiskv.junit.KvCluster;
 import io.ratiskv.spring.KvAutoConfiguration;
 import io.ratiskv.spring.KvSetupException;
 import io.ratiskv.spring.KvTransactional;
@@ -30,8 +29,8 @@ import javax.sql.DataSource;
 import org.hibernate.engine.transaction.jta.platform.internal.NoJtaPlatform;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.beans.factory.annotation.Qualifier;
@@ -64,10 +63,8 @@ import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /** What an application on the JTA manager needs, and which configurations are refused. */
-class JtaSetupIT {
-    @RegisterExtension
-    static final KvCluster cluster = KvCluster.members(1);
-
+@Tag("shortened")
+class JtaSetupIT extends SharedCluster {
     private static final String DATABASES = "ratis-kv.transactions.databases.";
     private static final Map<String, String> WITHOUT_METADATA = Map.of(
             "hibernate.dialect", "org.hibernate.dialect.PostgreSQLDialect",
@@ -270,6 +267,7 @@ class JtaSetupIT {
     }
 
     @Test
+    @OnBothBoots
     void a_persistence_unit_without_jta_settings_stores_its_entities() throws Exception {
         String url = Engine.POSTGRESQL.createDatabase(postgres, "garage");
         withUnit(url, Map.of("hibernate.hbm2ddl.auto", "create")).run(context -> {
@@ -318,6 +316,7 @@ class JtaSetupIT {
     }
 
     @Test
+    @OnBothBoots
     void a_persistence_unit_that_would_store_nothing_fails_the_startup() {
         Map<String, Object> properties = new HashMap<>(WITHOUT_METADATA);
         properties.put("hibernate.transaction.jta.platform", NoJtaPlatform.INSTANCE);
@@ -367,6 +366,7 @@ class JtaSetupIT {
     }
 
     @Test
+    @OnBothBoots
     void jms_listeners_keep_their_transacted_sessions() {
         application
                 .withUserConfiguration(Listeners.class)
@@ -381,6 +381,7 @@ class JtaSetupIT {
     }
 
     @Test
+    @OnBothBoots
     void a_routing_data_source_is_rejected_if_it_switches_databases_within_a_transaction() {
         application
                 .withUserConfiguration(Shards.class)

@@ -14,7 +14,6 @@ import io.ratiskv.client.QueuedMessage;
 import io.ratiskv.client.ReceivedMessage;
 import io.ratiskv.client.RetryLaterException;
 import io.ratiskv.client.Transaction;
-import io.ratiskv.junit.KvCluster;
 import io.ratiskv.spring.KvAutoConfiguration;
 import io.ratiskv.spring.KvClientCustomizer;
 import io.ratiskv.spring.KvListener;
@@ -34,8 +33,8 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
@@ -52,10 +51,8 @@ import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
 
 /** Queue listeners on a real cluster, with the Boot that this module is built with. */
-class ListenersIT {
-    @RegisterExtension
-    static final KvCluster cluster = KvCluster.members(1);
-
+@Tag("shortened")
+class ListenersIT extends SharedCluster {
     private static final Duration LIMIT = Duration.ofMinutes(1);
 
     @Configuration(proxyBeanMethods = false)

@@ -11,7 +11,6 @@ import static org.awaitility.Awaitility.await;
 import io.ratiskv.client.KvClient;
 import io.ratiskv.client.Range;
 import io.ratiskv.client.recipes.LockLostException;
-import io.ratiskv.junit.KvCluster;
 import io.ratiskv.spring.KvLock;
 import io.ratiskv.spring.KvLockProvider;
 import io.ratiskv.spring.KvLockRegistry;
@@ -25,8 +24,8 @@ import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.SimpleLock;
 import net.javacrumbs.shedlock.spring.annotation.EnableSchedulerLock;
 import net.javacrumbs.shedlock.spring.annotation.SchedulerLock;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
@@ -36,10 +35,8 @@ import org.springframework.context.annotation.Configuration;
 
 /** The locks of Spring Integration and of ShedLock. */
 @SuppressWarnings("LockNotBeforeTry") // unlocking is what these tests examine
-class LocksIT {
-    @RegisterExtension
-    static final KvCluster cluster = KvCluster.members(1);
-
+@Tag("shortened")
+class LocksIT extends SharedCluster {
     private static final Duration LIMIT = Duration.ofSeconds(60);
 
     private final KvLockRegistry registry = new KvLockRegistry(cluster.client(), "locks/", LIMIT);

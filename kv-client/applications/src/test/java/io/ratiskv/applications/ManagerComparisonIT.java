@@ -15,7 +15,7 @@ import io.ratiskv.applications.ProgramRunner.Fact;
 import io.ratiskv.applications.ProgramRunner.Failure;
 import io.ratiskv.applications.TransactionProgram.Act;
 import io.ratiskv.applications.TransactionProgram.Action;
-import io.ratiskv.junit.KvCluster;
+import io.ratiskv.testing.TestSeed;
 import io.ratiskv.testing.database.DatabaseServer;
 import io.ratiskv.transactions.GlobalTransaction;
 import io.ratiskv.transactions.NotPreparableException;
@@ -46,8 +46,8 @@ import java.util.stream.Stream;
 import org.hibernate.LazyInitializationException;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.springframework.boot.ApplicationContextFactory;
@@ -70,10 +70,8 @@ import org.springframework.web.context.support.GenericWebApplicationContext;
  * The system properties {@code programs} and {@code seed} select the programs; a failure prints the simplest program
  * that still fails.
  */
-class ManagerComparisonIT {
-    @RegisterExtension
-    static final KvCluster cluster = KvCluster.members(1);
-
+@Tag("shortened")
+class ManagerComparisonIT extends SharedCluster {
     private static final Duration LIMIT = Duration.ofMinutes(2);
 
     /** The auto-configurations of the other tests' libraries, which would only slow the start. */
@@ -298,8 +296,8 @@ class ManagerComparisonIT {
     @ParameterizedTest
     @MethodSource(Engine.SELECTED)
     void programs_behave_as_on_the_manager_of_spring_boot(Engine engine) throws Exception {
-        int programs = Integer.getInteger("programs", 20);
-        long first = Long.getLong("seed", 1);
+        int programs = Integer.getInteger("programs", TestSeed.tries(20));
+        long first = Long.getLong("seed", TestSeed.get());
         Comparison comparison = new Comparison(engine);
         Map<Difference, Integer> differences = new EnumMap<>(Difference.class);
         int runs = 0;

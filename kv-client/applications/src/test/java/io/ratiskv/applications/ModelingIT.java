@@ -10,7 +10,6 @@ import io.ratiskv.client.KvClient;
 import io.ratiskv.client.Page;
 import io.ratiskv.client.Put;
 import io.ratiskv.client.recipes.AtomicCounter;
-import io.ratiskv.junit.KvCluster;
 import io.ratiskv.spring.KvAutoConfiguration;
 import io.ratiskv.spring.KvJson;
 import io.ratiskv.spring.KvTemplate;
@@ -20,16 +19,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 
 /** Runs the examples of docs/develop/modeling.md with the mapper of this module's Boot. */
-class ModelingIT {
-    @RegisterExtension
-    static final KvCluster cluster = KvCluster.members(1);
-
+@Tag("shortened")
+class ModelingIT extends SharedCluster {
     private final ApplicationContextRunner application = new ApplicationContextRunner()
             .withConfiguration(AutoConfigurations.of(KvAutoConfiguration.class, TypedMessagesIT.jacksonOfThisBoot()))
             .withPropertyValues("ratis-kv.endpoints=" + String.join(",", cluster.endpoints()))

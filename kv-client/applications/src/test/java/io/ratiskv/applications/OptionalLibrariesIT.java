@@ -2,7 +2,6 @@ package io.ratiskv.applications;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ratiskv.junit.KvCluster;
 import io.ratiskv.spring.KvTemplate;
 import java.io.File;
 import java.net.URL;
@@ -12,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -22,10 +21,8 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.util.ClassUtils;
 
 /** The starter without its optional libraries. Boot's {@code FilteredClassLoader} would hide them only from conditions. */
-class OptionalLibrariesIT {
-    @RegisterExtension
-    static final KvCluster cluster = KvCluster.members(1);
-
+@Tag("shortened")
+class OptionalLibrariesIT extends SharedCluster {
     private static final String SPRING = "org.springframework.transaction. org.springframework.dao. "
             + "org.springframework.jdbc. org.springframework.orm. org.springframework.integration. ";
 

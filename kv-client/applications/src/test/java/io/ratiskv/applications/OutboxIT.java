@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import static org.springframework.transaction.TransactionDefinition.PROPAGATION_NESTED;
 import static org.springframework.transaction.TransactionDefinition.PROPAGATION_NOT_SUPPORTED;
 import static org.springframework.transaction.TransactionDefinition.PROPAGATION_REQUIRED;
@@ -22,7 +21,6 @@ import io.ratiskv.client.Message;
 import io.ratiskv.client.QueueSpec;
 import io.ratiskv.client.QueuedMessage;
 import io.ratiskv.client.ReceivedMessage;
-import io.ratiskv.junit.KvCluster;
 import io.ratiskv.spring.KvAutoConfiguration;
 import io.ratiskv.spring.KvListener;
 import io.ratiskv.spring.KvOutbox;
@@ -31,7 +29,7 @@ import io.ratiskv.spring.KvTransactional;
 import io.ratiskv.sync.JobStatus;
 import io.ratiskv.sync.RunningJob;
 import io.ratiskv.sync.TableSync;
-import io.ratiskv.testing.database.MysqlServer;
+import io.ratiskv.testing.database.DatabaseServer;
 import io.ratiskv.testing.database.PostgresServer;
 import jakarta.persistence.Entity;
 import jakarta.persistence.EntityManager;
@@ -46,23 +44,24 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
@@ -94,10 +93,8 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 import org.springframework.transaction.support.TransactionTemplate;
 
 /** {@link KvOutbox} and sync jobs in applications with real databases. */
-class OutboxIT {
-    @RegisterExtension
-    static final KvCluster cluster = KvCluster.members(1);
-
+@Tag("shortened")
+class OutboxIT extends SharedCluster {
     private static final Duration LIMIT = Duration.ofMinutes(1);
     private static final String TRACE = "00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01";
     private static final String JPA = "transactionManager";
@@ -105,18 +102,13 @@ class OutboxIT {
 
     private static final AtomicInteger QUEUES = new AtomicInteger();
     private static final Map<Engine, ConfigurableApplicationContext> SHOPS = new EnumMap<>(Engine.class);
+    private static final List<DatabaseServer> SERVERS = new ArrayList<>();
     private static PostgresServer postgres;
-    private static @Nullable MysqlServer mariadb;
 
     private final String queue = "queue-" + QUEUES.incrementAndGet();
 
     /** The application that the helper methods use. */
     private @Nullable ApplicationContext shop;
-
-    enum Engine {
-        POSTGRESQL,
-        MARIADB
-    }
 
     @Entity(name = "article")
     static class Article {
@@ -234,20 +226,19 @@ class OutboxIT {
     @AfterAll
     static void stop() throws Exception {
         SHOPS.values().forEach(ConfigurableApplicationContext::close);
-        if (mariadb != null) {
-            mariadb.close();
+        for (DatabaseServer server : SERVERS) {
+            server.close();
         }
         postgres.close();
     }
 
+    static Stream<Object[]> managers() {
+        return Engine.selected()
+                .flatMap(engine -> Stream.of(JPA, JDBC, "lazy").map(manager -> new Object[] {engine, manager}));
+    }
+
     @ParameterizedTest
-    @CsvSource({
-        "POSTGRESQL,transactionManager",
-        "POSTGRESQL,jdbc",
-        "POSTGRESQL,lazy",
-        "MARIADB,transactionManager",
-        "MARIADB,jdbc"
-    })
+    @MethodSource("managers")
     void each_message_follows_the_outcome_of_its_own_transaction(Engine engine, String manager) throws Exception {
         use(engine);
 
@@ -267,7 +258,7 @@ class OutboxIT {
     }
 
     @ParameterizedTest
-    @EnumSource
+    @MethodSource(Engine.SELECTED)
     void a_nested_transaction_that_rolls_back_sends_nothing(Engine engine) throws Exception {
         use(engine);
 
@@ -284,7 +275,7 @@ class OutboxIT {
     }
 
     @ParameterizedTest
-    @EnumSource
+    @MethodSource(Engine.SELECTED)
     void the_messages_of_jpa_writers_that_race_for_one_entity_arrive_in_commit_order(Engine engine) throws Exception {
         use(engine);
         Articles articles = shop().getBean(Articles.class);
@@ -318,6 +309,7 @@ class OutboxIT {
     }
 
     @Test
+    @OnBothBoots
     void a_send_flushes_the_entity_manager_and_is_rejected_in_its_callbacks() throws Exception {
         use(Engine.POSTGRESQL);
         Articles articles = shop().getBean(Articles.class);
@@ -496,6 +488,7 @@ class OutboxIT {
     }
 
     @Test
+    @OnBothBoots
     void held_rows_appear_in_the_health_details_and_leave_the_status_up() throws Exception {
         use(Engine.POSTGRESQL);
 
@@ -541,7 +534,7 @@ class OutboxIT {
     void jobs_configured_by_properties_copy_a_table_to_another_database_and_stop_with_the_application()
             throws Exception {
         String source = postgresUrl("source");
-        String target = mariadbUrl("target");
+        String target = postgresUrl("target");
         new JdbcTemplate(new DriverManagerDataSource(source))
                 .execute("CREATE TABLE people (id int PRIMARY KEY, name text, secret text);"
                         + " INSERT INTO people VALUES (1, 'ann', 'x')");
@@ -578,8 +571,8 @@ class OutboxIT {
 
     private void use(Engine engine) throws Exception {
         if (!SHOPS.containsKey(engine)) {
-            String name = engine == Engine.POSTGRESQL ? "shop" : "store";
-            String url = engine == Engine.POSTGRESQL ? postgresUrl(name) : mariadbUrl(name);
+            String name = engine == Engine.POSTGRESQL ? "shop" : engine.name().toLowerCase(Locale.ROOT);
+            String url = engine == Engine.POSTGRESQL ? postgresUrl(name) : urlOnNewServer(engine, name);
             SHOPS.put(engine, run(new Class<?>[] {Shop.class, Articles.class}, name, url));
         }
         shop = SHOPS.get(engine);
@@ -594,15 +587,10 @@ class OutboxIT {
         return postgres.url().replace("/postgres?", "/" + newDatabase + "?");
     }
 
-    private static String mariadbUrl(String newDatabase) throws Exception {
-        MysqlServer.Product product = MysqlServer.Product.MARIADB;
-        // The rule of RequiredTools, whose jar would replace Boot's logging configuration.
-        assumeTrue(product.isAvailable() || System.getenv("CI") != null, product.unavailableMessage());
-        if (mariadb == null) {
-            mariadb = MysqlServer.start(product);
-        }
-        mariadb.execute("CREATE DATABASE " + newDatabase);
-        return mariadb.url(MysqlServer.Driver.MARIADB, newDatabase, "root");
+    private static String urlOnNewServer(Engine engine, String newDatabase) throws Exception {
+        DatabaseServer server = engine.start();
+        SERVERS.add(server);
+        return engine.createDatabase(server, newDatabase);
     }
 
     private static HikariDataSource pool(String url) {

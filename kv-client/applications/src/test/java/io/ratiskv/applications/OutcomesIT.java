@@ -8,7 +8,6 @@ import io.ratiskv.applications.JtaIT.BeforeCommit;
 import io.ratiskv.applications.JtaIT.Methods;
 import io.ratiskv.applications.JtaIT.Service;
 import io.ratiskv.client.KvClient;
-import io.ratiskv.junit.KvCluster;
 import io.ratiskv.testing.database.DatabaseServer;
 import io.ratiskv.transactions.DecisionUnknownException;
 import io.ratiskv.transactions.GlobalTransaction;
@@ -22,18 +21,16 @@ import java.util.function.Supplier;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /** On the JTA manager, caches and entities follow the outcome of the whole transaction. */
-class OutcomesIT {
-    @RegisterExtension
-    static final KvCluster cluster = KvCluster.members(1);
-
+@Tag("shortened")
+class OutcomesIT extends SharedCluster {
     private static final Duration LIMIT = Duration.ofMinutes(1);
     private static final AtomicBoolean losesDecision = new AtomicBoolean();
 
@@ -115,6 +112,7 @@ class OutcomesIT {
     }
 
     @Test
+    @OnBothBoots
     void a_read_only_transaction_fails_only_if_it_would_drop_entities_and_commit_other_changes() {
         long id = shop.stored("kept");
 

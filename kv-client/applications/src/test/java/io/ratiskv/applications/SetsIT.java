@@ -14,7 +14,6 @@ import io.ratiskv.client.Message;
 import io.ratiskv.client.QueueSpec;
 import io.ratiskv.client.QueuedMessage;
 import io.ratiskv.client.ReceivedMessage;
-import io.ratiskv.junit.KvCluster;
 import io.ratiskv.spring.KvFeignPositions;
 import io.ratiskv.spring.KvListener;
 import io.ratiskv.spring.KvOutbox;
@@ -44,13 +43,17 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import javax.sql.DataSource;
-import org.junit.jupiter.api.AfterAll;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.AfterParameterizedClassInvocation;
+import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
@@ -81,10 +84,10 @@ import org.springframework.web.reactive.function.client.WebClient;
  * Sets from properties, and reading your own writes. The shop has a pool of one connection and open-in-view, and leaves
  * the capture to a second instance, which uses the JTA manager. Billing follows the set. The middle service has no database.
  */
-class SetsIT {
-    @RegisterExtension
-    static final KvCluster cluster = KvCluster.members(1);
-
+@Tag("shortened")
+@ParameterizedClass
+@MethodSource(Engine.SELECTED)
+class SetsIT extends SharedCluster {
     private static final Duration LIMIT = Duration.ofMinutes(2);
     private static final AtomicInteger IDS = new AtomicInteger();
     private static final Deque<AutoCloseable> started = new ArrayDeque<>();
@@ -94,6 +97,11 @@ class SetsIT {
     private static ConfigurableApplicationContext jta;
     private static ConfigurableApplicationContext middle;
     private static ConfigurableApplicationContext billing;
+
+    /** JUnit passes the argument to {@link #start} only if the class declares it. */
+    @Parameter
+    @Nullable
+    Engine engine;
 
     private final int id = IDS.incrementAndGet();
 
@@ -234,9 +242,9 @@ class SetsIT {
         }
     }
 
-    @BeforeAll
-    static void start() throws Exception {
-        Engine engine = Engine.selected().findFirst().orElseThrow();
+    @BeforeParameterizedClassInvocation
+    static void start(Engine engine) throws Exception {
+        emptyCluster();
         DatabaseServer server = engine.start();
         started.push(server);
         String source = engine.createDatabase(server, "shop");
@@ -297,7 +305,7 @@ class SetsIT {
         }
     }
 
-    @AfterAll
+    @AfterParameterizedClassInvocation
     static void stop() throws Exception {
         while (!started.isEmpty()) {
             started.pop().close();

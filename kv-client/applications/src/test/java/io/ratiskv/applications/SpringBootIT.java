@@ -8,9 +8,7 @@ import io.ratiskv.client.KeyRange;
 import io.ratiskv.client.KeyValue;
 import io.ratiskv.client.KvClient;
 import io.ratiskv.client.cache.NearCache;
-import io.ratiskv.junit.KvCluster;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -18,10 +16,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
 /** A web application that keeps its data in a real member. */
-class SpringBootIT {
-    @RegisterExtension
-    static final KvCluster cluster = KvCluster.members(1);
-
+class SpringBootIT extends SharedCluster {
     @Configuration
     @EnableAutoConfiguration
     static class Shop {

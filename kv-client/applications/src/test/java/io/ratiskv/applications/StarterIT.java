@@ -14,7 +14,6 @@ import io.ratiskv.client.QueueSpec;
 import io.ratiskv.client.ReceivedMessage;
 import io.ratiskv.client.Transaction;
 import io.ratiskv.client.cache.NearCache;
-import io.ratiskv.junit.KvCluster;
 import io.ratiskv.spring.KvListener;
 import io.ratiskv.spring.KvSetupException;
 import java.io.DataInputStream;
@@ -36,11 +35,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.Lock;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
-import org.springframework.boot.context.properties.ConfigurationProperties;
-import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.cache.annotation.Cacheable;
 import org.springframework.cache.annotation.EnableCaching;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -49,15 +45,11 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.integration.support.locks.LockRegistry;
 
 /** What the starter gives an application, with the Boot that this module is built with. */
-@Tag("smoke")
-class StarterIT {
-    @RegisterExtension
-    static final KvCluster db = KvCluster.members(1);
-
+@Tag("shortened")
+class StarterIT extends SharedCluster {
     @Configuration
     @EnableAutoConfiguration
     @EnableCaching
-    @EnableConfigurationProperties(Greeting.class)
     static class Shop {
         final List<String> shipped = new CopyOnWriteArrayList<>();
         final List<String> prices = new CopyOnWriteArrayList<>();
@@ -104,19 +96,6 @@ class StarterIT {
         }
     }
 
-    @ConfigurationProperties("greeting")
-    static class Greeting {
-        private String text = "";
-
-        public String getText() {
-            return text;
-        }
-
-        public void setText(String newText) {
-            text = newText;
-        }
-    }
-
     private static ConfigurableApplicationContext run(String... more) {
         return run(new Class<?>[] {Shop.class}, more);
     }
@@ -134,14 +113,17 @@ class StarterIT {
     }
 
     private static String endpoints() {
-        return "--ratis-kv.endpoints=" + String.join(",", db.endpoints());
+        return "--ratis-kv.endpoints=" + String.join(",", cluster.endpoints());
     }
 
     @Test
-    void an_application_has_client_listeners_cache_locks_and_metrics(KvClient test) throws Exception {
+    @Tag("smoke")
+    @OnBothBoots
+    void an_application_has_client_health_listeners_cache_locks_and_metrics(KvClient test) throws Exception {
         test.queues().define(QueueSpec.of("orders"));
         try (ConfigurableApplicationContext shop = run(endpoints())) {
             Shop seen = shop.getBean(Shop.class);
+            assertThat(healthOf(shop.getBean("ratisKvHealthIndicator"))).startsWith("UP");
 
             test.queues().send(Message.to("orders").body("apples"));
             await().untilAsserted(() -> assertThat(seen.shipped).containsExactly("apples"));
@@ -183,34 +165,6 @@ class StarterIT {
                             .tag("ratis_kv.outcome", "success")
                             .timers())
                     .isNotEmpty();
-        }
-    }
-
-    @Test
-    void settings_come_from_the_store_and_follow_its_changes(KvClient test) {
-        test.queues().define(QueueSpec.of("orders"));
-        test.put("config/shop/greeting.text", "hello");
-        try (ConfigurableApplicationContext shop = run(endpoints(), "--spring.config.import=ratis-kv:config/shop/")) {
-            Greeting greeting = shop.getBean(Greeting.class);
-            assertThat(greeting.getText()).isEqualTo("hello");
-
-            test.put("config/shop/greeting.text", "good morning");
-
-            await().untilAsserted(() -> assertThat(greeting.getText()).isEqualTo("good morning"));
-            assertThat(shop.getEnvironment().getProperty("greeting.text")).isEqualTo("good morning");
-        }
-    }
-
-    @Test
-    void health_is_down_while_the_cluster_is_down_and_up_after_its_restart(KvClient test) {
-        test.queues().define(QueueSpec.of("orders"));
-        try (ConfigurableApplicationContext shop = run(endpoints())) {
-            Object health = shop.getBean("ratisKvHealthIndicator");
-            assertThat(healthOf(health)).contains("UP");
-            db.kill("n1");
-            assertThat(healthOf(health)).contains("DOWN");
-            db.restart("n1");
-            await().untilAsserted(() -> assertThat(healthOf(health)).contains("UP"));
         }
     }
 
@@ -331,12 +285,18 @@ class StarterIT {
     }
 
     @Test
-    void an_application_that_starts_before_the_cluster_receives_messages_once_the_cluster_is_up(KvClient test) {
+    void an_application_that_starts_before_the_cluster_becomes_healthy_and_receives_messages_once_it_is_up(
+            KvClient test) {
         test.queues().define(QueueSpec.of("orders"));
-        db.kill("n1");
+        cluster.kill("n1");
         try (ConfigurableApplicationContext shop =
                 run(endpoints(), "--ratis-kv.deadline=1s", "--spring.config.import=optional:ratis-kv:config/")) {
-            db.restart("n1");
+            Object health = shop.getBean("ratisKvHealthIndicator");
+            assertThat(healthOf(health)).contains("DOWN");
+
+            cluster.restart("n1");
+            await().atMost(Duration.ofSeconds(30))
+                    .untilAsserted(() -> assertThat(healthOf(health)).contains("UP"));
             test.queues().send(Message.to("orders").body("pears"));
 
             await().atMost(Duration.ofSeconds(30))

@@ -15,7 +15,6 @@ import io.ratiskv.client.Codec;
 import io.ratiskv.client.KeyValue;
 import io.ratiskv.client.KvClient;
 import io.ratiskv.client.QueueInfo;
-import io.ratiskv.junit.KvCluster;
 import io.ratiskv.spring.KvFeignCapability;
 import io.ratiskv.spring.KvFeignConfiguration;
 import io.ratiskv.spring.KvSetupException;
@@ -59,8 +58,8 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
@@ -106,10 +105,8 @@ import reactor.core.scheduler.Schedulers;
  * application code for it.
  */
 @SuppressWarnings("deprecation") // the deprecated mode must keep working
-class TransactionsIT {
-    @RegisterExtension
-    static final KvCluster cluster = KvCluster.members(1);
-
+@Tag("shortened")
+class TransactionsIT extends SharedCluster {
     private static final Duration LIMIT = Duration.ofMinutes(1);
 
     private static PostgresServer postgres;
@@ -456,6 +453,7 @@ class TransactionsIT {
     }
 
     @Test
+    @OnBothBoots
     void an_annotated_method_commits_databases_feign_calls_and_the_template_and_then_runs_event_listeners(KvClient db)
             throws Exception {
         long before = orders.count();
@@ -589,6 +587,7 @@ class TransactionsIT {
     }
 
     @Test
+    @OnBothBoots
     void a_synchronization_that_an_entity_listener_registers_during_the_last_flush_waits_for_the_decision() {
         List<String> told = told(shop);
 
@@ -602,6 +601,7 @@ class TransactionsIT {
     }
 
     @Test
+    @OnBothBoots
     void an_exception_that_a_called_service_maps_to_status_200_rolls_everything_back() {
         long before = orders.count();
 

@@ -16,7 +16,6 @@ import io.ratiskv.client.ReceivedMessage;
 import io.ratiskv.client.RetryLaterException;
 import io.ratiskv.client.Transaction;
 import io.ratiskv.client.TypedKv;
-import io.ratiskv.junit.KvCluster;
 import io.ratiskv.spring.KvAutoConfiguration;
 import io.ratiskv.spring.KvChange;
 import io.ratiskv.spring.KvErrorHandler;
@@ -34,8 +33,8 @@ import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.SmartLifecycle;
@@ -47,10 +46,8 @@ import org.springframework.scheduling.annotation.EnableAsync;
 import org.springframework.util.ClassUtils;
 
 /** Typed messages and declared queues, with the mapper that this module's Boot configures: Jackson 2 or 3. */
-class TypedMessagesIT {
-    @RegisterExtension
-    static final KvCluster cluster = KvCluster.members(1);
-
+@Tag("shortened")
+class TypedMessagesIT extends SharedCluster {
     private static final Order APPLES = new Order("apples", Instant.parse("2030-01-02T03:04:05Z"));
     private static final String APPLES_JSON = "{\"item_name\":\"apples\",\"placed_at\":\"2030-01-02T03:04:05Z\"}";
 
@@ -88,6 +85,7 @@ class TypedMessagesIT {
     }
 
     @Test
+    @OnBothBoots
     void objects_are_serialized_with_the_applications_mapper_and_a_type_header_is_ignored(KvClient db) {
         application.withBean(Shipping.class).run(context -> {
             KvTemplate kv = context.getBean(KvTemplate.class);
@@ -112,6 +110,7 @@ class TypedMessagesIT {
     }
 
     @Test
+    @OnBothBoots
     void undecodable_bodies_are_dead_lettered_immediately_with_the_reason_and_the_rest_of_their_batch_is_processed(
             KvClient db) {
         db.queues().define(QueueSpec.of("batches").failuresMax(1_000));
@@ -156,6 +155,7 @@ class TypedMessagesIT {
     }
 
     @Test
+    @OnBothBoots
     void the_type_comes_from_the_subclass_of_a_generic_listener_behind_a_proxy() {
         application.withUserConfiguration(Proxies.class, Payments.class).run(context -> {
             KvTemplate kv = context.getBean(KvTemplate.class);

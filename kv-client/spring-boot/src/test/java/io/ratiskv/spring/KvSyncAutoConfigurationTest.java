@@ -22,6 +22,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -35,6 +36,7 @@ import org.springframework.scheduling.annotation.Async;
 import org.springframework.transaction.TransactionStatus;
 
 /** The setup of the outbox and sync jobs, without a database or a cluster. */
+@Tag("extended")
 class KvSyncAutoConfigurationTest {
     private static final String OUTBOX = "outbox.name=orders";
     private static final String CAPTURE = "sync.captures.customers.table=customers";

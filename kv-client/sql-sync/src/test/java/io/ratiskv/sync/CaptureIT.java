@@ -47,7 +47,7 @@ final class CaptureIT {
         }
     }
 
-    @OnEachServer
+    @OnEachDialect
     void added_and_retyped_columns_reach_the_store(Engine engine) throws Exception {
         SyncedTables tables = SyncedTables.on(fixture, engine, ITEMS);
         SteppedJob capture = tables.stepped(tables.capture()).drain();
@@ -87,8 +87,7 @@ final class CaptureIT {
         assertThat(tables.stored()).containsEntry("3", "{'n':null}");
     }
 
-    @ParameterizedTest
-    @EnumSource(names = {"MARIADB", "MYSQL"})
+    @OnMysqlDialect
     void on_mysql_a_renamed_key_column_fails_writes_until_the_triggers_are_created_again(Engine engine)
             throws Exception {
         SyncedTables tables = SyncedTables.on(fixture, engine, ITEMS);
@@ -117,7 +116,7 @@ final class CaptureIT {
         assertThat(triggers(tables)).hasSize(3);
     }
 
-    @OnEachServer
+    @OnEachDialect
     void changes_made_while_the_triggers_were_missing_are_repaired(Engine engine) throws Exception {
         SyncedTables tables = SyncedTables.on(fixture, engine, ITEMS);
         SteppedJob capture = tables.stepped(tables.capture()).drain();
@@ -144,7 +143,7 @@ final class CaptureIT {
         assertThat(tables.stored()).containsOnly(entry("1", "{'id':1,'n':1}"));
     }
 
-    @OnEachServer
+    @OnEachDialect
     void a_table_that_an_online_schema_change_has_swapped_in_gets_triggers(Engine engine) throws Exception {
         SyncedTables tables = SyncedTables.on(fixture, engine, ITEMS);
         SteppedJob capture = tables.stepped(tables.capture()).drain();
@@ -161,7 +160,7 @@ final class CaptureIT {
         assertThat(tables.stored()).containsOnly(entry("1", "{'id':1,'n':1}"), entry("3", "{'id':3,'n':1}"));
     }
 
-    @OnEachServer
+    @OnEachDialect
     void a_failed_attempt_to_create_a_trigger_leaves_the_others_working(Engine engine) throws Exception {
         SyncedTables tables = SyncedTables.on(fixture, engine, ITEMS);
         SteppedJob capture = tables.stepped(tables.capture()).drain();
@@ -181,7 +180,7 @@ final class CaptureIT {
         capture.inspect().drain();
     }
 
-    @OnEachServer
+    @OnEachDialect
     void neither_an_old_snapshot_nor_an_open_writer_delays_other_changes(Engine engine) throws Exception {
         SyncedTables tables = SyncedTables.on(fixture, engine, ITEMS);
         SteppedJob capture = tables.stepped(tables.capture()).drain();
@@ -222,8 +221,7 @@ final class CaptureIT {
         assertThat(tables.stored()).isEmpty();
     }
 
-    @ParameterizedTest
-    @EnumSource(names = {"MARIADB", "MYSQL"})
+    @OnMysqlDialect
     void mysql_needs_periodic_repairs_for_cascades_and_truncation(Engine engine) throws Exception {
         SyncedTables tables = withCascade(engine);
         assertThat(tables.stepped(tables.capture()).blocked()).contains("cascade of foreign key", "repair-every");

@@ -32,7 +32,6 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The application does not notice a capture, and the capture notices the application's migrations. */
@@ -77,7 +76,7 @@ final class CaptureMigrationsIT {
         assertEqual(tables.verify(tables.capture()), 3);
     }
 
-    @OnEachServer
+    @OnEachDialect
     void an_open_connection_keeps_writing_after_the_type_of_the_key_has_changed(Engine engine) throws Exception {
         SyncedTables tables = SyncedTables.on(fixture, engine, ITEMS);
         SteppedJob capture = tables.stepped(tables.capture()).drain();
@@ -146,7 +145,7 @@ final class CaptureMigrationsIT {
                         + tables.capture().name());
     }
 
-    @OnEachServer
+    @OnEachDialect
     void after_the_pre_migration_ddl_a_key_column_can_be_renamed_without_failing_writes(Engine engine)
             throws Exception {
         SyncedTables tables = SyncedTables.on(fixture, engine, ITEMS);
@@ -180,7 +179,7 @@ final class CaptureMigrationsIT {
         assertThat(tables.stored()).containsOnlyKeys("1", "2");
     }
 
-    @OnEachServer
+    @OnAnyServer
     void a_column_that_replaces_another_reaches_the_store(Engine engine) throws Exception {
         SyncedTables tables = SyncedTables.on(
                 fixture,
@@ -225,8 +224,7 @@ final class CaptureMigrationsIT {
         capture.drain();
     }
 
-    @ParameterizedTest
-    @EnumSource(names = {"MARIADB", "MYSQL"})
+    @OnMysqlDialect
     void the_continuous_comparison_removes_truncated_rows(Engine engine) throws Exception {
         SyncedTables tables = SyncedTables.on(fixture, engine, ITEMS);
         SteppedJob capture = compared(tables.capture()).drain();
@@ -334,7 +332,7 @@ final class CaptureMigrationsIT {
         follower.until(() -> assertThat(tables.copies()).containsExactly("7|0"));
     }
 
-    @OnEachServer
+    @OnEachDialect
     void extending_the_primary_key_replaces_only_the_keys_that_the_capture_wrote(Engine engine) throws Exception {
         SyncedTables tables = SyncedTables.on(fixture, engine, ITEMS);
         tables.execute("CREATE TABLE copies (id INT PRIMARY KEY, n INT)");
@@ -411,7 +409,7 @@ final class CaptureMigrationsIT {
                 .isEqualTo(JobStatus.State.RETRYING);
     }
 
-    @OnEachServer
+    @OnEachDialect
     void the_remedy_after_a_swap_of_tables_works_for_a_user_who_may_not_create_triggers(Engine engine)
             throws Exception {
         SyncedTables tables = SyncedTables.on(fixture, engine, ITEMS);
@@ -439,7 +437,7 @@ final class CaptureMigrationsIT {
         assertThat(tables.stored()).containsOnly(entry("1", "{'id':1,'n':5}"), entry("3", "{'id':3,'n':0}"));
     }
 
-    @OnEachServer
+    @OnAnyServer
     void the_copy_is_correct_after_a_restore_of_data_only_under_a_running_capture(Engine engine) throws Exception {
         SyncedTables tables = SyncedTables.on(fixture, engine, ITEMS);
         SyncedTables target = SyncedTables.on(fixture, engine, "CREATE TABLE copies (id INT PRIMARY KEY, n INT)");

@@ -339,7 +339,7 @@ final class ColumnTypesIT {
         assertEqual(tables.verify(tables.capture()), 2);
     }
 
-    @OnEachServer
+    @OnEachDialect
     void an_oversized_row_is_held_while_large_and_small_rows_continue(Engine engine) throws Exception {
         String columns = " (id INT PRIMARY KEY, n INT, body " + (engine.isPostgres() ? "TEXT" : "LONGTEXT") + ")";
         SyncedTables tables = SyncedTables.on(

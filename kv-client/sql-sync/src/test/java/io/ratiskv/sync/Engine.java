@@ -1,6 +1,7 @@
 package io.ratiskv.sync;
 
 import io.ratiskv.testing.database.MysqlServer;
+import io.ratiskv.testing.database.ServerMatrix;
 import java.util.List;
 
 /** A database server and the driver that connects to it. */
@@ -19,11 +20,16 @@ enum Engine {
         this.driver = driver;
     }
 
-    /** The source of {@link OnEachDialect}. */
-    static List<Engine> ofTier() {
-        return "extended".equals(System.getProperty("tests.tier"))
-                ? List.of(POSTGRESQL, MARIADB)
-                : List.of(POSTGRESQL, MARIADB, MYSQL);
+    static List<Engine> ofAnyServer() {
+        return ServerMatrix.ofTier(1, List.of(POSTGRESQL, MYSQL, MARIADB));
+    }
+
+    static List<Engine> ofEachDialect() {
+        return ServerMatrix.ofTier(2, List.of(POSTGRESQL, MYSQL, MARIADB));
+    }
+
+    static List<Engine> ofMysqlDialect() {
+        return ServerMatrix.ofTier(1, List.of(MYSQL, MARIADB));
     }
 
     boolean isPostgres() {

@@ -13,8 +13,6 @@ import java.sql.SQLException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * No follower drops or reinterprets a field silently, a strict one refuses to, and a check finds the schemas that would
@@ -195,7 +193,7 @@ final class FollowerFieldsIT {
         assertThat(tables.copies()).containsExactly("1|null|null");
     }
 
-    @OnEachServer
+    @OnEachDialect
     void text_and_binary_columns_are_converted_only_if_the_job_declares_base64(Engine engine) throws Exception {
         String binary = engine.isPostgres() ? "BYTEA" : "VARBINARY(9)";
         create(
@@ -383,8 +381,7 @@ final class FollowerFieldsIT {
         assertThat(found.notes()).singleElement().asString().contains("notation of a text: zip");
     }
 
-    @ParameterizedTest
-    @EnumSource(names = {"MARIADB", "MYSQL"})
+    @OnMysqlDialect
     void keys_that_differ_only_in_trailing_spaces_are_named_as_the_cause(Engine engine) throws Exception {
         String exact = SyncedTables.exactText(engine);
         create(

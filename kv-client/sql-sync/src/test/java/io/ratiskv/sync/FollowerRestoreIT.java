@@ -92,7 +92,7 @@ final class FollowerRestoreIT {
         tables.execute("INSERT INTO " + table + " SELECT * FROM " + table + "_dump");
     }
 
-    @OnEachServer
+    @OnEachDialect
     void a_table_that_is_restored_long_after_its_bookmark_gets_the_later_changes(Engine engine) throws Exception {
         load(engine);
         dump("kv_bookmarks", "copies");
@@ -117,7 +117,7 @@ final class FollowerRestoreIT {
         awaitCopies("1|5", "2|6");
     }
 
-    @OnEachServer
+    @OnAnyServer
     void a_table_that_is_swapped_for_an_older_one_is_loaded_by_a_process_that_starts_later(Engine engine)
             throws Exception {
         load(engine);
@@ -133,7 +133,7 @@ final class FollowerRestoreIT {
         awaitCopies("1|5", "2|2");
     }
 
-    @OnEachServer
+    @OnEachDialect
     void an_emptied_table_is_detected_and_reloaded_even_if_a_change_follows_immediately(Engine engine)
             throws Exception {
         load(engine);
@@ -151,7 +151,7 @@ final class FollowerRestoreIT {
         awaitCopies("2|2", "3|3", "4|4");
     }
 
-    @OnEachServer
+    @OnAnyServer
     void nothing_is_written_while_another_program_loads_the_table(Engine engine) throws Exception {
         load(engine);
         tables.execute("TRUNCATE TABLE copies");
@@ -195,7 +195,7 @@ final class FollowerRestoreIT {
         awaitCopies("1|1", "2|2");
     }
 
-    @OnEachServer
+    @OnAnyServer
     void the_continuous_comparison_corrects_and_counts_what_another_program_has_changed(Engine engine)
             throws Exception {
         load(engine);
@@ -262,7 +262,7 @@ final class FollowerRestoreIT {
         tables.sync().resume(follow, TableSync.RowsInDoubt.DISCARD);
     }
 
-    @OnEachServer
+    @OnAnyServer
     void a_message_is_not_inserted_into_a_table_that_a_restore_has_yet_to_replace(Engine engine) throws Exception {
         ledger(engine);
         follower.inspect().step();
@@ -280,7 +280,7 @@ final class FollowerRestoreIT {
         awaitCopies("1|null", "2|null");
     }
 
-    @OnEachServer
+    @OnEachDialect
     void a_database_that_has_lost_acknowledged_messages_blocks_the_follower_until_that_is_accepted(Engine engine)
             throws Exception {
         Follow follow = ledger(engine);
@@ -304,7 +304,7 @@ final class FollowerRestoreIT {
         awaitCopies("1|null", "3|null");
     }
 
-    @OnEachServer
+    @OnEachDialect
     void the_inbox_cleanup_keeps_the_last_message_row_so_that_its_loss_is_detected_after_a_week(Engine engine)
             throws Exception {
         Follow follow = ledger(engine);
@@ -341,7 +341,7 @@ final class FollowerRestoreIT {
         assertThat(follower.inspect().load().condition()).isEqualTo(Worker.Condition.RUNNING);
     }
 
-    @OnEachServer
+    @OnAnyServer
     void lost_inbox_rows_are_detected_by_an_idle_follower_of_release_0_3_and_after_resume(Engine engine)
             throws Exception {
         Follow follow = ledger(engine);

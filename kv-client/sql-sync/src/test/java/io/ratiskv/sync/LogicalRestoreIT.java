@@ -215,7 +215,7 @@ final class LogicalRestoreIT {
         return tables;
     }
 
-    @OnEachServer
+    @OnEachDialect
     void a_capture_neither_deletes_keys_nor_creates_triggers_while_its_table_is_loading(Engine engine)
             throws Exception {
         SyncedTables tables = replaceCapturedTable(engine);
@@ -304,7 +304,7 @@ final class LogicalRestoreIT {
         });
     }
 
-    @OnEachServer
+    @OnAnyServer
     void rows_that_are_inserted_again_into_the_same_table_are_not_sent_twice(Engine engine) throws Exception {
         dumpAndRelay(engine);
 
@@ -402,7 +402,7 @@ final class LogicalRestoreIT {
         assertThat(sent()).containsExactly("a", "b", "later", "new");
     }
 
-    @OnEachServer
+    @OnEachDialect
     void a_capture_without_triggers_waits_for_the_rows_of_a_replaced_table_but_not_after_a_rebuild(Engine engine)
             throws Exception {
         String items = "CREATE TABLE items (id INT PRIMARY KEY)";

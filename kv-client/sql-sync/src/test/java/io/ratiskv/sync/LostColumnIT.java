@@ -34,7 +34,7 @@ final class LostColumnIT {
         tables.sync().resume(job, TableSync.RowsInDoubt.SEND);
     }
 
-    @OnEachServer
+    @OnAnyServer
     void a_renamed_column_blocks_every_path_into_the_store_until_resume(Engine engine) throws Exception {
         load(engine);
         assertEqual(tables.repair(tables.follow()), 1);
@@ -66,7 +66,7 @@ final class LostColumnIT {
         assertThat(tables.copies()).containsExactly("1|null|7", "2|null|8");
     }
 
-    @OnEachServer
+    @OnAnyServer
     void columns_that_were_added_later_count_and_undoing_the_change_ends_the_block(Engine engine) throws Exception {
         load(engine);
         tables.execute("ALTER TABLE items ADD m INT DEFAULT 5");

@@ -8,13 +8,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/**
- * Like {@link OnEachServer}, but the extended tier leaves MySQL to the soak tier. For long tests whose statements other
- * tests run on MySQL.
- */
+/** Runs a test on PostgreSQL and MySQL. The soak tier adds MariaDB, for which the tested code is that of MySQL. */
 @Target(ElementType.METHOD)
 @Retention(RetentionPolicy.RUNTIME)
 @Tag("shortened")
 @ParameterizedTest
-@MethodSource("io.ratiskv.sync.Engine#ofTier")
+@MethodSource("io.ratiskv.sync.Engine#ofEachDialect")
 @interface OnEachDialect {}

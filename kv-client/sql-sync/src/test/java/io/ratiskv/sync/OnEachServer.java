@@ -7,7 +7,7 @@ import java.lang.annotation.Target;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Runs a test on PostgreSQL, MariaDB and MySQL, each with its own driver. */
+/** Runs a test on PostgreSQL, MariaDB and MySQL, each with its own driver, because the tested code differs. */
 @Target(ElementType.METHOD)
 @Retention(RetentionPolicy.RUNTIME)
 @ParameterizedTest

@@ -9,10 +9,12 @@ import java.util.List;
 import javax.tools.JavaCompiler;
 import javax.tools.StandardJavaFileManager;
 import javax.tools.ToolProvider;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The script of the orders example runs its Java files with the class path of this module's tests. */
+@Tag("extended")
 class OrdersExampleTest {
     private static final Path EXAMPLE = Path.of("..", "examples", "orders");
 

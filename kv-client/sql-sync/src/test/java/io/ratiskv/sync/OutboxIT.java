@@ -12,12 +12,13 @@ import io.ratiskv.client.Message;
 import io.ratiskv.client.QueueSpec;
 import io.ratiskv.client.QueuedMessage;
 import io.ratiskv.client.Unrouted;
+import io.ratiskv.server.testing.EmbeddedMember;
 import io.ratiskv.sync.internal.outbox.OutboxWorker;
 import io.ratiskv.sync.internal.sql.Database;
 import io.ratiskv.sync.internal.sql.Dialect;
 import io.ratiskv.sync.internal.sql.Session;
 import io.ratiskv.sync.internal.state.JobKeys;
-import io.ratiskv.transactions.StoreMember;
+import io.ratiskv.testing.Jvms;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -100,7 +101,7 @@ final class OutboxIT {
         eventually(() -> assertThat(shop.count("kv_outbox")).isZero());
     }
 
-    @OnEachServer
+    @OnEachDialect
     void an_open_transaction_delays_no_other_message_and_its_own_arrives_when_it_commits(Engine engine)
             throws Exception {
         prepare(engine);
@@ -121,7 +122,7 @@ final class OutboxIT {
         assertThat(bodiesOf(queue)).containsExactly("a1", "a2", "a3", "b1", "b2", "b3", "c1", "c2", "c3", "slow");
     }
 
-    @OnEachServer
+    @OnEachDialect
     void three_relays_send_the_messages_of_racing_writers_once_and_in_commit_order(Engine engine) throws Exception {
         prepare(engine);
         shop.execute(
@@ -169,7 +170,7 @@ final class OutboxIT {
         }
     }
 
-    @OnEachServer
+    @OnAnyServer
     void a_backlog_is_relayed_in_order_with_100_rows_in_the_first_commit_and_1000_in_each_later_one(Engine engine)
             throws Exception {
         prepare(engine);
@@ -205,7 +206,7 @@ final class OutboxIT {
         eventually(() -> assertThat(relay.status().duplicates()).isEqualTo(1));
     }
 
-    @OnEachServer
+    @OnEachDialect
     void a_restore_that_undoes_several_large_rounds_sends_nothing_again_and_waits_for_no_open_sender(Engine engine)
             throws Exception {
         prepare(engine);
@@ -287,8 +288,8 @@ final class OutboxIT {
         table = OutboxTable.of(shop.name(), shop.pool()).requireBinding(true);
         outbox = Outbox.withoutRelay(table);
         commit(Message.toTopic("events"));
-        try (StoreMember old = StoreMember.upToFormat(6, directory);
-                KvClient db = old.client();
+        try (EmbeddedMember old = EmbeddedMember.alone(directory).upToFormat(6).start();
+                KvClient db = KvClient.builder().endpoints(old.endpoint()).build();
                 TableSync sync = TableSync.of(db)) {
             db.queues().define(QueueSpec.of("copy"));
 
@@ -425,7 +426,7 @@ final class OutboxIT {
         assertThat(bodiesOf(queue)).containsExactly("in the backup", "later");
     }
 
-    @OnEachDialect
+    @OnAnyServer
     void a_full_and_a_missing_queue_hold_only_their_own_rows_and_catch_up_in_order(Engine engine) throws Exception {
         prepare(engine);
         String full = queue + "-full";
@@ -458,7 +459,7 @@ final class OutboxIT {
         eventually(() -> assertThat(relay.status().state()).isEqualTo(JobStatus.State.RUNNING));
     }
 
-    @OnEachServer
+    @OnAnyServer
     void a_malformed_row_holds_its_group_until_it_is_corrected_or_discarded(Engine engine) throws Exception {
         prepare(engine);
         String insert = "INSERT INTO kv_outbox (destination, message_group, body, options) VALUES ('" + queue + "', ";
@@ -520,15 +521,9 @@ final class OutboxIT {
         // After the small rows, the relay reads as many as it can of the largest rows that it does not fetch singly.
         shop.execute(insert.formatted(1, 100), insert.formatted(8_192, 1_000), insert.formatted(1_048_576, 80));
 
-        Process relay = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-Xmx48m",
-                        "-XX:+ExitOnOutOfMemoryError",
-                        "-XX:TieredStopAtLevel=1",
-                        "-XX:+UseSerialGC",
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        SmallHeapRelay.class.getName(),
+        Process relay = Jvms.process(
+                        SmallHeapRelay.class,
+                        List.of("-Xmx48m", "-XX:+ExitOnOutOfMemoryError"),
                         fixture.member().endpoint(),
                         ((HikariDataSource) shop.pool()).getJdbcUrl(),
                         shop.name())
@@ -689,7 +684,7 @@ final class OutboxIT {
         }
     }
 
-    @OnEachServer
+    @OnEachDialect
     void an_old_snapshot_of_the_table_does_not_delay_the_relay(Engine engine) throws Exception {
         prepare(engine);
         commit(message("before"));
@@ -706,7 +701,7 @@ final class OutboxIT {
         assertThat(bodiesOf(queue)).containsExactly("before", "after");
     }
 
-    @OnEachServer
+    @OnEachDialect
     void a_user_who_cannot_create_tables_is_told_to_have_the_ddl_run(Engine engine) throws Exception {
         shop = fixture.database(engine);
         OutboxTable limited = OutboxTable.of(shop.name(), shop.newLimitedPool());
@@ -759,7 +754,7 @@ final class OutboxIT {
         assertThat(bodiesOf(queue)).containsExactly("old database", "new database");
     }
 
-    @OnEachServer
+    @OnEachDialect
     void restored_rows_are_not_sent_again_but_new_rows_with_their_ids_are(Engine engine) throws Exception {
         prepare(engine);
         commit(message("in the backup"));

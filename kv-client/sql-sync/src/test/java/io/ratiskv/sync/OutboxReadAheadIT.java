@@ -126,7 +126,7 @@ final class OutboxReadAheadIT {
         return bodies;
     }
 
-    @OnEachServer
+    @OnAnyServer
     void a_round_sends_the_rows_that_were_read_during_the_previous_one(Engine engine) throws Exception {
         prepare(engine, Duration.ZERO);
         insert(numbers(0, ROWS));
@@ -215,7 +215,7 @@ final class OutboxReadAheadIT {
         assertThat(drain()).isEqualTo(numbers(0, ROWS));
     }
 
-    @OnEachServer
+    @OnEachDialect
     void a_row_is_deleted_only_with_its_own_creation_time_even_if_its_id_is_listed_twice(Engine engine)
             throws Exception {
         prepare(engine, Duration.ZERO);

@@ -94,8 +94,7 @@ final class OutdatedTriggersIT {
                 status.reported().plusSeconds(600));
     }
 
-    @ParameterizedTest
-    @EnumSource(names = {"MARIADB", "MYSQL"})
+    @OnMysqlDialect
     void triggers_that_write_into_another_database_block_the_capture_until_they_are_replaced(Engine engine)
             throws Exception {
         SyncedTables tables = SyncedTables.on(fixture, engine, ITEMS);

@@ -30,7 +30,7 @@ final class PrefixFollowerIT {
     @RegisterExtension
     final SyncFixture fixture = new SyncFixture();
 
-    @OnEachServer
+    @OnEachDialect
     void fields_go_to_the_columns_of_their_name_and_other_columns_get_their_default(Engine engine) throws Exception {
         SyncedTables tables = SyncedTables.on(
                 fixture,
@@ -229,7 +229,7 @@ final class PrefixFollowerIT {
         assertThat(tables.copies()).containsExactly("1|5000000000", "2|2");
     }
 
-    @OnEachServer
+    @OnEachDialect
     void a_key_that_the_table_cannot_hold_blocks_until_it_is_deleted(Engine engine) throws Exception {
         SyncedTables tables = SyncedTables.on(
                 fixture,
@@ -394,7 +394,7 @@ final class PrefixFollowerIT {
                 .contains("deferrable primary key");
     }
 
-    @OnEachServer
+    @OnEachDialect
     void a_primary_key_that_the_database_would_generate_gets_the_value_of_the_key(Engine engine) throws Exception {
         SyncedTables tables = SyncedTables.on(
                 fixture,

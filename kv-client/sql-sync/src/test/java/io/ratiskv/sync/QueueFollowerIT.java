@@ -72,7 +72,7 @@ final class QueueFollowerIT {
         assertThat(tables.database().rows("SELECT n FROM copies")).containsExactly("1");
     }
 
-    @OnEachServer
+    @OnEachDialect
     void rejected_messages_become_dead_letters_that_name_the_column(Engine engine) throws Exception {
         SyncedTables tables = SyncedTables.on(
                 fixture,
@@ -123,7 +123,7 @@ final class QueueFollowerIT {
         assertThat(deadLetters(follow)).containsOnlyKeys("{'n':2}");
     }
 
-    @OnEachServer
+    @OnEachDialect
     void a_message_is_inserted_once_if_the_response_to_its_commit_is_lost(Engine engine) throws Exception {
         SyncedTables tables = SyncedTables.on(fixture, engine, COPIES);
         AtomicBoolean isLost = new AtomicBoolean();

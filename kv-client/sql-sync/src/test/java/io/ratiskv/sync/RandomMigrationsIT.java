@@ -2,6 +2,7 @@ package io.ratiskv.sync;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ratiskv.testing.TestSeed;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -18,7 +19,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * <p>For a table set, both sides are migrated, and each migration is followed by writes, a wait for their position, and
  * the same comparison; see {@link MigratedSet}.
  *
- * <p>{@code -Dmigrations.seed} sets the first seed of the long forms, and {@code -Dmigrations.seeds} their number.
+ * <p>{@code -Dtests.seed} sets the first seed of the long forms, and {@code -Dmigrations.seeds} their number.
  */
 final class RandomMigrationsIT {
     private static final String LOST_COLUMN = "no longer has the captured";
@@ -70,7 +71,7 @@ final class RandomMigrationsIT {
     @Tag("soak")
     void the_copy_stays_correct_through_long_random_sequences_of_migrations_and_restores(Engine engine)
             throws Exception {
-        long first = Long.getLong("migrations.seed", new Random().nextInt());
+        long first = TestSeed.get();
         for (int i = 0; i < Integer.getInteger("migrations.seeds", 10); i++) {
             run(
                     engine,
@@ -96,7 +97,7 @@ final class RandomMigrationsIT {
     @OnEachServer
     @Tag("soak")
     void a_wait_for_a_set_sees_every_write_through_long_random_sequences_of_migrations(Engine engine) throws Exception {
-        long first = Long.getLong("migrations.seed", new Random().nextInt());
+        long first = TestSeed.get();
         for (int i = 0; i < Integer.getInteger("migrations.seeds", 3); i++) {
             runSet(
                     engine,

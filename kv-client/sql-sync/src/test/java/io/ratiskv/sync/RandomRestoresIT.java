@@ -10,6 +10,7 @@ import io.ratiskv.sync.internal.job.QuietPeriod;
 import io.ratiskv.sync.internal.job.Worker;
 import io.ratiskv.sync.internal.outbox.OutboxWorker;
 import io.ratiskv.sync.internal.verify.ContinuousComparison;
+import io.ratiskv.testing.TestSeed;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -54,7 +55,7 @@ final class RandomRestoresIT {
     @Tag("soak")
     void no_order_is_duplicated_or_silently_lost_in_long_random_sequences_of_restores_and_rebuilds(Engine engine)
             throws Exception {
-        long first = Long.getLong("migrations.seed", new Random().nextInt());
+        long first = TestSeed.get();
         for (int i = 0; i < Integer.getInteger("migrations.seeds", 4); i++) {
             new Run(engine, first + i).apply(3);
             fixture.closeOpened();

@@ -9,7 +9,7 @@ import io.ratiskv.client.Message;
 import io.ratiskv.client.QueueSpec;
 import io.ratiskv.client.QueuedMessage;
 import io.ratiskv.client.Range;
-import io.ratiskv.transactions.StoreMember;
+import io.ratiskv.server.testing.EmbeddedMember;
 import io.ratiskv.transactions.testing.Recording;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -79,8 +79,9 @@ final class RecordedJobsIT {
 
     /** Creates the application's tables, and an empty store, because bookmarks refer to its revisions. */
     private void open(Engine engine) throws Exception {
-        StoreMember member = fixture.closeLater(new StoreMember(Files.createTempDirectory(directory, "store")));
-        db = fixture.closeLater(member.client());
+        EmbeddedMember member =
+                fixture.closeLater(EmbeddedMember.startAlone(Files.createTempDirectory(directory, "store")));
+        db = fixture.closeLater(KvClient.builder().endpoints(member.endpoint()).build());
         QUEUES.forEach(queue -> db.queues().define(QueueSpec.of(queue)));
         db.queues().bind("sales", "orders");
         db.queues().bind("customers", "changes");

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ratiskv.client.KvClient;
+import io.ratiskv.server.testing.EmbeddedMember;
 import io.ratiskv.sync.internal.set.capture.SetCaptureWorker;
 import io.ratiskv.sync.internal.set.follow.SetFollower;
-import io.ratiskv.transactions.StoreMember;
 import io.ratiskv.transactions.testing.Recording;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -65,8 +65,9 @@ final class RecordedSetsIT {
     /** Creates the application's tables, and an empty store. The DDL and the keys contain the databases' names. */
     private void open(Engine engine) throws Exception {
         fixture.closeOpened();
-        StoreMember member = fixture.closeLater(new StoreMember(Files.createTempDirectory(directory, "store")));
-        db = fixture.closeLater(member.client());
+        EmbeddedMember member =
+                fixture.closeLater(EmbeddedMember.startAlone(Files.createTempDirectory(directory, "store")));
+        db = fixture.closeLater(KvClient.builder().endpoints(member.endpoint()).build());
         source = fixture.database(engine, "recorded_source");
         target = fixture.database(engine, "recorded_target");
         for (TestDatabase database : List.of(source, target)) {

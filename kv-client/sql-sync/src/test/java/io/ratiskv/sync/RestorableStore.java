@@ -1,31 +1,23 @@
 package io.ratiskv.sync;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import io.ratiskv.client.KvClient;
-import io.ratiskv.server.restore.RestoreMain;
-import io.ratiskv.transactions.StoreMember;
+import io.ratiskv.server.testing.EmbeddedMember;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.concurrent.TimeUnit;
 
 /** A store of one member that a test backs up, and replaces with a restored or an empty one. */
 final class RestorableStore implements AutoCloseable {
-    private static final long RESTORE_MINUTES_MAX = 5;
-
     private final Path directory;
     private int files;
-    private StoreMember member;
+    private final EmbeddedMember member;
     private KvClient db;
 
     RestorableStore(Path directory) throws IOException, InterruptedException {
         this.directory = directory;
-        start(next());
+        member = EmbeddedMember.startAlone(next());
+        connect();
     }
 
     KvClient db() {
@@ -53,45 +45,19 @@ final class RestorableStore implements AutoCloseable {
     }
 
     void restore(Path backup, String... options) throws IOException, InterruptedException {
-        close();
-        Path data = next();
-        Path log = next();
-        List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1",
-                "-XX:+UseSerialGC",
-                "-cp",
-                System.getProperty("java.class.path"),
-                RestoreMain.class.getName(),
-                "restore",
-                backup.toString(),
-                "test",
-                "1000000000",
-                "same",
-                "refuse"));
-        command.addAll(List.of(options));
-        command.add("n1=" + data);
-        Process restore = new ProcessBuilder(command)
-                .redirectErrorStream(true)
-                .redirectOutput(log.toFile())
-                .start();
-        try {
-            assertThat(restore.waitFor(RESTORE_MINUTES_MAX, TimeUnit.MINUTES)).isTrue();
-            assertThat(restore.exitValue()).as(Files.readString(log)).isZero();
-        } finally {
-            restore.destroyForcibly();
-        }
-        start(data);
+        db.close();
+        member.restore(backup, options);
+        connect();
     }
 
     void replaceWithEmpty() throws IOException, InterruptedException {
-        close();
-        start(next());
+        db.close();
+        member.replaceWithEmpty();
+        connect();
     }
 
-    private void start(Path data) throws IOException, InterruptedException {
-        member = new StoreMember(Files.createDirectories(data));
-        db = member.client();
+    private void connect() {
+        db = KvClient.builder().endpoints(member.endpoint()).build();
     }
 
     private Path next() {

@@ -101,7 +101,7 @@ final class SetConsistencyIT {
         assertThat(set.follower().notes()).isEmpty();
     }
 
-    @OnEachServer
+    @OnAnyServer
     void a_reader_that_has_waited_for_a_position_sees_the_write(Engine engine) throws Exception {
         SyncedSet set = SyncedSet.shop(fixture, engine);
         for (TableSync instance : List.of(set.sync, fixture.newSync())) {

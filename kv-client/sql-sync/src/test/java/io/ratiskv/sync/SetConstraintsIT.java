@@ -14,7 +14,7 @@ final class SetConstraintsIT {
     @RegisterExtension
     final SyncFixture fixture = new SyncFixture();
 
-    @OnEachServer
+    @OnEachDialect
     void a_cycle_of_foreign_keys_is_loaded_extended_and_emptied(Engine engine) throws Exception {
         SyncedSet set = SyncedSet.shop(fixture, engine);
         set.assertEqual(SHOP_TABLES);
@@ -46,7 +46,7 @@ final class SetConstraintsIT {
         assertThat(set.target.rows("SELECT id FROM items")).containsExactly("100");
     }
 
-    @OnEachServer
+    @OnEachDialect
     void a_cascade_through_a_table_that_refers_to_itself_is_captured_to_any_depth(Engine engine) throws Exception {
         SyncedSet set = new SyncedSet(fixture, engine, engine)
                 .both("CREATE TABLE nodes (id INT PRIMARY KEY, parent INT,"
@@ -84,7 +84,7 @@ final class SetConstraintsIT {
         set.copy().assertEqual(SHOP_TABLES);
     }
 
-    @OnEachServer
+    @OnEachDialect
     void a_cascade_into_the_key_of_a_child_needs_no_repair(Engine engine) throws Exception {
         SyncedSet set = new SyncedSet(fixture, engine, engine)
                 .both(
@@ -152,7 +152,7 @@ final class SetConstraintsIT {
         set.copyAfterMigration().assertEqual(List.of("plans", "users"));
     }
 
-    @OnEachServer
+    @OnEachDialect
     void an_exchange_never_resets_the_columns_of_the_application(Engine engine) throws Exception {
         SyncedSet set = SyncedSet.shop(fixture, engine);
         set.target.execute("ALTER TABLE items ADD own INT", "UPDATE items SET own = id");
@@ -185,7 +185,7 @@ final class SetConstraintsIT {
                 .contains("reviews");
     }
 
-    @OnEachServer
+    @OnEachDialect
     void a_violated_target_only_constraint_blocks_all_tables_and_fails_await(Engine engine) throws Exception {
         SyncedSet set = new SyncedSet(fixture, engine, engine)
                 .both(
@@ -214,7 +214,7 @@ final class SetConstraintsIT {
         assertThat(set.target.rows("SELECT problem FROM kv_copies")).containsExactly("");
     }
 
-    @OnEachServer
+    @OnEachDialect
     void a_row_that_a_table_of_the_application_refers_to_is_not_deleted(Engine engine) throws Exception {
         SyncedSet set = SyncedSet.shop(fixture, engine);
         set.target.execute(

@@ -148,7 +148,7 @@ final class SetDdlIT {
         assertThat(set.target.rows("SELECT c6 FROM everything WHERE id = 1")).containsExactly("18446744073709551615");
     }
 
-    @OnEachServer
+    @OnEachDialect
     void unique_indexes_and_foreign_keys_become_plain_indexes(Engine engine) throws Exception {
         SyncedSet set = new SyncedSet(fixture, Engine.POSTGRESQL, engine);
         String longName = "t".repeat(62);
@@ -188,7 +188,7 @@ final class SetDdlIT {
         set.copyAfterMigration().assertVerified();
     }
 
-    @OnEachServer
+    @OnEachDialect
     void the_target_accepts_what_the_source_sends_after_it_has_relaxed_its_schema(Engine engine) throws Exception {
         SyncedSet set = new SyncedSet(fixture, Engine.POSTGRESQL, engine);
         set.source.execute(
@@ -247,7 +247,7 @@ final class SetDdlIT {
         assertThat(set.sync.verify(set.followSet(), compared -> {}).different()).isEqualTo(1);
     }
 
-    @OnEachServer
+    @OnEachDialect
     void an_enum_in_a_key_is_scanned_in_the_order_of_its_labels_and_can_lose_a_label(Engine engine) throws Exception {
         SyncedSet set = new SyncedSet(fixture, engine, engine);
         String labels = "ENUM ('z', 'it''s', '1', 'a')";

@@ -24,7 +24,7 @@ final class SetSchemaIT {
     @RegisterExtension
     final SyncFixture fixture = new SyncFixture();
 
-    @OnEachServer
+    @OnEachDialect
     void a_new_table_is_picked_up_or_reported_without_stopping_the_others(Engine engine) throws Exception {
         SyncedSet set = SyncedSet.shop(fixture, engine);
         String create = "CREATE TABLE tags (name VARCHAR(9) NOT NULL UNIQUE, n INT)";
@@ -41,7 +41,7 @@ final class SetSchemaIT {
         set.copy().assertEqual(List.of("tags"));
     }
 
-    @OnEachServer
+    @OnEachDialect
     void a_migration_of_keys_and_children_does_not_fail_the_writes_of_the_application(Engine engine) throws Exception {
         SyncedSet set = SyncedSet.shop(fixture, engine);
 
@@ -77,7 +77,7 @@ final class SetSchemaIT {
         assertThat(set.target.count("audit")).isEqualTo(1);
     }
 
-    @OnEachServer
+    @OnAnyServer
     void a_table_that_both_sides_rename_or_seed_is_followed_without_an_operator(Engine engine) throws Exception {
         SyncedSet set = SyncedSet.shop(fixture, engine);
 
@@ -168,7 +168,7 @@ final class SetSchemaIT {
         assertThat(set.target.count("files")).isEqualTo(2);
     }
 
-    @OnEachServer
+    @OnEachDialect
     void a_table_that_cannot_be_given_triggers_now_stops_no_other(Engine engine) throws Exception {
         SyncedSet set = SyncedSet.shop(fixture, engine);
         set.source.execute("CREATE TABLE imports (id INT PRIMARY KEY)");

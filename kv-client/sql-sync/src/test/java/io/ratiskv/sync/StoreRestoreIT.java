@@ -131,7 +131,7 @@ final class StoreRestoreIT {
         return take(queue, false).origin().orElseThrow().id();
     }
 
-    @OnEachServer
+    @OnEachDialect
     void the_queue_has_each_row_once_and_in_order_after_restores_to_earlier_later_and_sibling_backups(Engine engine)
             throws Exception {
         prepare(engine);
@@ -162,7 +162,7 @@ final class StoreRestoreIT {
         assertThat(notes()).isEmpty();
     }
 
-    @OnEachDialect
+    @OnAnyServer
     void concurrent_relays_resend_kept_rows_before_new_rows_and_then_prune_them(Engine engine) throws Exception {
         prepare(engine);
         List<String> bodies = IntStream.range(0, 1_300).mapToObj(i -> "m" + i).toList();
@@ -321,7 +321,7 @@ final class StoreRestoreIT {
         relay.until(() -> assertThat(queued()).containsExactly("other", "a1", "b1"));
     }
 
-    @OnEachServer
+    @OnAnyServer
     void an_outbox_that_keeps_no_rows_reports_a_loss_until_it_is_accepted(Engine engine) throws Exception {
         prepare(engine);
         table = table.keepRelayed(Duration.ZERO);
@@ -385,7 +385,7 @@ final class StoreRestoreIT {
         follower.get().until(() -> assertThat(shop.count("copy")).isZero()).close();
     }
 
-    @OnEachServer
+    @OnEachDialect
     void an_optional_retention_begins_once_an_administrator_has_created_its_tables(Engine engine) throws Exception {
         prepare(engine);
         OutboxTable plain = OutboxTable.of("orders", shop.newLimitedPool());

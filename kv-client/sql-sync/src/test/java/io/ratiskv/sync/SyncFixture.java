@@ -3,10 +3,10 @@ package io.ratiskv.sync;
 import static org.awaitility.Awaitility.await;
 
 import io.ratiskv.client.KvClient;
+import io.ratiskv.server.testing.EmbeddedMember;
 import io.ratiskv.testing.RequiredTools;
 import io.ratiskv.testing.database.MysqlServer;
 import io.ratiskv.testing.database.PostgresServer;
-import io.ratiskv.transactions.StoreMember;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -35,22 +35,24 @@ final class SyncFixture implements BeforeEachCallback, AfterEachCallback {
     private static final class Servers implements AutoCloseable {
         private final Map<MysqlServer.Product, MysqlServer> mysql = new EnumMap<>(MysqlServer.Product.class);
         private Path directory;
-        private StoreMember member;
+        private EmbeddedMember member;
         private KvClient client;
         private PostgresServer postgres;
 
         synchronized KvClient client() throws IOException, InterruptedException {
             if (client == null) {
                 directory = Files.createTempDirectory("ratis-kv-sync-");
-                member = new StoreMember(directory);
-                client = member.client();
+                member = EmbeddedMember.startAlone(directory);
+                client = KvClient.builder().endpoints(member.endpoint()).build();
             }
             return client;
         }
 
-        synchronized PostgresServer postgres() throws IOException, InterruptedException {
+        synchronized PostgresServer postgres() throws IOException, InterruptedException, SQLException {
             if (postgres == null) {
                 postgres = PostgresServer.start(0);
+                // No test crashes this server.
+                postgres.execute("ALTER SYSTEM SET fsync = off", "SELECT pg_reload_conf()");
             }
             return postgres;
         }
@@ -116,7 +118,7 @@ final class SyncFixture implements BeforeEachCallback, AfterEachCallback {
         return db;
     }
 
-    StoreMember member() {
+    EmbeddedMember member() {
         return servers.member;
     }
 

@@ -73,7 +73,7 @@ final class TablePrivilegesIT {
         assertEqual(tables.repair(follow), 1);
     }
 
-    @OnEachServer
+    @OnEachDialect
     void the_application_needs_no_privilege_on_the_change_table(Engine engine) throws Exception {
         SyncedTables tables = SyncedTables.on(fixture, engine, TABLES);
         SteppedJob capture = tables.stepped(tables.capture()).drain();

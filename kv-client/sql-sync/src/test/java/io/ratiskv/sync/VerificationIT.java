@@ -126,7 +126,7 @@ final class VerificationIT {
         assertEqual(target.verify(follow), rows.size());
     }
 
-    @OnEachServer
+    @OnAnyServer
     void every_snapshot_of_a_followers_table_equals_one_revision(Engine engine) throws Exception {
         SyncedTables tables = SyncedTables.on(fixture, engine, TABLES);
         tables.put("0", "{'n':0}");
@@ -182,7 +182,7 @@ final class VerificationIT {
                 .isEqualTo(untouched);
     }
 
-    @OnEachServer
+    @OnEachDialect
     void planted_differences_in_a_followers_table_are_found_and_repaired(Engine engine) throws Exception {
         SyncedTables tables = SyncedTables.on(fixture, engine, TABLES);
         for (int id = 1; id <= 4; id++) {

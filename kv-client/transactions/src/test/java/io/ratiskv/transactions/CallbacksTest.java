@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.ratiskv.client.KvClient;
+import io.ratiskv.server.testing.EmbeddedMember;
 import io.ratiskv.transactions.RemoteCalls.Context;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
@@ -26,7 +27,7 @@ final class CallbacksTest {
     @TempDir
     static Path directory;
 
-    private static StoreMember member;
+    private static EmbeddedMember member;
     private static KvClient db;
     private static Transactions shop;
     private static Transactions stock;
@@ -35,8 +36,8 @@ final class CallbacksTest {
 
     @BeforeAll
     static void start() throws Exception {
-        member = new StoreMember(directory);
-        db = member.client();
+        member = EmbeddedMember.startAlone(directory);
+        db = KvClient.builder().endpoints(member.endpoint()).build();
         shop = Transactions.of(withoutWaiting(db), "shop");
         stock = Transactions.of(db, "shop");
     }

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 /** What the application can do with the connections of a transaction, on HikariCP and a real server. */
-@OnEachServer
+@OnEachServer(distinct = 3) // Each server has its own driver.
 class ConnectionsIT extends ConnectionsFixture {
     private static final String AMOUNT = "SELECT amount FROM account";
 

@@ -3,6 +3,7 @@ package io.ratiskv.transactions;
 import com.zaxxer.hikari.HikariDataSource;
 import io.ratiskv.client.KeyRange;
 import io.ratiskv.client.KvClient;
+import io.ratiskv.server.testing.EmbeddedMember;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -25,7 +26,7 @@ abstract class DatabaseFixture {
     @Parameter
     DatabaseTarget target;
 
-    StoreMember member;
+    EmbeddedMember member;
     KvClient db;
     Databases databases;
     ServerAdmin admin;
@@ -34,8 +35,8 @@ abstract class DatabaseFixture {
 
     @BeforeAll
     void startStore(@TempDir Path directory) throws Exception {
-        member = new StoreMember(directory);
-        db = member.client();
+        member = EmbeddedMember.startAlone(directory);
+        db = KvClient.builder().endpoints(member.endpoint()).build();
     }
 
     /** Also deletes the registrations of the previous server's databases. */
@@ -61,7 +62,7 @@ abstract class DatabaseFixture {
 
     @AfterAll
     void stopStore() throws Exception {
-        try (StoreMember stopped = member;
+        try (EmbeddedMember stopped = member;
                 KvClient closed = db) {
             closeResources();
         }

@@ -4,16 +4,28 @@ import io.ratiskv.testing.RequiredTools;
 import io.ratiskv.testing.database.MysqlServer;
 import io.ratiskv.testing.database.MysqlServer.Driver;
 import io.ratiskv.testing.database.MysqlServer.Product;
+import io.ratiskv.testing.database.ServerMatrix;
 import java.io.IOException;
 import java.sql.SQLException;
+import java.util.List;
 
 /** A database server, and the driver that connects to it. */
-enum DatabaseTarget {
+public enum DatabaseTarget {
     POSTGRESQL,
     MARIADB,
     MYSQL,
     MARIADB_WITH_MYSQL_DRIVER,
     MYSQL_WITH_MARIADB_DRIVER;
+
+    /** Returns the targets of this tier for code that distinguishes MySQL from MariaDB. */
+    static List<DatabaseTarget> mysqlAndMariadb() {
+        return ServerMatrix.ofTier(2, List.of(MYSQL, MARIADB, MYSQL_WITH_MARIADB_DRIVER, MARIADB_WITH_MYSQL_DRIVER));
+    }
+
+    /** Returns all targets of this tier. */
+    static List<DatabaseTarget> all() {
+        return ServerMatrix.ofTier(3, List.of(values()));
+    }
 
     /** Returns a server without databases, or skips the test if the server's program is missing. */
     ServerAdmin open() throws IOException, InterruptedException, SQLException {
@@ -32,7 +44,7 @@ enum DatabaseTarget {
     }
 
     /** Skips the test if the server's program is missing. */
-    static void require(Product product) throws IOException {
+    public static void require(Product product) throws IOException {
         if (!product.isAvailable()) {
             // Maven's summary shows only the number of skipped tests.
             System.err.println("The tests on " + product + " are skipped: " + product.unavailableMessage());

@@ -30,7 +30,6 @@ import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
  * instance of the same service recovers the remaining branches.
  */
 @OnEachServer
-@Tag("smoke")
 class FaultsIT extends DatabaseFixture {
     /** Long enough for a transfer on a busy machine; the time until other instances may abort. */
     private static final Duration TIMEOUT = Duration.ofMillis(1500);
@@ -152,6 +151,7 @@ class FaultsIT extends DatabaseFixture {
     }
 
     @Test
+    @Tag("smoke")
     void the_branches_of_a_crashed_root_are_rolled_back_when_its_lease_ends_before_the_deadline() throws Exception {
         assertThatThrownBy(() -> transfer(Duration.ofMinutes(10), process -> process.dieBefore(BEFORE_DECISION)))
                 .isInstanceOf(MortalProcess.Killed.class);
@@ -180,6 +180,7 @@ class FaultsIT extends DatabaseFixture {
     }
 
     @Test
+    @Tag("smoke")
     void an_unknown_outcome_of_the_decision_write_is_resolved_to_commit_or_rollback() throws Exception {
         MortalProcess.Event lost = () -> {
             throw new OutcomeUnknownException("no answer", new RequestId("test", 1, 1, 1), List.of(), null);

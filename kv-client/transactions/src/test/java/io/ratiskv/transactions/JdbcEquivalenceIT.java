@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.zaxxer.hikari.HikariDataSource;
 import io.ratiskv.client.KvClient;
+import io.ratiskv.server.testing.EmbeddedMember;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -25,6 +26,7 @@ import net.jqwik.api.Group;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 import net.jqwik.api.RandomDistribution;
+import net.jqwik.api.Tag;
 import net.jqwik.api.Tuple;
 import net.jqwik.api.lifecycle.AfterContainer;
 import net.jqwik.api.lifecycle.BeforeContainer;
@@ -60,7 +62,7 @@ final class JdbcEquivalenceIT {
 
     private static DatabaseTarget target;
     private static Path directory;
-    private static StoreMember member;
+    private static EmbeddedMember member;
     private static Databases databases;
     private static KvClient db;
     private static Transactions tx;
@@ -108,8 +110,8 @@ final class JdbcEquivalenceIT {
     @BeforeContainer
     static void start() throws Exception {
         directory = Files.createTempDirectory("jdbc-equivalence");
-        member = new StoreMember(directory);
-        db = member.client();
+        member = EmbeddedMember.startAlone(directory);
+        db = KvClient.builder().endpoints(member.endpoint()).build();
     }
 
     private static void use(DatabaseTarget next) throws Exception {
@@ -217,6 +219,7 @@ final class JdbcEquivalenceIT {
     }
 
     @Group
+    @Tag("soak")
     final class OnMariadb {
         @BeforeProperty
         void start() throws Exception {

@@ -284,7 +284,7 @@ class JtaTransactionsIT extends DatabaseFixture {
     }
 
     private KvClient closedClient() {
-        KvClient client = member.client();
+        KvClient client = KvClient.builder().endpoints(member.endpoint()).build();
         client.close();
         return client;
     }

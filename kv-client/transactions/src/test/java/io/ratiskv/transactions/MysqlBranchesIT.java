@@ -39,19 +39,21 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.params.AfterParameterizedClassInvocation;
 import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
 import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 import org.springframework.jdbc.support.incrementer.MySQLMaxValueIncrementer;
 
 /** What only MySQL and MariaDB do to a branch, with both drivers. */
 @ParameterizedClass(name = "{0}")
-@EnumSource(value = DatabaseTarget.class, names = "POSTGRESQL", mode = EnumSource.Mode.EXCLUDE)
+@MethodSource("io.ratiskv.transactions.DatabaseTarget#mysqlAndMariadb")
+@Tag("shortened")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class MysqlBranchesIT extends DatabaseFixture {
     private record Service(HikariDataSource pool, Transactions tx, DataSource orders, DataSource stock) {}

@@ -39,7 +39,7 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
  * An ordinary Spring application: {@code @Transactional} services on JDBC and JPA, which know nothing of transactions
  * with others.
  */
-@OnEachServer
+@OnEachServer(distinct = 1)
 @SuppressWarnings("deprecation") // Tests the deprecated front end.
 class SpringIT extends DatabaseFixture {
     private AnnotationConfigApplicationContext spring;

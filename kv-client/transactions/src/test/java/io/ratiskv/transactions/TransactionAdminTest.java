@@ -4,15 +4,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ratiskv.client.KvClient;
 import io.ratiskv.client.TxnResult;
+import io.ratiskv.server.testing.EmbeddedMember;
 import io.ratiskv.transactions.TransactionAdmin.Settled;
 import io.ratiskv.transactions.TransactionAdmin.State;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("extended")
 final class TransactionAdminTest {
     private static final Keys KEYS = new Keys(Namespace.DEFAULT);
     private static final Decisions DECISIONS = new Decisions(KEYS);
@@ -20,8 +23,8 @@ final class TransactionAdminTest {
 
     @Test
     void lists_are_complete_or_say_that_they_are_not(@TempDir Path directory) throws Exception {
-        try (StoreMember member = new StoreMember(directory);
-                KvClient db = member.client()) {
+        try (EmbeddedMember member = EmbeddedMember.startAlone(directory);
+                KvClient db = KvClient.builder().endpoints(member.endpoint()).build()) {
             db.put(KEYS.database("orders"), "");
             List<CompletableFuture<TxnResult>> answers = IntStream.rangeClosed(0, MANY)
                     .mapToObj(TransactionAdminTest::id)

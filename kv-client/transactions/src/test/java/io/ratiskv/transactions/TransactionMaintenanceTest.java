@@ -9,6 +9,7 @@ import io.ratiskv.client.OutOfSpaceException;
 import io.ratiskv.client.OutcomeUnknownException;
 import io.ratiskv.client.Range;
 import io.ratiskv.client.RequestId;
+import io.ratiskv.server.testing.EmbeddedMember;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -18,9 +19,11 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.logging.Logger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("extended")
 final class TransactionMaintenanceTest {
     private static final Keys KEYS = new Keys(Namespace.DEFAULT);
     private static final Decisions DECISIONS = new Decisions(KEYS);
@@ -28,13 +31,13 @@ final class TransactionMaintenanceTest {
     @TempDir
     Path directory;
 
-    private StoreMember member;
+    private EmbeddedMember member;
     private KvClient db;
 
     @BeforeEach
     void start() throws Exception {
-        member = new StoreMember(directory);
-        db = member.client();
+        member = EmbeddedMember.startAlone(directory);
+        db = KvClient.builder().endpoints(member.endpoint()).build();
     }
 
     @AfterEach

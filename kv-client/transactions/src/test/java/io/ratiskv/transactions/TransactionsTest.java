@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import io.ratiskv.client.InvalidArgumentException;
 import io.ratiskv.client.KvClient;
 import io.ratiskv.client.LimitReachedException;
+import io.ratiskv.server.testing.EmbeddedMember;
 import io.ratiskv.transactions.RemoteCalls.Context;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
@@ -28,13 +29,13 @@ final class TransactionsTest {
     @TempDir
     static Path directory;
 
-    private static StoreMember member;
+    private static EmbeddedMember member;
     private static KvClient db;
 
     @BeforeAll
     static void start() throws Exception {
-        member = new StoreMember(directory);
-        db = member.client();
+        member = EmbeddedMember.startAlone(directory);
+        db = KvClient.builder().endpoints(member.endpoint()).build();
     }
 
     @AfterAll

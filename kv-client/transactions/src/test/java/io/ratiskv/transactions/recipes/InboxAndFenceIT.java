@@ -12,8 +12,8 @@ import io.ratiskv.client.recipes.JdbcFence;
 import io.ratiskv.client.recipes.JdbcInbox;
 import io.ratiskv.client.recipes.StaleFenceException;
 import io.ratiskv.client.recipes.TooLateException;
+import io.ratiskv.transactions.DatabaseTarget;
 import io.ratiskv.transactions.recipes.TestDatabases.Database;
-import io.ratiskv.transactions.recipes.TestDatabases.Target;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.sql.Connection;
@@ -31,9 +31,9 @@ import java.util.stream.IntStream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * The contract of {@link JdbcInbox} and {@link JdbcFence} on PostgreSQL, MariaDB and MySQL. Unless a test replaces
@@ -59,18 +59,15 @@ final class InboxAndFenceIT {
 
     @Retention(RetentionPolicy.RUNTIME)
     @ParameterizedTest
-    @EnumSource(Target.class)
+    @MethodSource("io.ratiskv.transactions.DatabaseTarget#all")
+    @Tag("shortened")
     private @interface OnAllDatabases {}
 
     @Retention(RetentionPolicy.RUNTIME)
     @ParameterizedTest
-    @EnumSource(value = Target.class, names = "POSTGRESQL", mode = EnumSource.Mode.EXCLUDE)
+    @MethodSource("io.ratiskv.transactions.DatabaseTarget#mysqlAndMariadb")
+    @Tag("shortened")
     private @interface OnMysqlAndMariadb {}
-
-    @BeforeAll
-    static void start_servers() throws Exception {
-        DATABASES.start();
-    }
 
     @AfterEach
     void stop_threads() {
@@ -78,17 +75,17 @@ final class InboxAndFenceIT {
     }
 
     @AfterAll
-    static void stop_servers() throws Exception {
+    static void close_databases() throws Exception {
         DATABASES.close();
     }
 
     @OnAllDatabases
-    void keys_that_differ_in_case_accents_or_trailing_spaces_are_distinct(Target target) throws Exception {
+    void keys_that_differ_in_case_accents_or_trailing_spaces_are_distinct(DatabaseTarget target) throws Exception {
         assertKeysAreDistinct(DATABASES.open(target));
     }
 
     @OnAllDatabases
-    void the_tables_that_the_library_creates_keep_exact_keys_and_large_results(Target target) throws Exception {
+    void the_tables_that_the_library_creates_keep_exact_keys_and_large_results(DatabaseTarget target) throws Exception {
         Database database = DATABASES.open(target);
         database.execute("DROP TABLE inbox", "DROP TABLE fences");
         try (Connection owner = database.connectAsOwner()) {
@@ -104,12 +101,12 @@ final class InboxAndFenceIT {
     }
 
     @OnAllDatabases
-    void a_repeated_step_returns_its_large_result(Target target) throws Exception {
+    void a_repeated_step_returns_its_large_result(DatabaseTarget target) throws Exception {
         assertLargeResultIsKept(DATABASES.open(target));
     }
 
     @OnAllDatabases
-    void a_message_is_new_until_a_transaction_that_received_it_commits(Target target) throws Exception {
+    void a_message_is_new_until_a_transaction_that_received_it_commits(DatabaseTarget target) throws Exception {
         try (Connection tx = DATABASES.open(target).begin()) {
             assertThat(inbox.receive(tx, message(1))).isTrue();
             tx.rollback();
@@ -120,7 +117,7 @@ final class InboxAndFenceIT {
     }
 
     @OnAllDatabases
-    void forget_neither_waits_for_open_handlers_nor_blocks_receivers(Target target) throws Exception {
+    void forget_neither_waits_for_open_handlers_nor_blocks_receivers(DatabaseTarget target) throws Exception {
         Database database = DATABASES.open(target);
         // More than two batches, and nearly the whole table, so that the optimizer prefers a scan.
         int expired = 1_100;
@@ -159,7 +156,7 @@ final class InboxAndFenceIT {
     }
 
     @OnAllDatabases
-    void steps_are_listed_from_a_time_on_and_messages_are_not(Target target) throws Exception {
+    void steps_are_listed_from_a_time_on_and_messages_are_not(DatabaseTarget target) throws Exception {
         Database database = DATABASES.open(target);
         database.execute("INSERT INTO inbox (id, state, changed_ms) VALUES ('step/old', 'DONE', 0)");
         try (Connection tx = database.begin()) {
@@ -173,7 +170,7 @@ final class InboxAndFenceIT {
     }
 
     @OnAllDatabases
-    void forget_keeps_a_step_that_changes_while_it_runs(Target target) throws Exception {
+    void forget_keeps_a_step_that_changes_while_it_runs(DatabaseTarget target) throws Exception {
         Database database = DATABASES.open(target);
         database.execute("INSERT INTO inbox (id, state, changed_ms) VALUES ('step/old', 'DONE', 0)");
         try (Connection undo = database.begin();
@@ -188,7 +185,7 @@ final class InboxAndFenceIT {
     }
 
     @OnAllDatabases
-    void calls_that_wait_for_a_step_see_its_effect_and_do_not_deadlock(Target target) throws Exception {
+    void calls_that_wait_for_a_step_see_its_effect_and_do_not_deadlock(DatabaseTarget target) throws Exception {
         Database database = DATABASES.open(target);
         List<Future<String>> undos = new ArrayList<>();
         try (Connection step = database.begin()) {
@@ -218,7 +215,8 @@ final class InboxAndFenceIT {
     }
 
     @OnAllDatabases
-    void racing_calls_of_one_step_leave_an_inbox_state_that_matches_their_effects(Target target) throws Exception {
+    void racing_calls_of_one_step_leave_an_inbox_state_that_matches_their_effects(DatabaseTarget target)
+            throws Exception {
         Database database = DATABASES.open(target);
         Random random = new Random(7);
         List<Connection> connections = new ArrayList<>();
@@ -250,7 +248,7 @@ final class InboxAndFenceIT {
     }
 
     @OnAllDatabases
-    void a_stale_token_waits_for_the_newer_holder_and_is_refused(Target target) throws Exception {
+    void a_stale_token_waits_for_the_newer_holder_and_is_refused(DatabaseTarget target) throws Exception {
         Database database = DATABASES.open(target);
         try (Connection stale = database.begin();
                 Connection newer = database.begin()) {
@@ -272,7 +270,7 @@ final class InboxAndFenceIT {
     }
 
     @OnAllDatabases
-    void the_first_checks_of_different_resources_do_not_block_each_other(Target target) throws Exception {
+    void the_first_checks_of_different_resources_do_not_block_each_other(DatabaseTarget target) throws Exception {
         Database database = DATABASES.open(target);
         try (Connection first = database.begin();
                 Connection second = database.begin()) {
@@ -286,7 +284,7 @@ final class InboxAndFenceIT {
     }
 
     @OnMysqlAndMariadb
-    void the_settings_of_a_connection_do_not_change_keys(Target target) throws Exception {
+    void the_settings_of_a_connection_do_not_change_keys(DatabaseTarget target) throws Exception {
         Database database = DATABASES.open(target);
         try (Connection tx = database.begin("&useAffectedRows=true&useServerPrepStmts=true&characterEncoding=latin1")) {
             TestDatabases.execute(tx, "SET sql_mode = 'ANSI_QUOTES'");
@@ -306,7 +304,7 @@ final class InboxAndFenceIT {
     }
 
     @OnMysqlAndMariadb
-    void tables_of_earlier_releases_are_refused_until_the_statements_in_the_message_repair_them(Target target)
+    void tables_of_earlier_releases_are_refused_until_the_statements_in_the_message_repair_them(DatabaseTarget target)
             throws Exception {
         for (String options : List.of("CHARSET=utf8mb4", "CHARSET=latin1", "CHARSET=utf8mb3 ENGINE=MyISAM")) {
             Database database = DATABASES.open(target);
@@ -349,7 +347,7 @@ final class InboxAndFenceIT {
     }
 
     @OnMysqlAndMariadb
-    void the_table_is_verified_in_each_database_that_a_connection_switches_to(Target target) throws Exception {
+    void the_table_is_verified_in_each_database_that_a_connection_switches_to(DatabaseTarget target) throws Exception {
         Database database = DATABASES.open(target);
         database.execute(
                 "DROP DATABASE IF EXISTS tenant",
@@ -396,7 +394,7 @@ final class InboxAndFenceIT {
     /**
      * InnoDB reports a deadlock among the calls that wait for a new row which is then rolled back. PostgreSQL must not.
      */
-    private void callWithRetry(Target target, Connection tx, int kind, String key) throws SQLException {
+    private void callWithRetry(DatabaseTarget target, Connection tx, int kind, String key) throws SQLException {
         while (true) {
             try {
                 switch (kind) {
@@ -412,7 +410,7 @@ final class InboxAndFenceIT {
                 return;
             } catch (SQLException e) {
                 tx.rollback();
-                if (target == Target.POSTGRESQL || !"40001".equals(e.getSQLState())) {
+                if (target == DatabaseTarget.POSTGRESQL || !"40001".equals(e.getSQLState())) {
                     throw e;
                 }
             }

@@ -2,11 +2,11 @@ package io.ratiskv.transactions.recipes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ratiskv.testing.RequiredTools;
 import io.ratiskv.testing.database.MysqlServer;
 import io.ratiskv.testing.database.MysqlServer.Driver;
 import io.ratiskv.testing.database.MysqlServer.Product;
 import io.ratiskv.testing.database.PostgresServer;
+import io.ratiskv.transactions.DatabaseTarget;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,12 +16,9 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
-import java.util.EnumMap;
+import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Future;
-import java.util.concurrent.FutureTask;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -31,38 +28,11 @@ final class TestDatabases {
     private static final Path MANUAL = Path.of("..", "..", "docs", "develop");
     private static final String USER = "shop";
 
-    /** A server and the driver that connects to it. */
-    enum Target {
-        POSTGRESQL,
-        MARIADB,
-        MARIADB_WITH_MYSQL_DRIVER,
-        MYSQL,
-        MYSQL_WITH_MARIADB_DRIVER
-    }
-
-    private final Map<Product, Future<MysqlServer>> mysqlServers = new EnumMap<>(Product.class);
+    private final Set<MysqlServer> mysqlServers = new HashSet<>();
     private @Nullable PostgresServer postgres;
 
-    /** Starts MySQL and MariaDB in the background, because that takes several seconds. */
-    void start() throws IOException {
-        for (Product product : Product.values()) {
-            if (product.isAvailable()) {
-                FutureTask<MysqlServer> starting = new FutureTask<>(() -> {
-                    MysqlServer server = MysqlServer.start(product);
-                    server.execute("CREATE DATABASE shop", "CREATE USER " + USER);
-                    return server;
-                });
-                mysqlServers.put(product, starting);
-                new Thread(starting, "start-" + product).start();
-            } else {
-                // Maven's summary shows only the number of skipped tests.
-                System.err.println("The tests on " + product + " are skipped: " + product.unavailableMessage());
-            }
-        }
-    }
-
     /** Returns a database with empty tables, or skips the test if the server's program is missing. */
-    Database open(Target target) throws ExecutionException, IOException, InterruptedException, SQLException {
+    Database open(DatabaseTarget target) throws IOException, InterruptedException, SQLException {
         Database database = switch (target) {
             case POSTGRESQL -> postgres();
             case MARIADB -> mysql(Product.MARIADB, Driver.MARIADB);
@@ -94,10 +64,12 @@ final class TestDatabases {
                 "SELECT COUNT(*) FROM pg_locks WHERE NOT granted");
     }
 
-    private Database mysql(Product product, Driver driver) throws ExecutionException, InterruptedException {
-        Future<MysqlServer> starting = mysqlServers.get(product);
-        RequiredTools.require(starting != null, product.unavailableMessage());
-        MysqlServer server = starting.get();
+    private Database mysql(Product product, Driver driver) throws IOException, InterruptedException, SQLException {
+        DatabaseTarget.require(product);
+        MysqlServer server = MysqlServer.shared(product);
+        if (mysqlServers.add(server)) {
+            server.execute("CREATE DATABASE shop", "CREATE USER " + USER);
+        }
         return new Database(
                 "MySQL and MariaDB",
                 "shop",
@@ -106,9 +78,13 @@ final class TestDatabases {
                 "SELECT COUNT(*) FROM information_schema.innodb_trx WHERE trx_state = 'LOCK WAIT'");
     }
 
-    void close() throws ExecutionException, IOException, InterruptedException {
-        for (Future<MysqlServer> server : mysqlServers.values()) {
-            server.get().close();
+    void close() throws IOException, InterruptedException, SQLException {
+        for (MysqlServer server : mysqlServers) {
+            server.execute(
+                    "SET lock_wait_timeout = 60",
+                    "DROP USER " + USER,
+                    "DROP DATABASE shop",
+                    "DROP DATABASE IF EXISTS tenant");
         }
         if (postgres != null) {
             postgres.close();

@@ -5,13 +5,15 @@ import static org.awaitility.Awaitility.await;
 
 import io.ratiskv.client.Codec;
 import io.ratiskv.client.KvClient;
-import io.ratiskv.transactions.StoreMember;
+import io.ratiskv.server.testing.EmbeddedMember;
 import io.ratiskv.transactions.saga.SagaStatus.Phase;
 import java.nio.file.Path;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("extended")
 final class FullStoreTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
@@ -21,8 +23,8 @@ final class FullStoreTest {
                 .step("note", step -> step.reply("noted"))
                 .harmless()
                 .build();
-        try (StoreMember store = new StoreMember(directory);
-                KvClient db = store.client();
+        try (EmbeddedMember store = EmbeddedMember.startAlone(directory);
+                KvClient db = KvClient.builder().endpoints(store.endpoint()).build();
                 Sagas sagas = Sagas.of(db)) {
             SagaHandle started = sagas.start(saga, "first", "");
             store.restart("--storage.quota-bytes=1");

@@ -12,7 +12,7 @@ import io.ratiskv.client.Message;
 import io.ratiskv.client.QueueSpec;
 import io.ratiskv.client.QueuedMessage;
 import io.ratiskv.client.Range;
-import io.ratiskv.transactions.StoreMember;
+import io.ratiskv.server.testing.EmbeddedMember;
 import io.ratiskv.transactions.saga.SagaStatus.Phase;
 import io.ratiskv.transactions.saga.internal.records.StageRecord;
 import io.ratiskv.transactions.saga.internal.records.StepRecord;
@@ -46,15 +46,15 @@ final class ReleasedSagasTest {
     @TempDir
     static Path directory;
 
-    private static StoreMember store;
+    private static EmbeddedMember store;
     private static KvClient db;
 
     private final Sagas sagas = Sagas.of(db);
 
     @BeforeAll
     static void start_store() throws Exception {
-        store = new StoreMember(directory);
-        db = store.client();
+        store = EmbeddedMember.startAlone(directory);
+        db = KvClient.builder().endpoints(store.endpoint()).build();
         Optional<String> release = Recording.requestedRelease();
         if (release.isPresent()) {
             record().write(release.get(), FILE);

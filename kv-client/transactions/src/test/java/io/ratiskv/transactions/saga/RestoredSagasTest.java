@@ -11,9 +11,8 @@ import io.ratiskv.client.Delivery;
 import io.ratiskv.client.KvClient;
 import io.ratiskv.client.Message;
 import io.ratiskv.client.QueueSpec;
-import io.ratiskv.server.restore.RestoreMain;
+import io.ratiskv.server.testing.EmbeddedMember;
 import io.ratiskv.transactions.Namespace;
-import io.ratiskv.transactions.StoreMember;
 import io.ratiskv.transactions.saga.SagaStatus.Phase;
 import io.ratiskv.transactions.saga.internal.records.SagaRecord;
 import java.nio.file.Files;
@@ -25,10 +24,12 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Sagas whose runner stays alive while the store is restored under the same name. */
+@Tag("extended")
 final class RestoredSagasTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(90);
 
@@ -83,8 +84,8 @@ final class RestoredSagasTest {
 
     @Test
     void sagas_in_flight_at_a_restore_end_as_their_lost_runs_did_or_are_stuck() throws Exception {
-        try (StoreMember store = new StoreMember(Files.createDirectory(directory.resolve("data")));
-                KvClient db = store.client();
+        try (EmbeddedMember store = EmbeddedMember.startAlone(Files.createDirectory(directory.resolve("data")));
+                KvClient db = KvClient.builder().endpoints(store.endpoint()).build();
                 Sagas sagas = Sagas.of(db)) {
             db.queues().define(QueueSpec.of("points"));
             sagas.run(order);
@@ -109,7 +110,7 @@ final class RestoredSagasTest {
             assertThat(sagas.await("shipped", TIMEOUT).phase()).isEqualTo(Phase.DONE);
             await().atMost(TIMEOUT).until(() -> db.get("slow/first").isPresent());
             Set<String> origins = originsOfTwoPoints(db);
-            restore(store);
+            store.restore(directory.resolve("backup"));
             await().atMost(TIMEOUT)
                     .ignoreExceptions()
                     .until(() -> sagas.census().restored() == 4);
@@ -189,35 +190,5 @@ final class RestoredSagasTest {
         SagaRecord later = SagaRecord.newBuilder().setStartedMs(laterMillis).build();
         assertThat(new Restores(db).markedIfRestarted(later, new SagaKeys(Namespace.DEFAULT), laterMillis))
                 .isEqualTo(later);
-    }
-
-    private void restore(StoreMember store) throws Exception {
-        store.stop();
-        Files.move(directory.resolve("data"), directory.resolve("lost"));
-        Path log = directory.resolve("log");
-        Process restore = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-XX:TieredStopAtLevel=1",
-                        "-XX:+UseSerialGC",
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        RestoreMain.class.getName(),
-                        "restore",
-                        directory.resolve("backup").toString(),
-                        "test",
-                        "1000000000",
-                        "same",
-                        "refuse",
-                        "n1=" + directory.resolve("data"))
-                .redirectErrorStream(true)
-                .redirectOutput(log.toFile())
-                .start();
-        try {
-            assertThat(restore.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
-            assertThat(restore.exitValue()).as(Files.readString(log)).isZero();
-        } finally {
-            restore.destroyForcibly();
-        }
-        store.restart();
     }
 }

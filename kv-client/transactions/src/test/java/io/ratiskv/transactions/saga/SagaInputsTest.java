@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.ratiskv.client.Codec;
 import io.ratiskv.client.KvClient;
 import io.ratiskv.client.QueueSpec;
+import io.ratiskv.server.testing.EmbeddedMember;
 import io.ratiskv.transactions.Namespace;
-import io.ratiskv.transactions.StoreMember;
 import io.ratiskv.transactions.saga.SagaStatus.Phase;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -32,7 +32,7 @@ final class SagaInputsTest {
     @TempDir
     static Path directory;
 
-    private static StoreMember store;
+    private static EmbeddedMember store;
     private static KvClient db;
 
     private final Sagas sagas = Sagas.of(db);
@@ -40,8 +40,8 @@ final class SagaInputsTest {
 
     @BeforeAll
     static void start_store() throws Exception {
-        store = new StoreMember(directory);
-        db = store.client();
+        store = EmbeddedMember.startAlone(directory);
+        db = KvClient.builder().endpoints(store.endpoint()).build();
     }
 
     @AfterAll

@@ -14,8 +14,8 @@ import io.ratiskv.client.QueueSpec;
 import io.ratiskv.client.Transaction;
 import io.ratiskv.client.Unrouted;
 import io.ratiskv.client.recipes.ContradictionException;
+import io.ratiskv.server.testing.EmbeddedMember;
 import io.ratiskv.transactions.Namespace;
-import io.ratiskv.transactions.StoreMember;
 import io.ratiskv.transactions.saga.SagaStatus.Phase;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -38,15 +38,15 @@ final class SagaProgressTest {
     @TempDir
     static Path directory;
 
-    private static StoreMember store;
+    private static EmbeddedMember store;
     private static KvClient db;
 
     private final Sagas sagas = Sagas.of(db);
 
     @BeforeAll
     static void start_store() throws Exception {
-        store = new StoreMember(directory);
-        db = store.client();
+        store = EmbeddedMember.startAlone(directory);
+        db = KvClient.builder().endpoints(store.endpoint()).build();
     }
 
     @AfterAll

@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.ratiskv.client.Codec;
 import io.ratiskv.client.KvClient;
-import io.ratiskv.transactions.StoreMember;
+import io.ratiskv.server.testing.EmbeddedMember;
 import io.ratiskv.transactions.saga.SagaStatus.Phase;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -25,23 +25,25 @@ import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Several processes that run sagas, each with a client of its own. */
+@Tag("extended")
 final class SagaRunnersTest {
     private static final Duration WAIT_MAX = Duration.ofSeconds(30);
 
     @TempDir
     static Path directory;
 
-    private static StoreMember store;
+    private static EmbeddedMember store;
     private static KvClient db;
 
     @BeforeAll
     static void start_store() throws Exception {
-        store = new StoreMember(directory);
-        db = store.client();
+        store = EmbeddedMember.startAlone(directory);
+        db = KvClient.builder().endpoints(store.endpoint()).build();
     }
 
     @AfterAll
@@ -157,8 +159,9 @@ final class SagaRunnersTest {
                     .harmless()
                     .build());
         }
-        try (KvClient oldClient = store.client();
-                KvClient newClient = store.client();
+        try (KvClient oldClient = KvClient.builder().endpoints(store.endpoint()).build();
+                KvClient newClient =
+                        KvClient.builder().endpoints(store.endpoint()).build();
                 Sagas oldProcess = Sagas.of(oldClient);
                 Sagas newProcess = Sagas.of(newClient)) {
             oldProcess.run(versions.get(0));

@@ -9,7 +9,7 @@ import io.ratiskv.client.KvClient;
 import io.ratiskv.client.Message;
 import io.ratiskv.client.QueueSpec;
 import io.ratiskv.client.TooLargeException;
-import io.ratiskv.transactions.StoreMember;
+import io.ratiskv.server.testing.EmbeddedMember;
 import io.ratiskv.transactions.saga.SagaStatus.Phase;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -32,7 +32,7 @@ final class SagasTest {
     @TempDir
     static Path directory;
 
-    private static StoreMember store;
+    private static EmbeddedMember store;
     private static KvClient db;
 
     private final Queue<String> calls = new ConcurrentLinkedQueue<>();
@@ -40,8 +40,8 @@ final class SagasTest {
 
     @BeforeAll
     static void start_store() throws Exception {
-        store = new StoreMember(directory);
-        db = store.client();
+        store = EmbeddedMember.startAlone(directory);
+        db = KvClient.builder().endpoints(store.endpoint()).build();
     }
 
     @AfterAll

@@ -18,8 +18,8 @@ import io.ratiskv.client.TooLargeException;
 import io.ratiskv.client.Transaction;
 import io.ratiskv.client.recipes.ContradictionException;
 import io.ratiskv.client.recipes.JdbcInbox;
+import io.ratiskv.server.testing.EmbeddedMember;
 import io.ratiskv.transactions.Namespace;
-import io.ratiskv.transactions.StoreMember;
 import io.ratiskv.transactions.saga.SagaStatus.Phase;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -38,10 +38,12 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** When a saga becomes stuck, and how an operator resolves it. */
+@Tag("extended")
 final class StuckSagasTest {
     private static final SagaKeys KEYS = new SagaKeys(Namespace.DEFAULT);
     private static final Duration WAIT_MAX = Duration.ofSeconds(30);
@@ -50,7 +52,7 @@ final class StuckSagasTest {
     @TempDir
     static Path directory;
 
-    private static StoreMember store;
+    private static EmbeddedMember store;
     private static KvClient db;
 
     private final AtomicBoolean mended = new AtomicBoolean();
@@ -58,8 +60,8 @@ final class StuckSagasTest {
 
     @BeforeAll
     static void start_store() throws Exception {
-        store = new StoreMember(directory);
-        db = store.client();
+        store = EmbeddedMember.startAlone(directory);
+        db = KvClient.builder().endpoints(store.endpoint()).build();
     }
 
     @AfterAll

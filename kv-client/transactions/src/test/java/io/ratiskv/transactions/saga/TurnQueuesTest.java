@@ -6,21 +6,23 @@ import io.ratiskv.client.KvClient;
 import io.ratiskv.client.PermissionDeniedException;
 import io.ratiskv.client.QueueSpec;
 import io.ratiskv.client.Queues;
-import io.ratiskv.transactions.StoreMember;
+import io.ratiskv.server.testing.EmbeddedMember;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("extended")
 final class TurnQueuesTest {
     @Test
     void the_receive_or_the_observe_permission_suffices_to_create_a_missing_queue_and_keep_an_existing_queue(
             @TempDir Path directory) throws Exception {
-        try (StoreMember store = new StoreMember(directory);
-                KvClient db = store.client()) {
+        try (EmbeddedMember store = EmbeddedMember.startAlone(directory);
+                KvClient db = KvClient.builder().endpoints(store.endpoint()).build()) {
             db.queues().define(QueueSpec.of("saga.tuned.1").failuresMax(3));
             QueueSpec tuned = db.queues().find("saga.tuned.1").orElseThrow().spec();
             TurnQueues withoutObserve = new TurnQueues(denying(db, Set.of("find", "list", "status")));

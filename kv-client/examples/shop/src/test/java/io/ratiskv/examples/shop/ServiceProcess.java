@@ -5,10 +5,10 @@ import static org.awaitility.Awaitility.await;
 import io.ratiskv.client.KvClient;
 import io.ratiskv.client.QueueInfo;
 import io.ratiskv.examples.shop.orders.OrdersApplication;
+import io.ratiskv.testing.FreePorts;
+import io.ratiskv.testing.Jvms;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,7 +22,7 @@ import java.util.concurrent.TimeUnit;
 final class ServiceProcess {
     private final Class<?> service;
     private final Path log;
-    private final int port = freePort();
+    private final int port = FreePorts.free();
     private Process process;
 
     /** @param name of its log, {@code target/NAME.log} */
@@ -36,13 +36,9 @@ final class ServiceProcess {
     }
 
     void start(List<String> endpoints) throws IOException {
-        process = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-XX:TieredStopAtLevel=1",
-                        "-XX:+UseSerialGC",
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        service.getName(),
+        process = Jvms.process(
+                        service,
+                        List.of(),
                         "--server.port=" + port,
                         // The machine may be busy with other tests while a leader is elected.
                         "--ratis-kv.deadline=30s",
@@ -85,14 +81,6 @@ final class ServiceProcess {
     void kill() {
         if (process != null) {
             process.destroyForcibly();
-        }
-    }
-
-    private static int freePort() {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
         }
     }
 }
