@@ -215,10 +215,11 @@ final class RatisLog implements ReplicatedLog, Leadership {
             disk.forget();
             return false;
         }
-        if (leadsWithUnsyncedEntries()) {
+        boolean unsynced = leadsWithUnsyncedEntries();
+        if (unsynced) {
             alarm.by(System.nanoTime() + SAMPLE_INTERVAL_NANOS);
         }
-        return disk.holdsUp();
+        return (unsynced && disk.hangs()) || disk.holdsUp();
     }
 
     /** Includes the entries that Ratis appends itself: configurations, and the first entry of a term. */

@@ -26,6 +26,11 @@ public final class LeaderDisk {
     /** One sample in time offsets this many late ones. */
     private static final int IN_TIME_COUNTS = 2;
 
+    /** A disk hangs if it is late at the same entry in this many checks, which takes up to two seconds. */
+    static final int HUNG_CHECKS = 4;
+
+    private long lastFlushed = -1;
+    private int checksWithoutSync;
     private long othersHad = -1;
     private int lateWrites;
 
@@ -42,12 +47,23 @@ public final class LeaderDisk {
             lateWrites = Math.max(0, lateWrites - IN_TIME_COUNTS);
         }
         othersHad = othersHave;
+        if (flushed != lastFlushed) {
+            lastFlushed = flushed;
+            checksWithoutSync = 0;
+        }
     }
 
     /** This member does not lead: what was seen before means nothing for the next time. */
     public void forget() {
         lateWrites = 0;
         othersHad = -1;
+        checksWithoutSync = 0;
+    }
+
+    /** Called twice a second. Unlike {@link #holdsUp}, it takes no longer on a busy machine, which skips samples. */
+    public boolean hangs() {
+        checksWithoutSync = lastFlushed < othersHad ? checksWithoutSync + 1 : 0;
+        return checksWithoutSync >= HUNG_CHECKS;
     }
 
     /** Whether the others would be faster without this disk. If so, the measurement restarts. */

@@ -95,6 +95,21 @@ class LeaderDiskTest {
         assertThat(disk.holdsUp()).isTrue();
     }
 
+    @Test
+    void a_disk_hangs_if_it_stays_behind_at_one_entry_however_few_the_samples() {
+        for (int i = 0; i < 2 * LeaderDisk.HUNG_CHECKS; i++) {
+            looksAt(10, 10, 10);
+            assertThat(disk.hangs()).isFalse();
+        }
+        looksAt(10, 12, 12);
+        for (int i = 1; i < LeaderDisk.HUNG_CHECKS; i++) {
+            assertThat(disk.hangs()).isFalse();
+        }
+        assertThat(disk.hangs()).isTrue();
+        looksAt(11, 12, 12);
+        assertThat(disk.hangs()).isFalse();
+    }
+
     private void looks(int times, int leaderBehind, int... othersBehind) {
         for (int i = 0; i < times; i++) {
             entry++;
