@@ -39,11 +39,12 @@ class RaftExplorerIT {
         assertHooksWork(explorer.counts());
     }
 
+    /** Release 0.5 has failed each of these seeds: by new members that do not vote, and by a leader's damaged log. */
     @Test
     void a_healthy_majority_serves_in_a_short_run() throws Exception {
         Explorer explorer = new Explorer(directory);
 
-        explorer.liveness(LongStream.of(11, 12, 13), Level.WARN);
+        explorer.liveness(LongStream.of(16, 4, 7, 13), Level.WARN);
 
         assertHooksWork(explorer.counts());
     }
