@@ -571,7 +571,9 @@ class OutboxIT extends SharedCluster {
 
     private void use(Engine engine) throws Exception {
         if (!SHOPS.containsKey(engine)) {
-            String name = engine == Engine.POSTGRESQL ? "shop" : engine.name().toLowerCase(Locale.ROOT);
+            String name = engine == Engine.POSTGRESQL
+                    ? "shop"
+                    : "shop" + engine.name().toLowerCase(Locale.ROOT);
             String url = engine == Engine.POSTGRESQL ? postgresUrl(name) : urlOnNewServer(engine, name);
             SHOPS.put(engine, run(new Class<?>[] {Shop.class, Articles.class}, name, url));
         }
