@@ -3,9 +3,9 @@ package io.ratiskv.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.ratiskv.server.config.ServerConfig;
+import io.ratiskv.server.testing.EmbeddedCluster;
+import io.ratiskv.server.testing.EmbeddedMember;
 import io.ratiskv.server.transport.OneQueue;
-import io.ratiskv.testing.FreePorts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -16,14 +16,12 @@ import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import org.apache.ratis.util.ExitUtils;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -38,32 +36,26 @@ class AdminServerIT {
     Path root;
 
     private final HttpClient client = HttpClient.newHttpClient();
-    private final List<KvServer> servers = new ArrayList<>();
-    private final List<Integer> ports = new ArrayList<>();
+    private EmbeddedCluster cluster;
 
     @BeforeEach
     void start_two() throws Exception {
-        ExitUtils.disableSystemExit();
-        ports.addAll(FreePorts.free(9));
-        start(0);
-        start(1);
+        cluster = EmbeddedCluster.of(root, 2).start();
     }
 
     @AfterEach
     void stop() throws Exception {
-        for (KvServer server : servers) {
-            server.close();
-        }
+        cluster.close();
     }
 
     @Test
     void a_member_without_a_majority_is_live_and_becomes_ready_when_the_majority_returns() throws Exception {
         await().atMost(SOON).until(() -> status(0, "/readyz") == 200 && status(1, "/readyz") == 200);
-        servers.remove(1).close();
+        cluster.member(1).stop();
         await().atMost(SOON).until(() -> body(0, "/readyz").contains("[-] leader: none is known"));
         assertThat(status(0, "/livez")).isEqualTo(200);
         assertThat(status(0, "/startupz")).isEqualTo(200);
-        start(1);
+        cluster.member(1).start();
         await().atMost(SOON).until(() -> status(0, "/readyz") == 200);
     }
 
@@ -76,7 +68,8 @@ class AdminServerIT {
         assertThat(described).hasSizeGreaterThan(80);
         // Most metrics of queues have a value for each queue.
         await().atMost(SOON)
-                .until(() -> OneQueue.defined(ports.get(1), "orders") || OneQueue.defined(ports.get(3 + 1), "orders"));
+                .until(() -> OneQueue.defined(cluster.member(0).clientPort(), "orders")
+                        || OneQueue.defined(cluster.member(1).clientPort(), "orders"));
         // What only happens in trouble, is only counted once it has happened, or needs certificates.
         Set<String> rare = Set.of(
                 "ratiskv_certificate_remaining_seconds",
@@ -109,40 +102,14 @@ class AdminServerIT {
 
     @Test
     void a_member_serves_clients_although_its_default_http_port_is_in_use() throws Exception {
-        ServerConfig config = config(2, List.of());
-        int httpPort = config.http().plain().listen().orElseThrow().port();
-        try (ServerSocket taken = new ServerSocket(httpPort, 1, InetAddress.getLoopbackAddress())) {
-            servers.add(KvServer.start(config, ServerParts.STANDARD, AdminServerIT::fail));
+        try (EmbeddedMember member = EmbeddedMember.alone(root.resolve("alone"));
+                ServerSocket taken = new ServerSocket(member.httpPort(), 1, InetAddress.getLoopbackAddress())) {
+            member.start();
 
             await().atMost(SOON)
-                    .untilAsserted(() -> assertThat(OneQueue.defined(ports.get(3 * 2 + 1), "orders"))
+                    .untilAsserted(() -> assertThat(OneQueue.defined(member.clientPort(), "orders"))
                             .isTrue());
         }
-    }
-
-    private void start(int i) throws Exception {
-        servers.add(KvServer.start(
-                config(i, List.of("--http.listen=127.0.0.1:" + ports.get(3 * i + 2))),
-                ServerParts.STANDARD,
-                AdminServerIT::fail));
-    }
-
-    private static void fail(String sentence, Throwable cause) {
-        throw new AssertionError(sentence, cause);
-    }
-
-    private ServerConfig config(int i, List<String> more) {
-        List<String> peers = new ArrayList<>();
-        for (int j : i < 2 ? new int[] {0, 1} : new int[] {i}) {
-            peers.add("n" + j + "=127.0.0.1:" + ports.get(3 * j) + "/127.0.0.1:" + ports.get(3 * j + 1));
-        }
-        List<String> flags = new ArrayList<>(List.of(
-                "--member.id=n" + i,
-                "--cluster.id=test",
-                "--member.data-directory=" + root.resolve("n" + i),
-                "--cluster.peers=" + String.join(",", peers)));
-        flags.addAll(more);
-        return ServerConfig.parse(flags.toArray(String[]::new), Map.of());
     }
 
     private int status(int i, String path) throws IOException, InterruptedException {
@@ -154,7 +121,7 @@ class AdminServerIT {
     }
 
     private HttpResponse<String> get(int i, String path) throws IOException, InterruptedException {
-        URI uri = URI.create("http://127.0.0.1:" + ports.get(3 * i + 2) + path);
+        URI uri = URI.create("http://" + cluster.member(i).httpEndpoint() + path);
         return client.send(
                 HttpRequest.newBuilder(uri).timeout(Duration.ofSeconds(30)).build(),
                 HttpResponse.BodyHandlers.ofString());

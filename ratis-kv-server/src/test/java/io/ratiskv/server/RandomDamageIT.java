@@ -18,12 +18,11 @@ import io.ratiskv.protocol.Response;
 import io.ratiskv.protocol.SnapshotRequest;
 import io.ratiskv.protocol.StatusRequest;
 import io.ratiskv.server.RandomDamage.Kind;
-import io.ratiskv.server.config.ServerConfig;
 import io.ratiskv.server.mvcc.MvccStore;
 import io.ratiskv.server.raft.disk.DataDirectoryException;
 import io.ratiskv.server.raft.disk.DurableFiles;
+import io.ratiskv.server.testing.EmbeddedCluster;
 import io.ratiskv.server.transport.OneRequest;
-import io.ratiskv.testing.FreePorts;
 import io.ratiskv.testing.TestSeed;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -31,7 +30,6 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -40,11 +38,8 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.apache.ratis.util.ExitUtils;
 import org.awaitility.core.ConditionFactory;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -69,15 +64,13 @@ class RandomDamageIT {
     @TempDir
     Path root;
 
-    private final List<Integer> ports = FreePorts.free(9);
-    private final List<KvServer> healthy = new ArrayList<>();
     private final List<String> faultsOfHealthy = new CopyOnWriteArrayList<>();
     /** The keys at each revision that a write has reported. */
     private final TreeMap<Long, Map<String, ByteString>> states =
             new TreeMap<>(Map.of(MvccStore.EMPTY_REVISION, Map.of()));
 
     private Random random;
-    private @Nullable KvServer victim;
+    private EmbeddedCluster cluster;
     private List<String> faultsOfVictim = List.of();
 
     @Test
@@ -112,18 +105,16 @@ class RandomDamageIT {
 
     @AfterEach
     void stop() throws Exception {
-        stopVictim();
-        for (KvServer server : healthy) {
-            server.close();
-        }
+        cluster.close();
     }
 
     private void run(long seed, List<Round> rounds) throws Exception {
-        ExitUtils.disableSystemExit();
         random = new Random(seed);
         RandomDamage damage = new RandomDamage(new Random(random.nextLong()));
-        healthy.add(start(0, faultsOfHealthy));
-        healthy.add(start(1, faultsOfHealthy));
+        cluster = EmbeddedCluster.numberedFrom(
+                0, root, VICTIM + 1, "--raft.log-preserved-entries=0", "--storage.min-free-bytes=0");
+        start(0, faultsOfHealthy);
+        start(1, faultsOfHealthy);
         startVictim();
         write(KEYS);
         assertThat(healsOrStops("the first start")).isEmpty();
@@ -285,39 +276,24 @@ class RandomDamageIT {
 
     private void startVictim() throws IOException, InterruptedException {
         faultsOfVictim = new CopyOnWriteArrayList<>();
-        victim = start(VICTIM, faultsOfVictim);
+        start(VICTIM, faultsOfVictim);
     }
 
     private void stopVictim() throws IOException, InterruptedException {
-        KvServer running = victim;
-        victim = null;
-        if (running != null) {
-            running.close();
-        }
+        cluster.member(VICTIM).stop();
     }
 
-    private KvServer start(int member, List<String> faults) throws IOException, InterruptedException {
-        String peers = IntStream.rangeClosed(0, VICTIM)
-                .mapToObj(i -> "n" + i + "=127.0.0.1:" + ports.get(3 * i) + "/127.0.0.1:" + ports.get(3 * i + 1))
-                .collect(Collectors.joining(","));
-        String[] flags = {
-            "--cluster.id=test",
-            "--cluster.peers=" + peers,
-            "--member.id=n" + member,
-            "--member.data-directory=" + directory(member),
-            "--http.listen=127.0.0.1:" + ports.get(3 * member + 2),
-            "--raft.log-preserved-entries=0",
-            "--storage.min-free-bytes=0",
-            // The victim must not lead, because a fault does not end it here.
-            "--raft.election-timeout-min=" + (member == VICTIM ? "60s" : "1s"),
-            "--raft.election-timeout-max=" + (member == VICTIM ? "120s" : "2s")
-        };
-        return KvServer.start(
-                ServerConfig.parse(flags, Map.of()), ServerParts.STANDARD, (sentence, cause) -> faults.add(sentence));
+    private void start(int member, List<String> faults) throws IOException, InterruptedException {
+        cluster.member(member)
+                .onFault((sentence, cause) -> faults.add(sentence))
+                .start(
+                        // The victim must not lead, because a fault does not end it here.
+                        "--raft.election-timeout-min=" + (member == VICTIM ? "60s" : "1s"),
+                        "--raft.election-timeout-max=" + (member == VICTIM ? "120s" : "2s"));
     }
 
     private Response ask(int member, Request.Builder request) throws IOException {
-        return OneRequest.send(ports.get(3 * member + 1), request);
+        return OneRequest.send(cluster.member(member).clientPort(), request);
     }
 
     private Path directory(int member) {

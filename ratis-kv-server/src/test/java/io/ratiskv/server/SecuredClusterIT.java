@@ -5,10 +5,9 @@ import static org.awaitility.Awaitility.await;
 
 import io.ratiskv.protocol.tls.LiveCertificates;
 import io.ratiskv.protocol.tls.LiveCertificates.Callers;
-import io.ratiskv.server.config.ServerConfig;
+import io.ratiskv.server.testing.EmbeddedCluster;
 import io.ratiskv.server.tls.CertificateDirectory;
 import io.ratiskv.server.transport.OnePut;
-import io.ratiskv.testing.FreePorts;
 import io.ratiskv.testing.Jvms;
 import java.io.IOException;
 import java.net.URI;
@@ -18,13 +17,9 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
-import org.apache.ratis.util.ExitUtils;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -40,51 +35,27 @@ class SecuredClusterIT {
     @TempDir
     Path root;
 
-    private final KvServer[] servers = new KvServer[SIZE];
     private final List<String> faults = new CopyOnWriteArrayList<>();
-    private List<Integer> ports;
+    private EmbeddedCluster cluster;
     private CertificateDirectory files;
 
     @BeforeEach
     void prepare() {
-        ExitUtils.disableSystemExit();
-        ports = FreePorts.free(4 * SIZE);
+        cluster = EmbeddedCluster.numberedFrom(0, root, SIZE);
+        // With host names, which the certificates must match.
+        String peers = "--cluster.peers=" + cluster.peers().replace("127.0.0.1", "localhost");
+        cluster.members()
+                .forEach(member -> member.set(peers).onFault((sentence, cause) -> faults.add(sentence + " " + cause)));
         files = new CertificateDirectory(root.resolve("files"));
     }
 
     @AfterEach
     void stop() throws Exception {
-        for (KvServer server : servers) {
-            if (server != null) {
-                server.close();
-            }
-        }
+        cluster.close();
     }
 
     private void restart(int i, String... security) throws IOException, InterruptedException {
-        if (servers[i] != null) {
-            servers[i].close();
-        }
-        servers[i] = KvServer.start(
-                config(i, security), ServerParts.STANDARD, (sentence, cause) -> faults.add(sentence + " " + cause));
-    }
-
-    private ServerConfig config(int i, String... security) {
-        List<String> flags = new ArrayList<>(List.of(
-                "--member.id=n" + i,
-                "--cluster.id=test",
-                "--member.data-directory=" + root.resolve("n" + i),
-                "--http.listen=127.0.0.1:" + ports.get(4 * i + 2),
-                "--http.tls-listen=127.0.0.1:" + ports.get(4 * i + 3),
-                "--cluster.peers="
-                        + String.join(
-                                ",",
-                                IntStream.range(0, SIZE)
-                                        .mapToObj(j -> "n" + j + "=localhost:" + ports.get(4 * j) + "/localhost:"
-                                                + ports.get(4 * j + 1))
-                                        .toList())));
-        flags.addAll(Arrays.asList(security));
-        return ServerConfig.parse(flags.toArray(String[]::new), Map.of());
+        cluster.member(i).restart(security);
     }
 
     private String certificates(int i) throws IOException {
@@ -101,7 +72,7 @@ class SecuredClusterIT {
 
     private boolean written(int i, @Nullable LiveCertificates certificates, String key) {
         try {
-            return OnePut.written(ports.get(4 * i + 1), certificates, key);
+            return OnePut.written(cluster.member(i).clientPort(), certificates, key);
         } catch (IOException | AssertionError notHere) {
             return false;
         }
@@ -119,7 +90,7 @@ class SecuredClusterIT {
         }
         LiveCertificates ann = files.client(CertificateDirectory.USERS.user("ann"));
         put(ann, "with TLS");
-        assertThat(metrics("http", 2, ann)).isEqualTo(200);
+        assertThat(metrics("http", cluster.member(0).httpPort(), ann)).isEqualTo(200);
 
         for (int i = 0; i < SIZE; i++) {
             restart(i, certificates(i));
@@ -128,9 +99,10 @@ class SecuredClusterIT {
 
         assertThat(IntStream.range(0, SIZE).anyMatch(i -> written(i, null, "no more")))
                 .isFalse();
-        assertThat(metrics("http", 2, ann)).isEqualTo(403);
-        assertThat(metrics("https", 3, ann)).isEqualTo(200);
-        assertThat(metrics("https", 3, files.client())).isEqualTo(403);
+        assertThat(metrics("http", cluster.member(0).httpPort(), ann)).isEqualTo(403);
+        assertThat(metrics("https", cluster.member(0).httpsPort(), ann)).isEqualTo(200);
+        assertThat(metrics("https", cluster.member(0).httpsPort(), files.client()))
+                .isEqualTo(403);
         assertThat(faults).isEmpty();
     }
 
@@ -147,9 +119,7 @@ class SecuredClusterIT {
             restart(i, certificates(i), "--security.accept-plaintext=true");
             put(admin, "after a restart of n" + i);
         }
-        for (KvServer server : servers) {
-            server.close();
-        }
+        cluster.close();
         for (int i = 0; i < SIZE; i++) {
             restart(i, certificates(i), "--security.accept-plaintext=true");
         }
@@ -162,7 +132,7 @@ class SecuredClusterIT {
         HttpClient client = HttpClient.newBuilder()
                 .sslContext(certificates.context(Callers.MEMBERS))
                 .build();
-        URI page = URI.create(scheme + "://localhost:" + ports.get(port) + "/metrics");
+        URI page = URI.create(scheme + "://localhost:" + port + "/metrics");
         return client.send(HttpRequest.newBuilder(page).build(), HttpResponse.BodyHandlers.discarding())
                 .statusCode();
     }
@@ -175,7 +145,7 @@ class SecuredClusterIT {
                         "--member.id=n1",
                         "--cluster.id=test",
                         "--member.data-directory=" + root.resolve("n1"),
-                        "--cluster.peers=n1=localhost:" + ports.get(0) + "/localhost:" + ports.get(1),
+                        "--cluster.peers=" + cluster.peers(),
                         "--security.certificates=" + root.resolve("nowhere"))
                 .redirectErrorStream(true)
                 .start();

@@ -11,12 +11,10 @@ import io.ratiskv.protocol.Request;
 import io.ratiskv.protocol.Response;
 import io.ratiskv.protocol.StatusRequest;
 import io.ratiskv.protocol.StatusResponse;
-import io.ratiskv.server.KvServer;
-import io.ratiskv.server.ServerParts;
-import io.ratiskv.server.config.ServerConfig;
 import io.ratiskv.server.raft.disk.DataDirectoryException;
+import io.ratiskv.server.testing.EmbeddedCluster;
+import io.ratiskv.server.testing.EmbeddedMember;
 import io.ratiskv.server.tls.CertificateDirectory;
-import io.ratiskv.testing.FreePorts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -24,8 +22,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import org.apache.ratis.util.ExitUtils;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -39,40 +35,19 @@ class AccessServerIT {
     @TempDir
     Path root;
 
-    private final List<KvServer> servers = new ArrayList<>();
     private final List<RawClient> clients = new ArrayList<>();
     private CertificateDirectory files;
-    private final List<String> peers = new ArrayList<>();
-    private List<Integer> ports;
+    private EmbeddedCluster cluster;
     private long requests = 1;
 
     @BeforeEach
     void start_three_members() throws Exception {
-        ExitUtils.disableSystemExit();
         files = new CertificateDirectory(root.resolve("files"));
-        ports = FreePorts.free(2 * MEMBERS);
-        for (int i = 0; i < MEMBERS; i++) {
-            peers.add("n" + i + "=localhost:" + ports.get(2 * i) + "/localhost:" + ports.get(2 * i + 1));
+        cluster = EmbeddedCluster.numberedFrom(
+                0, root, MEMBERS, "--raft.election-timeout-min=3s", "--raft.election-timeout-max=6s");
+        for (EmbeddedMember member : cluster.members()) {
+            member.start("--security.certificates=" + files.member(member.id()));
         }
-        for (int i = 0; i < MEMBERS; i++) {
-            servers.add(start(i, "--security.certificates=" + files.member("n" + i)));
-        }
-    }
-
-    private KvServer start(int i, String... security) throws Exception {
-        List<String> flags = new ArrayList<>(List.of(
-                "--member.id=n" + i,
-                "--cluster.id=test",
-                "--member.data-directory=" + root.resolve("n" + i),
-                "--cluster.peers=" + String.join(",", peers),
-                "--http.tls-listen=off",
-                "--raft.election-timeout-min=3s",
-                "--raft.election-timeout-max=6s"));
-        flags.addAll(List.of(security));
-        return KvServer.start(
-                ServerConfig.parse(flags.toArray(String[]::new), Map.of()), ServerParts.STANDARD, (sentence, cause) -> {
-                    throw new AssertionError(sentence, cause);
-                });
     }
 
     @AfterEach
@@ -80,9 +55,7 @@ class AccessServerIT {
         for (RawClient client : clients) {
             client.close();
         }
-        for (KvServer server : servers) {
-            server.close();
-        }
+        cluster.close();
     }
 
     @Test
@@ -131,8 +104,8 @@ class AccessServerIT {
                         .getField())
                 .isEqualTo("last-admin");
 
-        servers.remove(0).close();
-        assertThatThrownBy(() -> start(0))
+        cluster.member(0).stop();
+        assertThatThrownBy(() -> cluster.member(0).start())
                 .isInstanceOf(DataDirectoryException.class)
                 .hasMessageContaining("security.certificates");
     }
@@ -154,7 +127,8 @@ class AccessServerIT {
     private List<RawClient> connected(String user) throws IOException {
         List<RawClient> connected = new ArrayList<>();
         for (int i = 0; i < MEMBERS; i++) {
-            InetSocketAddress member = new InetSocketAddress(InetAddress.getLoopbackAddress(), ports.get(2 * i + 1));
+            InetSocketAddress member = new InetSocketAddress(
+                    InetAddress.getLoopbackAddress(), cluster.member(i).clientPort());
             connected.add(await("a connection")
                     .atMost(SOON)
                     .ignoreExceptionsInstanceOf(IOException.class)

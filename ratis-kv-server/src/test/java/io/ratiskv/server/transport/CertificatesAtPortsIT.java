@@ -11,11 +11,8 @@ import io.ratiskv.protocol.Request;
 import io.ratiskv.protocol.Response;
 import io.ratiskv.protocol.RevokedCertificate;
 import io.ratiskv.protocol.tls.CertificateFingerprint;
-import io.ratiskv.server.KvServer;
-import io.ratiskv.server.ServerParts;
-import io.ratiskv.server.config.ServerConfig;
+import io.ratiskv.server.testing.EmbeddedMember;
 import io.ratiskv.server.tls.CertificateDirectory;
-import io.ratiskv.testing.FreePorts;
 import io.ratiskv.testing.tls.TestCertificates;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -30,7 +27,6 @@ import java.util.Map;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
-import org.apache.ratis.util.ExitUtils;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -46,27 +42,13 @@ class CertificatesAtPortsIT {
     @TempDir
     Path root;
 
-    private final List<Integer> ports = FreePorts.free(4);
     private CertificateDirectory files;
-    private KvServer server;
+    private EmbeddedMember server;
 
     @BeforeEach
     void start() throws IOException, InterruptedException {
-        ExitUtils.disableSystemExit();
         files = new CertificateDirectory(root.resolve("files"));
-        String[] flags = {
-            "--member.id=n1",
-            "--cluster.id=test",
-            "--member.data-directory=" + root.resolve("n1"),
-            "--cluster.founder-wait=0s",
-            "--cluster.peers=n1=localhost:" + ports.get(0) + "/localhost:" + ports.get(1),
-            "--http.listen=127.0.0.1:" + ports.get(2),
-            "--http.tls-listen=127.0.0.1:" + ports.get(3),
-            "--security.certificates=" + files.member("n1"),
-        };
-        server = KvServer.start(ServerConfig.parse(flags, Map.of()), ServerParts.STANDARD, (sentence, cause) -> {
-            throw new AssertionError(sentence, cause);
-        });
+        server = EmbeddedMember.startAlone(root.resolve("n1"), "--security.certificates=" + files.member("n1"));
     }
 
     @AfterEach
@@ -90,7 +72,7 @@ class CertificatesAtPortsIT {
         // The same each time: whatever could be resumed is.
         Map<String, SSLContext> contexts = new LinkedHashMap<>();
         all.forEach((who, shown) -> contexts.put(who, shown.ordinaryContext(MEMBERS)));
-        InetSocketAddress clients = new InetSocketAddress(InetAddress.getLoopbackAddress(), ports.get(1));
+        InetSocketAddress clients = new InetSocketAddress(InetAddress.getLoopbackAddress(), server.clientPort());
         try (RawClient administrator = new RawClient(clients, files.client(USERS.user("admin"))).greeted()) {
             await("the first user")
                     .atMost(Duration.ofSeconds(60))
@@ -131,9 +113,9 @@ class CertificatesAtPortsIT {
         StringBuilder lines = new StringBuilder();
         contexts.forEach((who, context) -> lines.append(who)
                 .append(':')
-                .append(isServed(1, context, CertificatesAtPortsIT::identify) ? " clients" : "")
-                .append(isServed(0, context, CertificatesAtPortsIT::speakToRaft) ? " raft" : "")
-                .append(isServed(3, context, CertificatesAtPortsIT::getMetrics) ? " metrics" : "")
+                .append(isServed(server.clientPort(), context, CertificatesAtPortsIT::identify) ? " clients" : "")
+                .append(isServed(server.raftPort(), context, CertificatesAtPortsIT::speakToRaft) ? " raft" : "")
+                .append(isServed(server.httpsPort(), context, CertificatesAtPortsIT::getMetrics) ? " metrics" : "")
                 .append('\n'));
         return lines.toString();
     }
@@ -143,8 +125,8 @@ class CertificatesAtPortsIT {
     }
 
     private boolean isServed(int port, SSLContext context, Question question) {
-        try (SSLSocket socket = (SSLSocket)
-                context.getSocketFactory().createSocket(InetAddress.getLoopbackAddress(), ports.get(port))) {
+        try (SSLSocket socket =
+                (SSLSocket) context.getSocketFactory().createSocket(InetAddress.getLoopbackAddress(), port)) {
             socket.setSoTimeout(TIMEOUT_MILLIS);
             return question.isAnswered(socket);
         } catch (IOException refused) {

@@ -13,10 +13,7 @@ import io.ratiskv.protocol.Request;
 import io.ratiskv.protocol.Response;
 import io.ratiskv.protocol.StatusRequest;
 import io.ratiskv.protocol.StatusResponse;
-import io.ratiskv.server.KvServer;
-import io.ratiskv.server.ServerParts;
-import io.ratiskv.server.config.ServerConfig;
-import io.ratiskv.testing.FreePorts;
+import io.ratiskv.server.testing.EmbeddedCluster;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -24,9 +21,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import org.apache.ratis.util.ExitUtils;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -40,29 +35,16 @@ class LeaseServerIT {
     @TempDir
     Path root;
 
-    private final List<KvServer> servers = new ArrayList<>();
+    private EmbeddedCluster cluster;
     private final List<RawClient> clients = new ArrayList<>();
     private long requests = 1;
 
     @BeforeEach
     void start_three_members() throws Exception {
-        ExitUtils.disableSystemExit();
-        List<Integer> ports = FreePorts.free(2 * MEMBERS);
-        List<String> peers = new ArrayList<>();
+        cluster = EmbeddedCluster.numberedFrom(0, root, MEMBERS).start();
         for (int i = 0; i < MEMBERS; i++) {
-            peers.add("n" + i + "=127.0.0.1:" + ports.get(2 * i) + "/127.0.0.1:" + ports.get(2 * i + 1));
-        }
-        for (int i = 0; i < MEMBERS; i++) {
-            String[] flags = {
-                "--member.id=n" + i,
-                "--cluster.id=test",
-                "--member.data-directory=" + root.resolve("n" + i),
-                "--cluster.peers=" + String.join(",", peers),
-            };
-            servers.add(KvServer.start(ServerConfig.parse(flags, Map.of()), ServerParts.STANDARD, (sentence, cause) -> {
-                throw new AssertionError(sentence, cause);
-            }));
-            clients.add(new RawClient(new InetSocketAddress(InetAddress.getLoopbackAddress(), ports.get(2 * i + 1)))
+            clients.add(new RawClient(new InetSocketAddress(
+                            InetAddress.getLoopbackAddress(), cluster.member(i).clientPort()))
                     .greeted());
         }
     }
@@ -72,9 +54,7 @@ class LeaseServerIT {
         for (RawClient client : clients) {
             client.close();
         }
-        for (KvServer server : servers) {
-            server.close();
-        }
+        cluster.close();
     }
 
     @Test

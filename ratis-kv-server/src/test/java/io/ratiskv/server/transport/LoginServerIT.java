@@ -21,11 +21,8 @@ import io.ratiskv.protocol.login.ScramClient;
 import io.ratiskv.protocol.login.ScramException;
 import io.ratiskv.protocol.tls.CertificateFingerprint;
 import io.ratiskv.protocol.tls.LiveCertificates;
-import io.ratiskv.server.KvServer;
-import io.ratiskv.server.ServerParts;
-import io.ratiskv.server.config.ServerConfig;
+import io.ratiskv.server.testing.EmbeddedMember;
 import io.ratiskv.server.tls.CertificateDirectory;
-import io.ratiskv.testing.FreePorts;
 import io.ratiskv.testing.tls.TestCertificates;
 import java.io.IOException;
 import java.io.InputStream;
@@ -39,8 +36,6 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import org.apache.ratis.util.ExitUtils;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -57,28 +52,18 @@ class LoginServerIT {
     private CertificateDirectory files;
     private Path member;
     private InetSocketAddress address;
-    private KvServer server;
+    private EmbeddedMember server;
 
     @BeforeEach
     void start_with_a_user() throws Exception {
-        ExitUtils.disableSystemExit();
         files = new CertificateDirectory(root.resolve("files"));
-        member = files.member("n0");
-        List<Integer> ports = FreePorts.free(2);
-        address = new InetSocketAddress(InetAddress.getLoopbackAddress(), ports.get(1));
-        String[] flags = {
-            "--member.id=n0",
-            "--cluster.id=test",
-            "--member.data-directory=" + root.resolve("n0"),
-            "--cluster.founder-wait=0s",
-            "--cluster.peers=n0=localhost:" + ports.get(0) + "/localhost:" + ports.get(1),
-            "--security.certificates=" + member,
-            "--security.audit=writes",
-            "--limits.max-connections=10",
-        };
-        server = KvServer.start(ServerConfig.parse(flags, Map.of()), ServerParts.STANDARD, (sentence, cause) -> {
-            throw new AssertionError(sentence, cause);
-        });
+        member = files.member("n1");
+        server = EmbeddedMember.startAlone(
+                root.resolve("n1"),
+                "--security.certificates=" + member,
+                "--security.audit=writes",
+                "--limits.max-connections=10");
+        address = new InetSocketAddress(InetAddress.getLoopbackAddress(), server.clientPort());
         try (RawClient admin = connect(files.client(CertificateDirectory.USERS.user("admin")))) {
             await("the first user")
                     .atMost(Duration.ofSeconds(60))
@@ -124,7 +109,7 @@ class LoginServerIT {
             await("a refusal for good").atMost(Duration.ofSeconds(60)).until(() -> isRefused(wrong[0], wrong[1]));
         }
         server.close();
-        Path lines = root.resolve("n0/audit");
+        Path lines = root.resolve("n1/audit");
         String audit =
                 Files.readString(lines.resolve("audit.jsonl")) + Files.readString(lines.resolve("refused.jsonl"));
         assertThat(audit.lines())
@@ -159,8 +144,8 @@ class LoginServerIT {
             assertThat(unauthenticated.ask(forAnn).getError().getCode()).isEqualTo(ErrorCode.UNAUTHENTICATED);
         }
         server.close();
-        assertThat(Files.readAllLines(root.resolve("n0/audit/audit.jsonl")))
-                .anyMatch(line -> line.contains("\"user\":\"ann\",\"via\":\"n0\",\"address\":\"192.0.2.1\"")
+        assertThat(Files.readAllLines(root.resolve("n1/audit/audit.jsonl")))
+                .anyMatch(line -> line.contains("\"user\":\"ann\",\"via\":\"n1\",\"address\":\"192.0.2.1\"")
                         && line.contains("\"key\":\"a\""));
     }
 
@@ -256,7 +241,7 @@ class LoginServerIT {
         ScramClient scram = new ScramClient(user, ChannelBinding.of(certificate()));
         // No audit line may have this address: it comes without a valid proof.
         Request.Builder first = step(scram.first());
-        first.getLoginBuilder().setClientAddress(UNPROVEN_ADDRESS).setClientAddressProof("n0 AAAA");
+        first.getLoginBuilder().setClientAddress(UNPROVEN_ADDRESS).setClientAddressProof("n1 AAAA");
         Response asked = client.ask(first);
         ScramClient.Challenge challenge = scram.challenge(asked.getLogin().getScram());
         // Not the salt of the challenge: for users without a password its many rounds may take longer than a login may.

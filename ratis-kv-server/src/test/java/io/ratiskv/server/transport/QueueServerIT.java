@@ -20,10 +20,7 @@ import io.ratiskv.protocol.StatusRequest;
 import io.ratiskv.protocol.StatusResponse;
 import io.ratiskv.protocol.TakeRequest;
 import io.ratiskv.protocol.TakeResponse;
-import io.ratiskv.server.KvServer;
-import io.ratiskv.server.ServerParts;
-import io.ratiskv.server.config.ServerConfig;
-import io.ratiskv.testing.FreePorts;
+import io.ratiskv.server.testing.EmbeddedCluster;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -38,7 +35,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import org.apache.ratis.util.ExitUtils;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -60,48 +56,33 @@ class QueueServerIT {
     @TempDir
     Path root;
 
-    private final Map<Integer, KvServer> servers = new TreeMap<>();
     private final Map<Integer, RawClient> clients = new TreeMap<>();
-    private List<Integer> ports = List.of();
+    private EmbeddedCluster cluster;
     private long requests = 1;
 
     @BeforeEach
     void start_three_members() throws Exception {
-        ExitUtils.disableSystemExit();
-        ports = FreePorts.free(3 * MEMBERS);
-        List<String> peers = new ArrayList<>();
+        cluster = EmbeddedCluster.numberedFrom(0, root, MEMBERS).start();
         for (int i = 0; i < MEMBERS; i++) {
-            peers.add("n" + i + "=127.0.0.1:" + ports.get(3 * i) + "/127.0.0.1:" + ports.get(3 * i + 1));
-        }
-        for (int i = 0; i < MEMBERS; i++) {
-            String[] flags = {
-                "--member.id=n" + i,
-                "--cluster.id=test",
-                "--member.data-directory=" + root.resolve("n" + i),
-                "--cluster.peers=" + String.join(",", peers),
-                "--http.listen=127.0.0.1:" + ports.get(3 * i + 2),
-            };
-            servers.put(
-                    i, KvServer.start(ServerConfig.parse(flags, Map.of()), ServerParts.STANDARD, (sentence, cause) -> {
-                        throw new AssertionError(sentence, cause);
-                    }));
             clients.put(
                     i,
-                    new RawClient(new InetSocketAddress(InetAddress.getLoopbackAddress(), ports.get(3 * i + 1)))
+                    new RawClient(new InetSocketAddress(
+                                    InetAddress.getLoopbackAddress(),
+                                    cluster.member(i).clientPort()))
                             .greeted());
         }
     }
 
     @AfterEach
     void stop_them() throws Exception {
-        for (int member : List.copyOf(servers.keySet())) {
+        for (int member : List.copyOf(clients.keySet())) {
             stop(member);
         }
     }
 
     private void stop(int member) throws Exception {
         clients.remove(member).close();
-        servers.remove(member).close();
+        cluster.member(member).stop();
     }
 
     @Test
@@ -149,7 +130,8 @@ class QueueServerIT {
     private double metric(int member, String series) throws IOException, InterruptedException {
         HttpResponse<String> page = HttpClient.newHttpClient()
                 .send(
-                        HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + ports.get(3 * member + 2) + "/metrics"))
+                        HttpRequest.newBuilder(URI.create(
+                                        "http://" + cluster.member(member).httpEndpoint() + "/metrics"))
                                 .build(),
                         HttpResponse.BodyHandlers.ofString());
         return page.body()
