@@ -10,6 +10,7 @@ import io.ratiskv.client.KvClientBuilder;
 import io.ratiskv.client.PermissionDeniedException;
 import io.ratiskv.protocol.tls.CertificateFingerprint;
 import io.ratiskv.protocol.tls.PemFiles;
+import io.ratiskv.server.testing.EmbeddedMember;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,18 +29,18 @@ final class CredentialChangesIT {
     static Path directory;
 
     private static RealKvctl kvctl;
+    private static EmbeddedMember member;
 
     @BeforeAll
     static void start() throws Exception {
         kvctl = new RealKvctl(directory);
-        kvctl.here("up", "--secure", "--nodes", "1", "--base-port", "" + kvctl.basePort(), "--wait", "120s")
-                .expect(0);
+        member = kvctl.embedSecured("test");
         run("role", "grant", "staff", "read", "key");
     }
 
     @AfterAll
-    static void stop() throws IOException {
-        run("down", "--wipe");
+    static void stop() throws Exception {
+        member.close();
     }
 
     @Test
@@ -105,7 +106,7 @@ final class CredentialChangesIT {
                         PemFiles.read(eve.resolve("tls.crt")).certificates().get(0)));
         awaitAudited("eve", "\"fingerprint\":\"" + fingerprint + "\"");
         Browser browser = Browser.of(
-                "https://127.0.0.1:" + (kvctl.basePort() + 300), kvctl.cluster().resolve("certificates/users/admin"));
+                "https://127.0.0.1:" + member.httpsPort(), kvctl.cluster().resolve("certificates/users/admin"));
         assertThat(browser.metrics()).contains("ratiskv_certificate_user_remaining_seconds{user=\"eve\"} 3.15");
 
         run("cert", "revoke", "--fingerprint", fingerprint);
@@ -184,7 +185,7 @@ final class CredentialChangesIT {
     }
 
     private static KvClientBuilder client() {
-        return KvClient.builder().endpoints("127.0.0.1:" + kvctl.basePort()).deadline(SOON);
+        return KvClient.builder().endpoints(member.endpoint()).deadline(SOON);
     }
 
     private static KvClient login(String password) {

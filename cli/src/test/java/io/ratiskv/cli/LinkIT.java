@@ -4,18 +4,20 @@ import static java.util.stream.Collectors.groupingBy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.ratiskv.cli.local.ClusterDirectory;
 import io.ratiskv.client.KvClient;
 import io.ratiskv.client.Message;
 import io.ratiskv.client.Op;
 import io.ratiskv.client.QueuedMessage;
 import io.ratiskv.client.Txn;
+import io.ratiskv.server.testing.EmbeddedMember;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -33,18 +35,16 @@ final class LinkIT {
     @TempDir
     Path directory;
 
-    private final List<RealKvctl> clusters = new ArrayList<>();
+    private final Map<RealKvctl, EmbeddedMember> members = new HashMap<>();
     private final List<Process> links = new ArrayList<>();
     private RealKvctl shop;
     private RealKvctl depot;
 
     @AfterEach
-    void stop_everything() throws IOException {
+    void stop_everything() throws Exception {
         links.forEach(Process::destroyForcibly);
-        for (RealKvctl cluster : clusters) {
-            if (Files.exists(cluster.cluster().resolve("cluster.properties"))) {
-                run(cluster, "down --wipe");
-            }
+        for (EmbeddedMember member : members.values()) {
+            member.close();
         }
     }
 
@@ -54,7 +54,7 @@ final class LinkIT {
         Files.writeString(directory.resolve("password"), "correct horse battery staple\n");
         shop = cluster("shop", "queue define orders", "at the source");
         run(shop, "user add link --role link");
-        issueLinkCertificate();
+        run(shop, "cert issue user link --directory cluster/certificates");
         depot = cluster("depot", "queue define incoming", "at the target");
         run(depot, "user add link --role link --password-file " + directory.resolve("password"));
         run(depot, "role revoke link send incoming");
@@ -85,15 +85,8 @@ final class LinkIT {
                 source.queues().send(Message.to("orders").body("in the backup"));
             }
 
-            String name = run(shop, "snapshot save shop.backup -o json")
-                    .replaceAll("(?s).*\"cluster(?:Id)?\": ?\"([^\"]+)\".*", "$1");
-            run(shop, "down --wipe");
-            run(
-                    shop,
-                    "snapshot restore shop.backup --nodes 1 --same-cluster-id --new-cluster-id " + name
-                            + " --base-port " + shop.basePort());
-            run(shop, "up");
-            issueLinkCertificate();
+            run(shop, "snapshot save shop.backup");
+            members.get(shop).restore(directory.resolve("shop/shop.backup"));
             assertThat(exitCode(link())).as(output()).isEqualTo(1);
             Matcher choice = Pattern.compile("--accept-repeats (\\S+)\\. ").matcher(output());
             assertThat(choice.find()).as(output()).isTrue();
@@ -104,10 +97,9 @@ final class LinkIT {
         }
     }
 
-    private RealKvctl cluster(String name, String definition, String side) throws IOException {
+    private RealKvctl cluster(String name, String definition, String side) throws Exception {
         RealKvctl kvctl = new RealKvctl(Files.createDirectory(directory.resolve(name)));
-        clusters.add(kvctl);
-        run(kvctl, "up --secure --nodes 1 --base-port " + kvctl.basePort());
+        members.put(kvctl, kvctl.embedSecured(name));
         run(kvctl, definition);
         for (String line : Files.readAllLines(RealKvctl.ROOT.resolve("docs/develop/links.md"))) {
             if (line.endsWith("# " + side)) {
@@ -117,27 +109,19 @@ final class LinkIT {
         return kvctl;
     }
 
-    private void issueLinkCertificate() throws IOException {
-        run(shop, "cert issue user link --directory " + shop.cluster().resolve("certificates"));
-    }
-
     private static String run(RealKvctl kvctl, String command) throws IOException {
         return kvctl.here(command.split(" +")).expect(0).out();
     }
 
     private static Path adminCertificates(RealKvctl kvctl) {
-        return new ClusterDirectory(kvctl.cluster()).certificates().orElseThrow();
+        return kvctl.cluster().resolve("certificates/users/admin");
     }
 
-    private static String endpoint(RealKvctl kvctl) {
-        return new ClusterDirectory(kvctl.cluster())
-                .read()
-                .orElseThrow()
-                .endpoints()
-                .get(0);
+    private String endpoint(RealKvctl kvctl) {
+        return members.get(kvctl).endpoint();
     }
 
-    private static KvClient admin(RealKvctl kvctl) {
+    private KvClient admin(RealKvctl kvctl) {
         return KvClient.builder()
                 .endpoints(endpoint(kvctl))
                 .certificates(adminCertificates(kvctl))

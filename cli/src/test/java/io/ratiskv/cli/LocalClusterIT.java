@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests local clusters with the launcher script, real member processes and real data. */
+/** Tests local clusters with real member processes and real data. */
 final class LocalClusterIT {
     private static final String ZONES = "/META-INF/resources/webjars/moment-timezone/0.6.0/data/meta/latest.json";
 
@@ -70,7 +70,7 @@ final class LocalClusterIT {
     @Test
     void up_keeps_the_data_and_restarts_dead_members_and_top_and_doctor_show_which_members_are_up() throws Exception {
         assertThat(up("3").err()).contains("http://127.0.0.1:" + (kvctl.basePort() + 200) + "/metrics");
-        kvctl.run("put", "a", "1").expect(0);
+        kvctl.here("put", "a", "1").expect(0);
         topAndDoctorSeeThree();
         assertThat(up("3").err()).contains("already running");
         assertThat(kvctl.here("up", "--nodes", "1").expect(2).err()).contains("has 3 members, not 1");
@@ -90,7 +90,7 @@ final class LocalClusterIT {
         }
         assertThat(kvctl.here("snapshot", "take").expect(0).out()).contains("n1", "n2", "n3");
         kvctl.here("check", "--wait", "60s").expect(0);
-        assertThat(kvctl.run("down").expect(0).out()).contains("n1 stopped", "n2 stopped", "n3 stopped");
+        assertThat(kvctl.here("down").expect(0).out()).contains("n1 stopped", "n2 stopped", "n3 stopped");
         assertThat(kvctl.here("get", "a", "--timeout", "2s").expect(3).err()).contains("kvctl status");
         assertThat(kvctl.here("status").expect(3).err()).contains("no member is running; start them with 'kvctl up'");
         up("3");
@@ -131,17 +131,17 @@ final class LocalClusterIT {
     @Test
     void up_reports_a_port_in_use_and_starts_no_member() throws Exception {
         try (ServerSocket taken = new ServerSocket(kvctl.basePort() + 1, 1, InetAddress.getLoopbackAddress())) {
-            RealKvctl.Run up = kvctl.run("up", "--base-port", Integer.toString(kvctl.basePort()))
+            RealKvctl.Run up = kvctl.here("up", "--base-port", Integer.toString(kvctl.basePort()))
                     .expect(6);
             assertThat(up.err()).contains("port " + taken.getLocalPort() + " (client port of n2) is in use");
-            assertThat(kvctl.run("down").expect(0).out()).contains("no member of");
+            assertThat(kvctl.here("down").expect(0).out()).contains("no member of");
         }
     }
 
     @Test
     void a_member_that_cannot_start_is_shown_with_the_end_of_its_log_and_starts_without_the_bad_setting()
             throws Exception {
-        RealKvctl.Run up = kvctl.run(
+        RealKvctl.Run up = kvctl.here(
                         "up",
                         "--nodes",
                         "1",
@@ -154,8 +154,8 @@ final class LocalClusterIT {
         up("1");
     }
 
-    private RealKvctl.Run up(String nodes) throws IOException, InterruptedException {
-        return kvctl.run("up", "--nodes", nodes, "--base-port", Integer.toString(kvctl.basePort()), "--wait", "120s")
+    private RealKvctl.Run up(String nodes) throws IOException {
+        return kvctl.here("up", "--nodes", nodes, "--base-port", Integer.toString(kvctl.basePort()), "--wait", "120s")
                 .expect(0);
     }
 

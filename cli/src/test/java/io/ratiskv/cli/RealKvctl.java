@@ -2,9 +2,11 @@ package io.ratiskv.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.ratiskv.cli.session.ClientFactory;
 import io.ratiskv.cli.session.Console;
+import io.ratiskv.server.testing.EmbeddedMember;
 import io.ratiskv.testing.Checkout;
 import io.ratiskv.testing.ClassArchive;
 import io.ratiskv.testing.FreePorts;
@@ -14,6 +16,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -31,6 +34,7 @@ final class RealKvctl {
     private final int basePort = FreePorts.consecutive(MEMBERS_MAX);
     private final String membersClassPath = Checkout.classPath(Checkout.jars(), "member");
     private final String membersJava;
+    private final Map<String, String> embedded = new HashMap<>();
     private Map<String, String> locale = Map.of();
 
     /** The output and exit code of a run. */
@@ -53,6 +57,28 @@ final class RealKvctl {
         RealKvctl other = new RealKvctl(directory);
         other.locale = Map.of("LC_ALL", "C");
         return other;
+    }
+
+    /** Starts a member in this JVM, with the directories of {@code kvctl up}, and directs {@link #here} to it. */
+    EmbeddedMember embed(String... settings) throws IOException, InterruptedException {
+        EmbeddedMember member = EmbeddedMember.startAlone(cluster().resolve("n1/data"), settings);
+        embedded.put("KVCTL_ENDPOINTS", member.endpoint());
+        return member.awaitReady();
+    }
+
+    /** As {@link #embed}, with new authorities. Commands run as the user admin. */
+    EmbeddedMember embedSecured(String clusterId) throws IOException, InterruptedException {
+        Path certificates = Files.createDirectories(cluster()).resolve("certificates");
+        for (String command : List.of("init", "issue member n1 --host 127.0.0.1", "issue user admin")) {
+            here(("cert " + command + " --directory cluster/certificates").split(" "))
+                    .expect(0);
+        }
+        embedded.put("KVCTL_CERTIFICATES", certificates.resolve("users/admin").toString());
+        EmbeddedMember member =
+                embed("--cluster.id=" + clusterId, "--security.certificates=" + certificates.resolve("members/n1"));
+        await().atMost(RUN_SECONDS, TimeUnit.SECONDS)
+                .untilAsserted(() -> here("user", "show", "admin").expect(0));
+        return member;
     }
 
     int basePort() {
@@ -85,7 +111,9 @@ final class RealKvctl {
         System.setProperty("kvctl.server.java-opts", membersJava);
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         ByteArrayOutputStream err = new ByteArrayOutputStream();
-        Console console = TestConsole.of(directory, environment(), "", out, err);
+        Map<String, String> environment = new HashMap<>(environment());
+        environment.putAll(embedded);
+        Console console = TestConsole.of(directory, environment, "", out, err);
         int exitCode = Kvctl.run(console, ClientFactory.OVER_NETWORK, arguments);
         return new Run(exitCode, out.toString(UTF_8), err.toString(UTF_8));
     }

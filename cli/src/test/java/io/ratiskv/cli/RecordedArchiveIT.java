@@ -19,10 +19,7 @@ import io.ratiskv.client.Put;
 import io.ratiskv.client.QueueSpec;
 import io.ratiskv.client.QueuedMessage;
 import io.ratiskv.client.Range;
-import io.ratiskv.server.KvServer;
-import io.ratiskv.server.ServerParts;
-import io.ratiskv.server.config.ServerConfig;
-import io.ratiskv.testing.FreePorts;
+import io.ratiskv.server.testing.EmbeddedMember;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,9 +29,7 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Stream;
-import org.apache.ratis.util.ExitUtils;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -60,22 +55,10 @@ final class RecordedArchiveIT {
     private static Path keyFile;
 
     /** A cluster of one member in this JVM. */
-    private record Cluster(KvServer member, String endpoint, KvClient db) implements AutoCloseable {
+    private record Cluster(EmbeddedMember member, String endpoint, KvClient db) implements AutoCloseable {
         static Cluster start(String id, Path data) throws IOException, InterruptedException {
-            List<Integer> ports = FreePorts.free(3);
-            String endpoint = "127.0.0.1:" + ports.get(1);
-            String[] settings = {
-                "--member.id=n1",
-                "--cluster.id=" + id,
-                "--member.data-directory=" + data,
-                "--cluster.founder-wait=0s",
-                "--cluster.peers=n1=127.0.0.1:" + ports.get(0) + "/" + endpoint,
-                "--http.listen=127.0.0.1:" + ports.get(2),
-            };
-            KvServer member =
-                    KvServer.start(ServerConfig.parse(settings, Map.of()), ServerParts.STANDARD, (sentence, cause) -> {
-                        throw new AssertionError(sentence, cause);
-                    });
+            EmbeddedMember member = EmbeddedMember.startAlone(data, "--cluster.id=" + id);
+            String endpoint = member.endpoint();
             return new Cluster(
                     member,
                     endpoint,
@@ -92,7 +75,6 @@ final class RecordedArchiveIT {
     /** {@code deploy/release/record-compat RELEASE} sets the property. */
     @BeforeAll
     static void prepare() throws Exception {
-        ExitUtils.disableSystemExit();
         kvctl = new RealKvctl(directory);
         keyFile = Files.writeString(directory.resolve("archive.key"), KEY);
         Files.setPosixFilePermissions(keyFile, PosixFilePermissions.fromString("rw-------"));

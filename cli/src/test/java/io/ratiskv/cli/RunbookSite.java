@@ -7,10 +7,8 @@ import io.ratiskv.cli.RealKvctl.Run;
 import io.ratiskv.cli.text.Words;
 import io.ratiskv.client.KvClient;
 import io.ratiskv.client.Range;
-import io.ratiskv.server.KvServer;
-import io.ratiskv.server.ServerParts;
-import io.ratiskv.server.config.ServerConfig;
-import io.ratiskv.testing.FreePorts;
+import io.ratiskv.server.testing.EmbeddedCluster;
+import io.ratiskv.server.testing.EmbeddedMember;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,16 +17,13 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.apache.ratis.util.ExitUtils;
 
 /**
- * Clusters whose members run in this JVM, and {@code bin/kvctl} for the commands of the manual. Commands go to the
+ * Clusters whose members run in this JVM, and {@code kvctl} for the commands of the manual. Commands go to the
  * cluster that was created last.
  */
 final class RunbookSite implements AutoCloseable {
@@ -71,53 +66,41 @@ final class RunbookSite implements AutoCloseable {
         /** Why members have stopped by themselves. */
         final Map<String, String> faults = new ConcurrentHashMap<>();
 
-        private final String id;
-        private final Map<String, List<Integer>> ports = new TreeMap<>();
-        private final Map<String, KvServer> running = new TreeMap<>();
+        private final EmbeddedCluster all;
         private KvClient client;
 
         private Cluster(String id, int members) {
-            this.id = id;
-            for (int i = 1; i <= members; i++) {
-                ports.put("n" + i, FreePorts.free(3));
-            }
+            all = EmbeddedCluster.of(directory.resolve(id), members, "--cluster.id=" + id, "--cluster.bootstrap=true");
+            all.members()
+                    .forEach(member -> member.onFault((sentence, cause) -> faults.putIfAbsent(member.id(), sentence)));
+        }
+
+        private List<EmbeddedMember> named(String... names) {
+            return all.members().stream()
+                    .filter(member -> names.length == 0 || List.of(names).contains(member.id()))
+                    .toList();
         }
 
         String peers() {
-            return ports.keySet().stream()
-                    .map(name -> name + "=127.0.0.1:" + ports.get(name).get(0) + "/" + endpoint(name))
-                    .collect(Collectors.joining(","));
+            return all.peers();
         }
 
         String endpoint(String member) {
-            return "127.0.0.1:" + ports.get(member).get(1);
+            return named(member).get(0).endpoint();
         }
 
         String http(String member) {
-            return "127.0.0.1:" + ports.get(member).get(2);
+            return named(member).get(0).httpEndpoint();
         }
 
         Path data(String member) {
-            return directory.resolve(id).resolve(member);
+            return named(member).get(0).dataDirectory();
         }
 
         /** Starts these members, or all if none is named. */
         Cluster start(String... members) throws IOException, InterruptedException {
-            for (String name : members.length == 0 ? List.copyOf(ports.keySet()) : List.of(members)) {
-                String[] settings = {
-                    "--member.id=" + name,
-                    "--cluster.id=" + id,
-                    "--cluster.bootstrap=true",
-                    "--member.data-directory=" + data(name),
-                    "--cluster.peers=" + peers(),
-                    "--http.listen=" + http(name),
-                };
-                running.put(
-                        name,
-                        KvServer.start(
-                                ServerConfig.parse(settings, Map.of()),
-                                ServerParts.STANDARD,
-                                (sentence, cause) -> faults.putIfAbsent(name, sentence)));
+            for (EmbeddedMember member : named(members)) {
+                member.start();
             }
             return this;
         }
@@ -128,8 +111,8 @@ final class RunbookSite implements AutoCloseable {
                 client.close();
                 client = null;
             }
-            for (String name : members.length == 0 ? List.copyOf(running.keySet()) : List.of(members)) {
-                running.remove(name).close();
+            for (EmbeddedMember member : named(members)) {
+                member.stop();
             }
         }
 
@@ -137,7 +120,10 @@ final class RunbookSite implements AutoCloseable {
         KvClient db() {
             if (client == null) {
                 client = KvClient.builder()
-                        .endpoints(running.keySet().stream().map(this::endpoint).toArray(String[]::new))
+                        .endpoints(all.members().stream()
+                                .filter(EmbeddedMember::isRunning)
+                                .map(EmbeddedMember::endpoint)
+                                .toArray(String[]::new))
                         .deadline(TIMEOUT)
                         .build();
             }
@@ -164,7 +150,6 @@ final class RunbookSite implements AutoCloseable {
     }
 
     RunbookSite(Path directory) throws IOException {
-        ExitUtils.disableSystemExit();
         this.directory = directory;
         this.kvctl = new RealKvctl(directory);
     }
@@ -180,9 +165,7 @@ final class RunbookSite implements AutoCloseable {
         clusters.add(cluster);
         Files.writeString(
                 Files.createDirectories(directory.resolve("ratis-kv")).resolve("kvctl.properties"),
-                cluster.ports.keySet().stream()
-                        .map(cluster::endpoint)
-                        .collect(Collectors.joining(",", "endpoints=", "\n")));
+                "endpoints=" + cluster.all.endpoints() + "\n");
         return cluster;
     }
 
@@ -202,15 +185,15 @@ final class RunbookSite implements AutoCloseable {
     }
 
     /**
-     * Runs a command of the manual with {@code bin/kvctl}; see {@link Runbook#command}.
+     * Runs a command of the manual in this JVM; see {@link Runbook#command}.
      *
      * @param changes pairs of a word of the example, and the words that replace it
      */
-    Run follow(String link, String part, Object... changes) throws IOException, InterruptedException {
-        return kvctl.run(adapted(link, part, changes).toArray(String[]::new));
+    Run follow(String link, String part, Object... changes) throws IOException {
+        return kvctl.here(adapted(link, part, changes).toArray(String[]::new));
     }
 
-    /** Like {@link #follow}, for a command that keeps running. */
+    /** Like {@link #follow}, but with {@code bin/kvctl}, for a command that keeps running. */
     Service serve(String link, String part, Object... changes) throws IOException {
         Path log = Files.createTempFile(directory, "service", ".log");
         List<String> command = adapted(link, part, changes);

@@ -15,6 +15,7 @@ import io.ratiskv.client.OutOfSpaceException;
 import io.ratiskv.client.Put;
 import io.ratiskv.client.Range;
 import io.ratiskv.client.Txn;
+import io.ratiskv.server.testing.EmbeddedMember;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -45,15 +46,15 @@ final class UndoIT {
     static Path directory;
 
     private static RealKvctl kvctl;
+    private static EmbeddedMember member;
     private static KvClient db;
     private static String endpoint;
 
     @BeforeAll
-    static void start_a_member() throws IOException {
+    static void start_a_member() throws Exception {
         kvctl = new RealKvctl(directory);
-        run("up --nodes 1 --wait 120s --base-port " + kvctl.basePort() + " --set storage.quota-bytes=" + QUOTA_BYTES)
-                .expect(0);
-        endpoint = "127.0.0.1:" + kvctl.basePort();
+        member = kvctl.embed("--storage.quota-bytes=" + QUOTA_BYTES);
+        endpoint = member.endpoint();
         db = KvClient.builder()
                 .endpoints(endpoint)
                 .deadline(Duration.ofSeconds(30))
@@ -61,9 +62,9 @@ final class UndoIT {
     }
 
     @AfterAll
-    static void stop_it() throws IOException {
+    static void stop_it() throws Exception {
         db.close();
-        run("down --wipe").expect(0);
+        member.close();
     }
 
     @Test

@@ -40,12 +40,9 @@ import io.ratiskv.client.recipes.ReadWriteLock;
 import io.ratiskv.client.recipes.Registration;
 import io.ratiskv.client.recipes.Semaphore;
 import io.ratiskv.client.recipes.ServiceRegistry;
-import io.ratiskv.server.KvServer;
-import io.ratiskv.server.ServerParts;
-import io.ratiskv.server.config.ServerConfig;
+import io.ratiskv.server.testing.EmbeddedMember;
 import io.ratiskv.sync.Job;
 import io.ratiskv.sync.JobStatus;
-import io.ratiskv.testing.FreePorts;
 import io.ratiskv.testing.database.PostgresServer;
 import io.ratiskv.transactions.JtaTransactions;
 import io.ratiskv.transactions.Namespace;
@@ -73,7 +70,6 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import javax.sql.DataSource;
-import org.apache.ratis.util.ExitUtils;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -92,16 +88,15 @@ final class LimitedUserIT {
 
     private static String endpoint = "";
     private static String tlsListen = "";
-    private static KvServer member;
+    private static EmbeddedMember member;
 
     private record Run(int exitCode, String output) {}
 
     @BeforeAll
     static void start_a_secured_member() throws Exception {
-        ExitUtils.disableSystemExit();
-        List<Integer> ports = FreePorts.free(4);
-        endpoint = "127.0.0.1:" + ports.get(1);
-        tlsListen = "127.0.0.1:" + ports.get(3);
+        member = EmbeddedMember.alone(directory.resolve("n1"));
+        endpoint = member.endpoint();
+        tlsListen = "127.0.0.1:" + member.httpsPort();
         Map<String, String> offline = Map.of("HOME", directory.toString());
         for (String command : List.of(
                 "init",
@@ -113,19 +108,7 @@ final class LimitedUserIT {
             Run run = run(offline, "cert " + command);
             assertThat(run.exitCode()).as(run.output()).isZero();
         }
-        String[] settings = {
-            "--member.id=n1",
-            "--cluster.id=test",
-            "--member.data-directory=" + directory.resolve("n1"),
-            "--cluster.founder-wait=0s",
-            "--cluster.peers=n1=127.0.0.1:" + ports.get(0) + "/" + endpoint,
-            "--http.listen=127.0.0.1:" + ports.get(2),
-            "--http.tls-listen=" + tlsListen,
-            "--security.certificates=" + directory.resolve("certificates/members/n1"),
-        };
-        member = KvServer.start(ServerConfig.parse(settings, Map.of()), ServerParts.STANDARD, (sentence, cause) -> {
-            throw new AssertionError(sentence, cause);
-        });
+        member.start("--security.certificates=" + directory.resolve("certificates/members/n1"));
         await().atMost(TIMEOUT).until(() -> as("admin", "user show admin").exitCode() == 0);
         Files.readAllLines(Path.of("../docs/develop/transactions.md")).stream()
                 .filter(line -> line.startsWith("kvctl role grant "))

@@ -2,68 +2,45 @@ package io.ratiskv.cli.health;
 
 import static org.awaitility.Awaitility.await;
 
-import io.ratiskv.server.KvServer;
 import io.ratiskv.server.ServerParts;
 import io.ratiskv.server.apply.ReplicatedState;
 import io.ratiskv.server.command.CommandBatch;
-import io.ratiskv.server.config.ServerConfig;
 import io.ratiskv.server.raft.RaftParts;
-import io.ratiskv.testing.FreePorts;
+import io.ratiskv.server.testing.EmbeddedCluster;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicIntegerArray;
-import org.apache.ratis.util.ExitUtils;
+import java.util.stream.IntStream;
 
 /** Runs three members in this JVM and scrapes their metrics over HTTP. */
 final class ScrapedMembers implements AutoCloseable {
     private static final int SIZE = 3;
 
-    private final Path directory;
-    private final List<Integer> ports = FreePorts.free(3 * SIZE);
-    private final Map<Integer, KvServer> running = new TreeMap<>();
+    private final EmbeddedCluster cluster;
     private final AtomicIntegerArray applyingHeld = new AtomicIntegerArray(SIZE);
     private final AtomicIntegerArray diskHeld = new AtomicIntegerArray(SIZE);
     private final AtomicIntegerArray misapplying = new AtomicIntegerArray(SIZE);
 
     ScrapedMembers(Path directory) {
-        this.directory = directory;
-        ExitUtils.disableSystemExit();
+        cluster = EmbeddedCluster.numberedFrom(0, directory, SIZE, "--log.slow-operation=1ms");
     }
 
     void start(int member, String... settings) throws IOException, InterruptedException {
-        List<String> peers = new ArrayList<>();
-        for (int i = 0; i < SIZE; i++) {
-            peers.add("n" + i + "=127.0.0.1:" + ports.get(3 * i) + "/" + endpoint(i));
-        }
-        List<String> flags = new ArrayList<>(List.of(
-                "--member.id=n" + member,
-                "--cluster.id=test",
-                "--member.data-directory=" + directory.resolve("n" + member),
-                "--cluster.peers=" + String.join(",", peers),
-                "--http.listen=127.0.0.1:" + ports.get(3 * member + 2),
-                "--log.slow-operation=1ms"));
-        flags.addAll(Arrays.asList(settings));
-        running.put(
-                member,
-                KvServer.start(
-                        ServerConfig.parse(flags.toArray(String[]::new), Map.of()),
-                        parts(member),
-                        (sentence, cause) -> {
-                            throw new AssertionError(sentence, cause);
-                        }));
+        cluster.member(member).parts(parts(member)).start(settings);
     }
 
     void stop(int member) throws IOException, InterruptedException {
-        KvServer server = running.remove(member);
-        if (server != null) {
-            server.close();
-        }
+        cluster.member(member).stop();
+    }
+
+    private List<Integer> running() {
+        return IntStream.range(0, SIZE)
+                .filter(i -> cluster.member(i).isRunning())
+                .boxed()
+                .toList();
     }
 
     /** Whether this member applies nothing for a while. */
@@ -117,7 +94,7 @@ final class ScrapedMembers implements AutoCloseable {
     }
 
     String endpoint(int member) {
-        return "127.0.0.1:" + ports.get(3 * member + 1);
+        return cluster.member(member).endpoint();
     }
 
     String[] endpoints() {
@@ -125,7 +102,7 @@ final class ScrapedMembers implements AutoCloseable {
     }
 
     int leader() throws IOException {
-        for (int member : running.keySet()) {
+        for (int member : running()) {
             if (value(member, "ratiskv_raft_ready_leader_state") == 1) {
                 return member;
             }
@@ -135,10 +112,7 @@ final class ScrapedMembers implements AutoCloseable {
 
     int follower() throws IOException {
         int leader = leader();
-        return running.keySet().stream()
-                .filter(member -> member != leader)
-                .findFirst()
-                .orElseThrow();
+        return running().stream().filter(member -> member != leader).findFirst().orElseThrow();
     }
 
     /** Over all members that run and all labels; {@code name} or <code>name{label="value"}</code>, of which the last quote may be missing. */
@@ -148,7 +122,7 @@ final class ScrapedMembers implements AutoCloseable {
 
     List<Double> values(String series) throws IOException {
         List<Double> values = new ArrayList<>();
-        for (int member : running.keySet()) {
+        for (int member : running()) {
             values.addAll(values(member, series));
         }
         return values;
@@ -171,13 +145,12 @@ final class ScrapedMembers implements AutoCloseable {
     }
 
     String page(int member, String path) throws IOException {
-        return new MemberPages(Duration.ofSeconds(20)).get("127.0.0.1:" + ports.get(3 * member + 2), path);
+        return new MemberPages(Duration.ofSeconds(20))
+                .get(cluster.member(member).httpEndpoint(), path);
     }
 
     @Override
     public void close() throws IOException, InterruptedException {
-        for (int member : List.copyOf(running.keySet())) {
-            stop(member);
-        }
+        cluster.close();
     }
 }

@@ -17,10 +17,7 @@ import io.ratiskv.client.link.LinkRoute;
 import io.ratiskv.client.link.LinkStatus;
 import io.ratiskv.client.link.LinkStatus.State;
 import io.ratiskv.client.link.QueueLink;
-import io.ratiskv.server.KvServer;
-import io.ratiskv.server.ServerParts;
-import io.ratiskv.server.config.ServerConfig;
-import io.ratiskv.testing.FreePorts;
+import io.ratiskv.server.testing.EmbeddedMember;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -29,7 +26,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
-import org.apache.ratis.util.ExitUtils;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -42,40 +38,28 @@ final class QueueLinkIT {
     @TempDir
     static Path directory;
 
-    private static final List<KvServer> MEMBERS = new ArrayList<>();
+    private static final List<EmbeddedMember> MEMBERS = new ArrayList<>();
     private static KvClient source;
     private static KvClient target;
 
     @BeforeAll
     static void start_two_clusters() throws Exception {
-        ExitUtils.disableSystemExit();
         source = cluster("source", "1536KiB");
         target = cluster("target", "64KiB");
     }
 
     private static KvClient cluster(String name, String requestBytesMax) throws Exception {
-        List<Integer> ports = FreePorts.free(3);
-        String endpoint = "127.0.0.1:" + ports.get(1);
-        String[] settings = {
-            "--member.id=n1",
-            "--cluster.id=test",
-            "--member.data-directory=" + directory.resolve(name),
-            "--cluster.founder-wait=0s",
-            "--cluster.peers=n1=127.0.0.1:" + ports.get(0) + "/" + endpoint,
-            "--http.listen=127.0.0.1:" + ports.get(2),
-            "--limits.max-request-bytes=" + requestBytesMax,
-        };
-        MEMBERS.add(KvServer.start(ServerConfig.parse(settings, Map.of()), ServerParts.STANDARD, (sentence, cause) -> {
-            throw new AssertionError(sentence, cause);
-        }));
-        return KvClient.builder().endpoints(endpoint).deadline(TIMEOUT).build();
+        EmbeddedMember member =
+                EmbeddedMember.startAlone(directory.resolve(name), "--limits.max-request-bytes=" + requestBytesMax);
+        MEMBERS.add(member);
+        return KvClient.builder().endpoints(member.endpoint()).deadline(TIMEOUT).build();
     }
 
     @AfterAll
     static void stop_them() throws Exception {
         source.close();
         target.close();
-        for (KvServer member : MEMBERS) {
+        for (EmbeddedMember member : MEMBERS) {
             member.close();
         }
     }

@@ -8,9 +8,7 @@ import io.ratiskv.cli.Kvctl;
 import io.ratiskv.cli.TestConsole;
 import io.ratiskv.cli.session.ClientFactory;
 import io.ratiskv.cli.session.ExitCode;
-import io.ratiskv.server.KvServer;
-import io.ratiskv.server.ServerParts;
-import io.ratiskv.server.config.ServerConfig;
+import io.ratiskv.server.testing.EmbeddedMember;
 import io.ratiskv.testing.FreePorts;
 import io.ratiskv.testing.Jvms;
 import io.ratiskv.testing.RequiredTools;
@@ -33,7 +31,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import org.apache.ratis.util.ExitUtils;
 import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -51,7 +48,7 @@ final class SyncCommandIT {
     @TempDir
     Path directory;
 
-    private List<Integer> ports = List.of();
+    private EmbeddedMember member;
     private int metricsPort;
     private String shop = "";
     private String billing = "";
@@ -66,7 +63,7 @@ final class SyncCommandIT {
 
     @BeforeEach
     void choose_ports() throws IOException {
-        ports = FreePorts.free(5);
+        member = EmbeddedMember.alone(directory.resolve("n1"));
         Files.writeString(directory.resolve("shop.password"), PASSWORD + "\n");
         Files.writeString(directory.resolve("billing.password"), "\ufeff" + PASSWORD + "\r\n");
     }
@@ -93,7 +90,7 @@ final class SyncCommandIT {
             }
 
             failedConnectionsNameTheDatabase(file);
-            try (KvServer member = startMember()) {
+            try (EmbeddedMember running = startMember()) {
                 setUp();
             }
             Process process = startRun();
@@ -103,7 +100,7 @@ final class SyncCommandIT {
                 assertThat(process.isAlive())
                         .as("sync run has exited: %s", printed("run.err"))
                         .isTrue();
-                try (KvServer member = startMember()) {
+                try (EmbeddedMember running = startMember()) {
                     rowsAndMessagesArrive();
                     aHeldRowIsDiscarded();
                     eventually(() -> as("sync", "sync verify sync.yaml").expect(0));
@@ -171,7 +168,7 @@ final class SyncCommandIT {
         assertThat(offline("sync ddl other.yaml").expect(ExitCode.USAGE).err)
                 .contains("database shop: Access denied", "database billing: FATAL: password", "its password-file");
 
-        Files.writeString(other, file.replace(mysqlUrl(), "jdbc:mysql://127.0.0.1:" + ports.get(4) + "/shop"));
+        Files.writeString(other, file.replace(mysqlUrl(), "jdbc:mysql://127.0.0.1:" + FreePorts.free() + "/shop"));
         Run unreachable = offline("sync ddl other.yaml").expect(ExitCode.UNAVAILABLE);
         assertThat(unreachable.err).contains("cannot connect to database shop", "server is running");
         assertThat(unreachable.out).contains("-- Job billing-customers");
@@ -312,29 +309,14 @@ final class SyncCommandIT {
         return shop.replace("jdbc:mariadb", "jdbc:mysql").replaceFirst("\\?.*", "");
     }
 
-    private KvServer startMember() throws Exception {
-        ExitUtils.disableSystemExit();
-        String[] settings = {
-            "--member.id=n1",
-            "--cluster.id=test",
-            "--member.data-directory=" + directory.resolve("n1"),
-            "--cluster.founder-wait=0s",
-            "--cluster.peers=n1=127.0.0.1:" + ports.get(0) + "/127.0.0.1:" + ports.get(1),
-            "--http.listen=127.0.0.1:" + ports.get(2),
-            "--http.tls-listen=127.0.0.1:" + ports.get(3),
-            "--security.certificates=" + directory.resolve("certificates/members/n1"),
-        };
-        KvServer member =
-                KvServer.start(ServerConfig.parse(settings, Map.of()), ServerParts.STANDARD, (sentence, cause) -> {
-                    throw new AssertionError(sentence, cause);
-                });
+    private EmbeddedMember startMember() throws Exception {
+        member.start("--security.certificates=" + directory.resolve("certificates/members/n1"));
         eventually(() -> as("admin", "user show admin").expect(0));
         return member;
     }
 
     /** In a process of its own, which can receive a signal and has only the jars that users get. */
     private Process startRun() throws IOException, URISyntaxException {
-        // Not with the other ports, because the tests of another module could take it in the meantime.
         metricsPort = FreePorts.free();
         List<String> classPath = new ArrayList<>();
         classPath.add(Path.of(Kvctl.class
@@ -371,7 +353,7 @@ final class SyncCommandIT {
                 "HOME",
                 directory.toString(),
                 "KVCTL_ENDPOINTS",
-                "127.0.0.1:" + ports.get(1),
+                member.endpoint(),
                 "KVCTL_TIMEOUT",
                 TIMEOUT.toSeconds() + "s",
                 "KVCTL_CERTIFICATES",

@@ -13,10 +13,7 @@ import io.ratiskv.cli.console.api.Query;
 import io.ratiskv.client.Codec;
 import io.ratiskv.client.KvClient;
 import io.ratiskv.client.recipes.JdbcInbox;
-import io.ratiskv.server.KvServer;
-import io.ratiskv.server.ServerParts;
-import io.ratiskv.server.config.ServerConfig;
-import io.ratiskv.testing.FreePorts;
+import io.ratiskv.server.testing.EmbeddedMember;
 import io.ratiskv.testing.database.PostgresServer;
 import io.ratiskv.transactions.saga.Saga;
 import io.ratiskv.transactions.saga.SagaStatus.Phase;
@@ -30,7 +27,6 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import org.apache.ratis.util.ExitUtils;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -44,24 +40,12 @@ final class SagaCommandIT {
     Path directory;
 
     private String endpoint = "";
-    private KvServer member;
+    private EmbeddedMember member;
 
     @BeforeEach
     void start_member() throws Exception {
-        ExitUtils.disableSystemExit();
-        List<Integer> ports = FreePorts.free(3);
-        endpoint = "127.0.0.1:" + ports.get(1);
-        String[] settings = {
-            "--member.id=n1",
-            "--cluster.id=test",
-            "--member.data-directory=" + directory.resolve("n1"),
-            "--cluster.founder-wait=0s",
-            "--cluster.peers=n1=127.0.0.1:" + ports.get(0) + "/" + endpoint,
-            "--http.listen=127.0.0.1:" + ports.get(2),
-        };
-        member = KvServer.start(ServerConfig.parse(settings, Map.of()), ServerParts.STANDARD, (sentence, cause) -> {
-            throw new AssertionError(sentence, cause);
-        });
+        member = EmbeddedMember.startAlone(directory.resolve("n1"));
+        endpoint = member.endpoint();
     }
 
     @AfterEach

@@ -16,6 +16,9 @@ import io.ratiskv.jepsen.cluster.GatewayProcess;
 import io.ratiskv.jepsen.cluster.LocalCluster;
 import io.ratiskv.jepsen.cluster.Member;
 import io.ratiskv.jepsen.wire.Identity;
+import io.ratiskv.server.testing.EmbeddedCluster;
+import io.ratiskv.server.testing.EmbeddedMember;
+import io.ratiskv.testing.TestSeed;
 import io.ratiskv.testing.database.PostgresServer;
 import io.ratiskv.testing.tls.TestCertificates;
 import java.io.IOException;
@@ -34,6 +37,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.RepeatedTest;
+import org.junit.jupiter.api.RepetitionInfo;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -80,19 +84,21 @@ class AccessChangesIT {
 
     @Tag("soak")
     @RepeatedTest(4)
-    void further_rounds_and_seeds_lose_nothing() throws Exception {
-        run(Long.getLong("access.seed", new Random().nextLong()), 4);
+    void further_rounds_and_seeds_lose_nothing(RepetitionInfo repetition) throws Exception {
+        run(Long.getLong("access.seed", TestSeed.get() + repetition.getCurrentRepetition()), 4);
     }
 
     private void run(long seed, int rounds) throws Exception {
         random = new Random(seed);
         try (LocalCluster prepared =
                         LocalCluster.prepare(ClusterSpec.named("access-changes").secured());
+                EmbeddedCluster embedded = new EmbeddedCluster(
+                        prepared.members().stream().map(AccessChangesIT::embed).toList());
                 PostgresServer database = PostgresServer.start(0)) {
             cluster = prepared;
             administratorsAuthority = Files.readString(filesOf(cluster.members().get(0), "clients-ca.crt"));
             trustAuthorities();
-            cluster.members().forEach(Member::start);
+            embedded.start();
             Member member =
                     cluster.members().get(random.nextInt(cluster.members().size()));
             try (GatewayProcess started =
@@ -105,7 +111,7 @@ class AccessChangesIT {
                 gateway = started;
                 access = admin.accessControl();
                 workload = applications;
-                cluster.awaitServing(LocalCluster.START_TIMEOUT);
+                await().atMost(SOON).ignoreExceptions().untilAsserted(() -> admin.get("any"));
                 addUsers();
                 workload.start(gateway.endpoint(), database.dataSource());
                 workload.awaitEveryUser();
@@ -119,6 +125,12 @@ class AccessChangesIT {
                 workload.finish();
             }
         }
+    }
+
+    /** Takes the addresses and certificates of a member whose process is never started. */
+    private static EmbeddedMember embed(Member member) {
+        return new EmbeddedMember(member.id(), member.dataDirectory())
+                .set(member.command().arguments().toArray(String[]::new));
     }
 
     private void addUsers() throws IOException {

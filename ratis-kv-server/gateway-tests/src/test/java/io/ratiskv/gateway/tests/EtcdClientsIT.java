@@ -9,10 +9,9 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ratiskv.client.KvClient;
 import io.ratiskv.gateway.wire.WatchWire.WatchCreateRequest;
 import io.ratiskv.gateway.wire.WatchWire.WatchRequest;
-import io.ratiskv.jepsen.cluster.ClusterSpec;
 import io.ratiskv.jepsen.cluster.GatewayProcess;
-import io.ratiskv.jepsen.cluster.LocalCluster;
 import io.ratiskv.jepsen.cluster.ServerProcess;
+import io.ratiskv.server.testing.EmbeddedMember;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.URI;
@@ -34,6 +33,7 @@ import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Runs etcdctl, JSON requests and Python's clients against a real etcd and a gateway, and compares what they print. The
@@ -46,21 +46,24 @@ class EtcdClientsIT {
     private static final HttpClient HTTP =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
-    private static LocalCluster cluster;
+    @TempDir
+    static Path directory;
+
+    private static EmbeddedMember member;
     private static GatewayProcess gateway;
     private static EtcdProcess etcd;
 
     @BeforeAll
-    static void start() {
+    static void start() throws Exception {
         Programs.require("etcd", "--version");
-        cluster = LocalCluster.start(ClusterSpec.named("gateway-clients").members(1));
-        gateway = GatewayProcess.start(cluster.members().get(0));
-        etcd = EtcdProcess.start(cluster.directory().resolve("etcd"));
+        member = EmbeddedMember.startAlone(directory.resolve("n1")).awaitReady();
+        gateway = GatewayProcess.start(member.endpoint(), directory);
+        etcd = EtcdProcess.start(directory.resolve("etcd"));
     }
 
     @AfterAll
-    static void stop() {
-        try (LocalCluster a = cluster;
+    static void stop() throws Exception {
+        try (EmbeddedMember a = member;
                 GatewayProcess b = gateway;
                 EtcdProcess c = etcd) {
             assertThat(gateway == null ? "" : gateway.process().log()).doesNotContain("ERROR");
@@ -180,7 +183,7 @@ class EtcdClientsIT {
     @Test
     void a_watch_starts_at_the_latest_revision_after_any_compaction_and_a_cancelled_one_ends_its_stream()
             throws Exception {
-        try (KvClient db = KvClient.builder().endpoints(cluster.endpoints()).build();
+        try (KvClient db = KvClient.builder().endpoints(member.endpoint()).build();
                 Stubs stubs = new Stubs(gateway.port());
                 var stream = stubs.open(Rpcs.WATCH)) {
             long revision = stubs.put("w", Stubs.bytes("1"));
@@ -205,7 +208,7 @@ class EtcdClientsIT {
     @Test
     void the_text_of_a_grpc_error_is_encoded_exactly_as_by_etcd() throws IOException {
         Programs.require("curl", "--version");
-        Path emptyRequest = Files.write(cluster.directory().resolve("empty-request"), new byte[5]);
+        Path emptyRequest = Files.write(directory.resolve("empty-request"), new byte[5]);
 
         for (String url : List.of(etcd.url(), gateway.url())) {
             Programs.Result result = Programs.run(
@@ -237,7 +240,7 @@ class EtcdClientsIT {
 
     @Test
     void unsupported_etcdctl_commands_are_rejected_with_the_equivalent_kvctl_command() {
-        String file = cluster.directory().resolve("snapshot.db").toString();
+        String file = directory.resolve("snapshot.db").toString();
 
         assertThat(fails("snapshot", "save", file)).contains("Snapshot is not supported", "kvctl snapshot save");
         assertThat(Path.of(file)).doesNotExist();
@@ -324,7 +327,7 @@ class EtcdClientsIT {
     }
 
     private static ServerProcess background(String name, String... arguments) {
-        ServerProcess process = new ServerProcess(name, cluster.directory().resolve(name));
+        ServerProcess process = new ServerProcess(name, directory.resolve(name));
         List<String> command = new ArrayList<>(List.of("etcdctl"));
         command.addAll(List.of(arguments));
         process.start(command);

@@ -19,8 +19,8 @@ import io.ratiskv.jepsen.cluster.GatewayProcess;
 import io.ratiskv.jepsen.cluster.LocalCluster;
 import io.ratiskv.jepsen.cluster.Member;
 import io.ratiskv.jepsen.cluster.Poll;
-import io.ratiskv.jepsen.cluster.ServerCommand;
 import io.ratiskv.jepsen.cluster.ServerProcess;
+import io.ratiskv.server.testing.EmbeddedMember;
 import io.ratiskv.testing.FreePorts;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -747,14 +747,13 @@ class HttpApiIT {
     }
 
     @Test
-    void below_log_format_6_an_idempotency_key_is_accepted_for_creating_queues_and_bindings_but_not_for_deleting() {
-        ClusterSpec spec = ClusterSpec.named("http-format-5")
-                .members(1)
-                .mainClass(ServerCommand.PREVIOUS_MAIN)
-                .jvm("-Dlog-format.newest=5");
-        try (LocalCluster cluster = LocalCluster.start(spec);
-                GatewayProcess itsGateway =
-                        GatewayProcess.start(cluster.members().get(0))) {
+    void below_log_format_6_an_idempotency_key_is_accepted_for_creating_queues_and_bindings_but_not_for_deleting(
+            @TempDir Path directory) throws Exception {
+        try (EmbeddedMember earlier = EmbeddedMember.alone(directory.resolve("n1"))
+                        .upToFormat(5)
+                        .start()
+                        .awaitReady();
+                GatewayProcess itsGateway = GatewayProcess.start(earlier.endpoint(), directory)) {
             RestClient old = api.at(itsGateway.url());
 
             assertThat(old.call("PUT /v1/queues/mails?ifAbsent=true", "{}", KEY, "1")

@@ -34,10 +34,9 @@ import io.grpc.Status;
 import io.ratiskv.gateway.wire.KvWire;
 import io.ratiskv.gateway.wire.LockWire;
 import io.ratiskv.gateway.wire.WatchWire;
-import io.ratiskv.jepsen.cluster.ClusterSpec;
 import io.ratiskv.jepsen.cluster.GatewayProcess;
-import io.ratiskv.jepsen.cluster.LocalCluster;
-import io.ratiskv.jepsen.cluster.Member;
+import io.ratiskv.server.testing.EmbeddedMember;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -47,27 +46,31 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Uses each service of the gateway with jetcd. */
 class JetcdIT {
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
-    private static LocalCluster cluster;
+    @TempDir
+    static Path directory;
+
+    private static EmbeddedMember member;
     private static GatewayProcess gateway;
     private static Client client;
     private static KV kv;
 
     @BeforeAll
-    static void start() {
-        cluster = LocalCluster.start(ClusterSpec.named("gateway-jetcd").members(1));
-        gateway = GatewayProcess.start(cluster.members().get(0), "--gateway.watch-progress=1s");
+    static void start() throws Exception {
+        member = EmbeddedMember.startAlone(directory.resolve("n1")).awaitReady();
+        gateway = GatewayProcess.start(member.endpoint(), directory, "--gateway.watch-progress=1s");
         client = Client.builder().endpoints(gateway.url()).build();
         kv = client.getKVClient();
     }
 
     @AfterAll
-    static void stop() {
-        try (LocalCluster a = cluster;
+    static void stop() throws Exception {
+        try (EmbeddedMember a = member;
                 GatewayProcess b = gateway;
                 Client c = client) {
             assertThat(gateway.process().log()).doesNotContain("ERROR");
@@ -230,19 +233,18 @@ class JetcdIT {
 
     @Test
     void the_member_list_and_the_status_agree_on_the_leader() {
-        var member = get(client.getClusterClient().listMember()).getMembers().get(0);
+        var listed = get(client.getClusterClient().listMember()).getMembers().get(0);
         var status = get(client.getMaintenanceClient().statusMember(gateway.url()));
 
-        assertThat(member.getClientURIs()).map(Object::toString).containsExactly(gateway.url());
+        assertThat(listed.getClientURIs()).map(Object::toString).containsExactly(gateway.url());
         assertThat(status.getLeader())
-                .isEqualTo(member.getId())
+                .isEqualTo(listed.getId())
                 .isEqualTo(status.getHeader().getMemberId());
         assertThat(get(client.getMaintenanceClient().listAlarms()).getAlarms()).isEmpty();
     }
 
     @Test
-    void without_a_leader_reads_fail_with_no_leader_and_only_streams_that_require_a_leader_end() {
-        Member member = cluster.members().get(0);
+    void without_a_leader_reads_fail_with_no_leader_and_only_streams_that_require_a_leader_end() throws Exception {
         Metadata requiresLeader = new Metadata();
         requiresLeader.put(Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER), "true");
         WatchWire.WatchRequest create = WatchWire.WatchRequest.newBuilder()
@@ -254,7 +256,7 @@ class JetcdIT {
             patient.send(create);
             assertThat(patient.next().getCreated()).isTrue();
 
-            member.kill();
+            member.stop();
             // More than the gateway reads at a time.
             var reads = Stream.generate(() -> stubs.open(Rpcs.RANGE)).limit(20).toList();
             for (var read : reads) {
@@ -266,8 +268,7 @@ class JetcdIT {
             }
             List<Status> failures = reads.stream().map(Stubs.Stream::status).toList();
             Status status = strict.status();
-            member.start();
-            cluster.awaitServing(TIMEOUT);
+            member.start().awaitReady();
             await().atMost(TIMEOUT).until(() -> Metrics.value(gateway, "ratiskv_gateway_has_leader") == 1);
 
             assertThat(failures).map(Status::getDescription).containsOnly("etcdserver: no leader");

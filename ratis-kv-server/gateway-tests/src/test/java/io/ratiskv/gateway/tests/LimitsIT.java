@@ -13,36 +13,39 @@ import io.ratiskv.gateway.wire.WatchWire.WatchCreateRequest;
 import io.ratiskv.gateway.wire.WatchWire.WatchProgressRequest;
 import io.ratiskv.gateway.wire.WatchWire.WatchRequest;
 import io.ratiskv.gateway.wire.WatchWire.WatchResponse;
-import io.ratiskv.jepsen.cluster.ClusterSpec;
 import io.ratiskv.jepsen.cluster.GatewayProcess;
-import io.ratiskv.jepsen.cluster.LocalCluster;
+import io.ratiskv.server.testing.EmbeddedMember;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Base64;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Tests how the members' limits on requests, leases and history appear to etcd's clients. */
 class LimitsIT {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final int REQUEST_BYTES = 3 << 20;
 
-    private static LocalCluster cluster;
+    @TempDir
+    static Path directory;
+
+    private static EmbeddedMember member;
     private static GatewayProcess gateway;
 
     @BeforeAll
-    static void start() {
-        cluster = LocalCluster.start(ClusterSpec.named("gateway-limits")
-                .members(1)
-                .setting("limits.max-request-bytes", "3MiB")
-                .setting("limits.max-txn-operations", "1024"));
-        gateway = GatewayProcess.start(cluster.members().get(0));
+    static void start() throws Exception {
+        member = EmbeddedMember.startAlone(
+                        directory.resolve("n1"), "--limits.max-request-bytes=3MiB", "--limits.max-txn-operations=1024")
+                .awaitReady();
+        gateway = GatewayProcess.start(member.endpoint(), directory);
     }
 
     @AfterAll
-    static void stop() {
+    static void stop() throws Exception {
         gateway.close();
-        cluster.close();
+        member.close();
     }
 
     @Test

@@ -22,6 +22,8 @@ import io.ratiskv.jepsen.cluster.ServerProcess;
 import io.ratiskv.jepsen.history.Call;
 import io.ratiskv.jepsen.history.LockRequest;
 import io.ratiskv.jepsen.history.LockResponse;
+import io.ratiskv.server.testing.EmbeddedMember;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -34,6 +36,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Java clients, the gateway's services, its HTTP API and etcd's recipe compete for the same names. */
 class MixedLocksIT {
@@ -42,7 +45,11 @@ class MixedLocksIT {
     private static final Target ELECTION = new Target("elections/shop", true);
     private static final int HOLDS_PER_STEP = 3;
 
+    @TempDir
+    Path directory;
+
     private LocalCluster cluster;
+    private EmbeddedMember embedded;
     private List<GatewayProcess> gateways = List.of();
     private KvClient db;
     private GatewayContenders remote;
@@ -50,14 +57,23 @@ class MixedLocksIT {
     private void start(int members) {
         cluster = LocalCluster.start(ClusterSpec.named("mixed-locks").members(members));
         gateways = GatewayProcess.startAll(cluster);
+        connect(cluster.endpoints().split(","));
+    }
+
+    private void startEmbedded() throws Exception {
+        embedded = EmbeddedMember.startAlone(directory.resolve("n1")).awaitReady();
+        gateways = List.of(GatewayProcess.start(embedded.endpoint(), directory));
+        connect(embedded.endpoint());
+    }
+
+    private void connect(String... endpoints) {
         remote = new GatewayContenders(gateways);
-        List<String> endpoints = List.of(cluster.endpoints().split(","));
         db = KvClient.builder().endpoints(endpoints).deadline(TIMEOUT).build();
     }
 
     @AfterEach
-    void stop() {
-        try (LocalCluster closedLast = cluster;
+    void stop() throws Exception {
+        try (AutoCloseable closedLast = cluster == null ? embedded : cluster;
                 KvClient closedFirst = db) {
             gateways.forEach(GatewayProcess::close);
         }
@@ -141,7 +157,7 @@ class MixedLocksIT {
 
     @Test
     void java_clients_wait_for_a_caller_of_the_gateway_whose_lease_a_java_client_granted() throws Exception {
-        start(1);
+        startEmbedded();
         GatewayContenders foreign = new GatewayContenders(remote, db.leases()::grantOnce);
         for (Contender contender : List.<Contender>of(foreign::service, foreign::httpApi)) {
             for (Target target : List.of(LOCK, ELECTION)) {
@@ -175,7 +191,7 @@ class MixedLocksIT {
     @Test
     @Tag("soak")
     void the_checker_finds_two_holders_if_a_contender_ignores_the_keys_of_etcd() throws Exception {
-        start(1);
+        startEmbedded();
         for (Target target : List.of(LOCK, ELECTION)) {
             try (MixedLockWorkload workload = new MixedLockWorkload(db, remote)) {
                 workload.start(target, List.of(remote::service, remote::releasedJavaRecipe));
@@ -194,7 +210,7 @@ class MixedLocksIT {
     @Test
     void etcdctl_and_a_java_client_wait_for_each_other() throws Exception {
         Programs.require("etcdctl", "version");
-        start(1);
+        startEmbedded();
         takeTurns(LOCK, "lock", "--ttl=180", LOCK.name());
         takeTurns(ELECTION, "elect", ELECTION.name(), "go");
     }
@@ -206,8 +222,7 @@ class MixedLocksIT {
         command.add("--endpoints=" + gateways.get(0).url());
         command.addAll(List.of(arguments));
         Hold first = java.acquire(target, TIMEOUT).orElseThrow();
-        try (ServerProcess etcdctl =
-                new ServerProcess("etcdctl", cluster.directory().resolve(arguments[0]))) {
+        try (ServerProcess etcdctl = new ServerProcess("etcdctl", directory.resolve(arguments[0]))) {
             etcdctl.start(command);
             await().atMost(TIMEOUT).until(() -> keys(prefix) == 2);
             assertThat(etcdctl.log()).doesNotContain(prefix);

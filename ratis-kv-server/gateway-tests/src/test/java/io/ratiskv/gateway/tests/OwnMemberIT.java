@@ -14,12 +14,18 @@ import io.ratiskv.jepsen.cluster.ClusterSpec;
 import io.ratiskv.jepsen.cluster.GatewayProcess;
 import io.ratiskv.jepsen.cluster.LocalCluster;
 import io.ratiskv.jepsen.cluster.Member;
+import io.ratiskv.server.testing.EmbeddedMember;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class OwnMemberIT {
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
+
+    @TempDir
+    Path directory;
 
     @Test
     void a_gateway_serves_after_the_loss_of_its_member_which_was_the_only_leader_that_it_knew() {
@@ -43,10 +49,10 @@ class OwnMemberIT {
     }
 
     @Test
-    void a_rebuilt_cluster_cancels_watches_as_compacted_and_has_another_id() {
-        try (LocalCluster cluster =
-                        LocalCluster.start(ClusterSpec.named("gateway-replaced").members(1));
-                GatewayProcess gateway = GatewayProcess.start(cluster.members().get(0));
+    void a_rebuilt_cluster_cancels_watches_as_compacted_and_has_another_id() throws Exception {
+        try (EmbeddedMember member =
+                        EmbeddedMember.startAlone(directory.resolve("n1")).awaitReady();
+                GatewayProcess gateway = GatewayProcess.start(member.endpoint(), directory);
                 Stubs stubs = new Stubs(gateway.port());
                 var watch = stubs.open(Rpcs.WATCH)) {
             WatchRequest create = WatchRequest.newBuilder()
@@ -56,8 +62,7 @@ class OwnMemberIT {
             watch.send(create);
             long before = watch.next().getHeader().getClusterId();
 
-            cluster.members().get(0).killAndWipe();
-            cluster.members().get(0).start();
+            member.replaceWithEmpty();
 
             assertThat(watch.next().getCompactRevision()).isPositive();
             await().atMost(TIMEOUT).until(() -> {
@@ -69,11 +74,11 @@ class OwnMemberIT {
     }
 
     @Test
-    void an_open_watch_whose_first_revision_is_compacted_unseen_is_cancelled() {
-        try (LocalCluster cluster =
-                        LocalCluster.start(ClusterSpec.named("gateway-unseen").members(1));
-                GatewayProcess gateway = GatewayProcess.start(cluster.members().get(0));
-                KvClient db = KvClient.builder().endpoints(cluster.endpoints()).build();
+    void an_open_watch_whose_first_revision_is_compacted_unseen_is_cancelled() throws Exception {
+        try (EmbeddedMember member =
+                        EmbeddedMember.startAlone(directory.resolve("n1")).awaitReady();
+                GatewayProcess gateway = GatewayProcess.start(member.endpoint(), directory);
+                KvClient db = KvClient.builder().endpoints(member.endpoint()).build();
                 Stubs stubs = new Stubs(gateway.port());
                 var watch = stubs.open(Rpcs.WATCH)) {
             long start = stubs.put("key", Stubs.bytes("1")) + 1;
@@ -85,9 +90,8 @@ class OwnMemberIT {
             assertThat(watch.next().getCreated()).isTrue();
 
             gateway.process().pause();
-            cluster.members().get(0).kill();
-            cluster.members().get(0).start();
-            cluster.awaitServing(TIMEOUT);
+            member.stop();
+            member.start().awaitReady();
             db.admin().compact(db.delete("key").revision());
             gateway.process().resume();
 
@@ -96,25 +100,14 @@ class OwnMemberIT {
     }
 
     @Test
-    void a_gateway_that_starts_before_its_member_lets_a_watch_that_requires_a_leader_retry() {
+    void a_gateway_that_starts_before_its_member_lets_watches_retry_even_if_they_require_a_leader() throws Exception {
         Metadata headers = new Metadata();
         headers.put(Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER), "true");
-        try (LocalCluster cluster =
-                        LocalCluster.prepare(ClusterSpec.named("gateway-alone").members(1));
-                GatewayProcess gateway = GatewayProcess.start(cluster.members().get(0));
-                Stubs stubs = new Stubs(gateway.port());
-                var watch = stubs.open(Rpcs.WATCH, headers)) {
-            assertThat(watch.status().getDescription()).isEqualTo("etcdserver: server stopped");
-        }
-    }
-
-    @Test
-    void a_jetcd_watch_outlasts_a_gateway_that_starts_before_its_member() {
-        try (LocalCluster cluster =
-                        LocalCluster.prepare(ClusterSpec.named("gateway-early").members(1));
-                GatewayProcess gateway = GatewayProcess.start(cluster.members().get(0));
+        try (EmbeddedMember member = EmbeddedMember.alone(directory.resolve("n1"));
+                GatewayProcess gateway = GatewayProcess.start(member.endpoint(), directory);
                 Client jetcd = Client.builder().endpoints(gateway.url()).build();
-                Stubs stubs = new Stubs(gateway.port())) {
+                Stubs stubs = new Stubs(gateway.port());
+                var strict = stubs.open(Rpcs.WATCH, headers)) {
             CompletableFuture<Throwable> refused = new CompletableFuture<>();
             CompletableFuture<Long> seen = new CompletableFuture<>();
             jetcd.getWatchClient()
@@ -123,10 +116,10 @@ class OwnMemberIT {
                             WatchOption.builder().withRevision(1).build(),
                             response -> seen.complete(response.getHeader().getRevision()),
                             refused::complete);
+            assertThat(strict.status().getDescription()).isEqualTo("etcdserver: server stopped");
             assertThat(refused).succeedsWithin(TIMEOUT);
 
-            cluster.members().get(0).start();
-            cluster.awaitServing(TIMEOUT);
+            member.start().awaitReady();
             long revision = stubs.put("key", Stubs.bytes("1"));
 
             assertThat(seen).succeedsWithin(TIMEOUT).isEqualTo(revision);

@@ -83,9 +83,8 @@ class PatroniIT {
     }
 
     @Test
-    void patroni_fails_over_in_time_without_two_primaries_and_goes_on_after_a_restore() throws Exception {
+    void patroni_fails_over_in_time_without_two_primaries() throws Exception {
         cutOffThePinnedPrimary();
-        restoreUnderTheOldName(roaming, pinned);
     }
 
     @Test

@@ -21,12 +21,12 @@ import io.ratiskv.gateway.wire.WatchWire.WatchCreateRequest;
 import io.ratiskv.gateway.wire.WatchWire.WatchProgressRequest;
 import io.ratiskv.gateway.wire.WatchWire.WatchRequest;
 import io.ratiskv.gateway.wire.WatchWire.WatchResponse;
-import io.ratiskv.jepsen.cluster.ClusterSpec;
 import io.ratiskv.jepsen.cluster.GatewayProcess;
-import io.ratiskv.jepsen.cluster.LocalCluster;
+import io.ratiskv.server.testing.EmbeddedMember;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -38,6 +38,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Bad requests and clients that stall. After each test, the gateway must have released everything and still serve. */
 class PressureIT {
@@ -49,25 +50,29 @@ class PressureIT {
     /** The number of watches that are read. */
     private static final int READERS = Integer.getInteger("pressure.watches", 1000);
 
-    private static LocalCluster cluster;
+    @TempDir
+    static Path directory;
+
+    private static EmbeddedMember member;
     private static GatewayProcess gateway;
     private static Stubs stubs;
 
     @BeforeAll
-    static void start() {
-        cluster = LocalCluster.start(ClusterSpec.named("gateway-pressure").members(1));
+    static void start() throws Exception {
+        member = EmbeddedMember.startAlone(directory.resolve("n1")).awaitReady();
         gateway = GatewayProcess.start(
-                cluster.members().get(0),
+                member.endpoint(),
+                directory,
                 "--gateway.response-bytes=" + BUDGET,
                 "--gateway.max-watches=" + (READERS + 1000));
         stubs = new Stubs(gateway.port());
     }
 
     @AfterAll
-    static void stop() {
+    static void stop() throws Exception {
         stubs.close();
         gateway.close();
-        cluster.close();
+        member.close();
     }
 
     @AfterEach
@@ -252,7 +257,7 @@ class PressureIT {
         int writes = 300;
         try (var stream = stubs.open(Rpcs.WATCH, new Metadata());
                 KvClient db = KvClient.builder()
-                        .endpoints(cluster.members().get(0).endpoint())
+                        .endpoints(member.endpoint())
                         .deadline(TIMEOUT)
                         .build()) {
             stream.call.request(READERS + 1000);

@@ -16,6 +16,7 @@ import io.ratiskv.jepsen.cluster.LocalCluster;
 import io.ratiskv.jepsen.cluster.Member;
 import io.ratiskv.jepsen.cluster.Poll;
 import io.ratiskv.jepsen.cluster.ServerProcess;
+import io.ratiskv.testing.TestSeed;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -39,7 +40,7 @@ class PythonServicesIT {
     private static final int USERS = 20;
     private static final int CHANGES_MAX = 200_000;
 
-    private final long seed = Long.getLong("seed", System.nanoTime());
+    private final long seed = Long.getLong("seed", TestSeed.get());
     private final Random random = new Random(seed);
     private final List<Service> services = new ArrayList<>();
 
