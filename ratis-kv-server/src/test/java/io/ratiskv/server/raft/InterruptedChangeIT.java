@@ -4,19 +4,19 @@ import static io.ratiskv.server.raft.ScriptedGroup.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ratiskv.server.membership.GroupMember;
+import java.lang.reflect.Method;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.locks.LockSupport;
-import org.apache.ratis.util.CodeInjectionForTesting;
+import java.util.concurrent.TimeUnit;
+import org.apache.ratis.util.TimeDuration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Changes between one member and two, in which every majority needs both. */
 class InterruptedChangeIT {
-    private static final String VOTE_RECEIVED = "RaftServerImpl.requestVote";
-
     @TempDir
     Path root;
 
@@ -47,26 +47,23 @@ class InterruptedChangeIT {
 
     @Test
     void a_member_that_has_founded_its_cluster_alone_waits_for_votes_once_it_needs_them() throws Exception {
-        AtomicBoolean delayed = new AtomicBoolean();
+        Method timeout = Class.forName("org.apache.ratis.server.impl.RaftServerImpl")
+                .getDeclaredMethod("getRandomElectionTimeout");
+        timeout.setAccessible(true);
         try (LocalGroup group = new LocalGroup(root, 1)) {
             growToTwo(group);
-            group.member("n2").division().close();
-            group.propose("only n1 can be elected", 1);
             group.stop("n2");
             group.stop("n1");
-            CodeInjectionForTesting.put(VOTE_RECEIVED, (voter, candidate, arguments) -> {
-                delayed.set(true);
-                LockSupport.parkNanos(Duration.ofMillis(50).toNanos());
-                return true;
-            });
 
-            group.start("n2");
-            group.start("n1");
+            // A refused connection would end Ratis' first election, and with it the short timeout.
+            try (ServerSocket silent = new ServerSocket(group.raftPort("n2"), 1, InetAddress.getLoopbackAddress())) {
+                TimeDuration wait =
+                        (TimeDuration) timeout.invoke(group.start("n1").division());
 
-            group.put("after", 1);
-            assertThat(delayed).isTrue();
-        } finally {
-            CodeInjectionForTesting.remove(VOTE_RECEIVED);
+                assertThat(wait.toLong(TimeUnit.MILLISECONDS))
+                        .as("the wait for %s", silent)
+                        .isGreaterThanOrEqualTo(LocalGroup.ELECTION_TIMEOUT.toMillis());
+            }
         }
     }
 
