@@ -24,7 +24,6 @@ class LivenessIT {
     }
 
     @Tag("soak")
-    @Tag("alone")
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 2, 3, 4, 5, 6, 7, 8, 9})
     void a_healthy_majority_serves_every_client(int run) throws InterruptedException {
