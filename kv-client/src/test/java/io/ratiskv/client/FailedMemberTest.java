@@ -120,6 +120,27 @@ class FailedMemberTest extends HistoryFixture {
 
     @Test
     void a_client_behind_a_load_balancer_connects_again_until_it_reaches_a_member_that_has_a_leader() {
+        KvClient db = behindLoadBalancer("aaaa");
+
+        assertThat(db.put("a", "2").revision()).isEqualTo(store.revision());
+    }
+
+    @Tag("extended")
+    @Test
+    void a_client_behind_a_load_balancer_does_not_leave_its_leaderless_cluster_for_another_history() {
+        KvClient db = behindLoadBalancer("bbbb");
+        long revision = store.revision();
+        int connections = failing.callers().size();
+
+        db.async().put("a", "2");
+
+        // It connects a second time only if it has kept its first connection.
+        await().atMost(SOON).until(() -> failing.callers().size() >= connections + 2);
+        assertThat(store.revision()).isEqualTo(revision);
+    }
+
+    /** Returns a client whose member has lost its leader. Further connections lead to a member of that history. */
+    private KvClient behindLoadBalancer(String nextHistory) {
         FakeMember other = member(store, history("aaaa"));
         // The client cannot reach the addresses that the members advertise.
         other.close();
@@ -128,12 +149,12 @@ class FailedMemberTest extends HistoryFixture {
                 Welcome.newBuilder().setVersion(1).setTopology(history("aaaa", healthy.address(), other.address()));
         KvClient db = client(failing.welcome(welcome.setMemberId("n1")));
         db.put("a", "1");
+        welcome.setTopology(history(nextHistory, healthy.address(), other.address()));
         AtomicReference<DataOutputStream> first = new AtomicReference<>();
         failing.behind(true).welcome(welcome.setMemberId("n2")).script(any -> (member, request, out) -> {
             first.compareAndSet(null, out);
             (out.equals(first.get()) ? Action.error(ErrorCode.NO_LEADER) : Action.SERVE).run(member, request, out);
         });
-
-        assertThat(db.put("a", "2").revision()).isEqualTo(store.revision());
+        return db;
     }
 }

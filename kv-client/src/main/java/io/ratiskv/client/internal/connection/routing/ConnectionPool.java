@@ -77,10 +77,14 @@ final class ConnectionPool implements Connection.Observer {
         return !other.wasWelcomed() || (other.isTunnel() && !welcomed.isTunnel()) || isWayAround(welcomed, other);
     }
 
-    /** Returns whether an address that has led to a failing member now leads to another, which has a leader. */
+    /**
+     * Returns whether an address that has led to a failing member now leads to another, which has a leader. A member of
+     * an unrelated history is no replacement: without the old connection, the client would take its own for gone.
+     */
     private static boolean isWayAround(Connection welcomed, Connection other) {
         return other.health() != Connection.Health.SERVING
                 && HistoryPin.hasLeader(welcomed)
+                && HistoryPin.continues(welcomed, other)
                 && !welcomed.memberId().equals(other.memberId());
     }
 

@@ -143,8 +143,13 @@ public final class HealthChecks {
         }
 
         private void conclude(Result own, Result ofOther) {
-            if (own != Result.FAILED || !pool.remotes.isInUse(connection)) {
+            if (own == Result.PASSED || !pool.remotes.isInUse(connection)) {
                 connection.health(Health.SERVING);
+            } else if (own == Result.INCONCLUSIVE) {
+                // Only a passed probe ends a bypass.
+                if (connection.health() == Health.FAILING) {
+                    connection.health(Health.SERVING);
+                }
             } else if (connection.health() == Health.SERVING) {
                 connection.health(Health.FAILING);
                 quickRounds = QUICK_ROUNDS;

@@ -280,6 +280,11 @@ public final class HistoryPin {
         return topologyOf(connection).getHasLeader();
     }
 
+    /** Returns whether a member has the history of another, or one that was restored from it. */
+    static boolean continues(Connection connection, Connection other) {
+        return idOf(connection).equals(idOf(other)) || descends(connection, idOf(other));
+    }
+
     private static boolean descends(Connection connection, String ancestor) {
         return topologyOf(connection).getFormerHistoryIdsList().contains(ancestor);
     }
