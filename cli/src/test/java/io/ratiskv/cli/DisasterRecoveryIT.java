@@ -212,6 +212,26 @@ final class DisasterRecoveryIT {
     }
 
     @Test
+    @Row(
+            when = "No leader is elected after members were added, removed or replaced",
+            then = "none, unless a majority is lost")
+    void doctor_names_a_missed_membership_change_and_a_completed_majority_has_all_data() throws Exception {
+        Cluster shop = shop(5);
+        shop.awaitEqual();
+        shop.stop("n3", "n5");
+        shop.db().admin().change(MembershipChange.remove("n5"));
+        shop.db().put("orders/3", "later");
+        shop.stop();
+
+        shop.start("n2", "n3");
+        await().atMost(TIMEOUT)
+                .untilAsserted(() -> assertThat(site.run("doctor --timeout 3s").out())
+                        .contains("a membership change has not reached all members"));
+
+        assertHasEverything(shop.start("n4"), "3=later");
+    }
+
+    @Test
     @Row(when = "Most or all members have new addresses, and still have their disks", then = "none")
     @Row(
             when = "A majority is lost for good, and one disk remains",
