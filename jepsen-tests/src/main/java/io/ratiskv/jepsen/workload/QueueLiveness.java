@@ -38,6 +38,7 @@ final class QueueLiveness {
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
     private static final int FINAL_BURST = 12;
     private static final int REPORTED_MAX = 8;
+    private static final List<String> QUEUES = List.of("orders", "paid");
 
     /** The queues that each routing key must reach. Two patterns of "paid" match the first key. */
     private static final Map<String, Set<String>> ROUTES = Map.of(
@@ -85,15 +86,16 @@ final class QueueLiveness {
         this.bound = bound;
     }
 
+    /** A fault may interrupt any step, so the next call continues. */
     private synchronized void setUp() {
-        if (!consumers.isEmpty()) {
+        if (consumers.size() == QUEUES.size()) {
             return;
         }
         client.queues().define(QueueSpec.of(prefix + "target").messagesMax(1));
         if (client.queues().find(prefix + "target").orElseThrow().messages() == 0) {
             client.queues().send(Message.to(prefix + "target"));
         }
-        for (String queue : List.of("orders", "paid")) {
+        for (String queue : QUEUES) {
             client.queues()
                     .define(QueueSpec.of(prefix + queue)
                             .failuresMax(1_000)
@@ -103,7 +105,7 @@ final class QueueLiveness {
         client.queues().bind(prefix + "events", prefix + "orders", "order.#");
         client.queues().bind(prefix + "events", prefix + "paid", "*.paid");
         client.queues().bind(prefix + "events", prefix + "paid", "order.paid");
-        for (String queue : List.of("orders", "paid")) {
+        for (String queue : QUEUES.subList(consumers.size(), QUEUES.size())) {
             consumers.add(client.queues()
                     .consume(
                             Consume.from(prefix + queue).workers(3).prefetch(6),
