@@ -83,6 +83,10 @@ class SecuredGatewayIT {
     private static final String NO_USER = "etcdserver: user name is empty";
     private static final String WRONG_PASSWORD = "etcdserver: authentication failed, invalid user ID or password";
     private static final String STOPPED = "etcdserver: server stopped";
+
+    /** The connection of a revoked certificate can close before the status of its last call has arrived. */
+    private static final String CLOSED = "code=UNAVAILABLE, description=Connection closed after GOAWAY";
+
     private static final String SUCCESS = "\"cluster_id\"";
     private static final String OWN_KEY = "key: 'team/a'";
     private static final String OWN_WATCH = "create_request { key: 'team/watched' }";
@@ -379,7 +383,7 @@ class SecuredGatewayIT {
         // Waits for a later check, because that one may not have reached every call yet.
         endTokens("ann");
 
-        assertThat(late.get()).contains(STOPPED);
+        assertThat(late.get()).containsAnyOf(STOPPED, CLOSED);
         assertThat(admin.get(key)).isEmpty();
     }
 
@@ -435,7 +439,7 @@ class SecuredGatewayIT {
 
         access.revokeCertificate(certificate);
 
-        assertThat(watch.next()).contains(STOPPED);
+        assertThat(watch.next()).containsAnyOf(STOPPED, CLOSED);
         // The watch and the read have used up to two connections, and one request can cross the closing of each.
         for (int connection = 0; connection < 2; connection++) {
             assertThat(caller.call(transport, RANGE, OWN_KEY))
@@ -521,7 +525,7 @@ class SecuredGatewayIT {
 
         access.disableUser(user);
         assertThat(caller.call(transport, RANGE, OWN_KEY)).contains(DENIED);
-        assertThat(watch.next()).containsAnyOf(DENIED, STOPPED);
+        assertThat(watch.next()).containsAnyOf(DENIED, STOPPED, CLOSED);
 
         access.enableUser(user);
         await(SUCCESS, () -> caller.call(transport, PUT, OWN_KEY));
