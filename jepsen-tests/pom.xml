@@ -11,10 +11,6 @@
     <artifactId>jepsen-tests</artifactId>
     <name>jepsen-tests</name>
     <description>Real members as processes, real faults, checked histories.</description>
-    <properties>
-        <!-- Members mostly wait for each other, so it takes two concurrent tests to use two cores. -->
-        <jepsen.forks>2</jepsen.forks>
-    </properties>
 
     <dependencies>
         <dependency><groupId>io.ratiskv</groupId><artifactId>kv-client</artifactId></dependency>
@@ -68,7 +64,6 @@
                 <groupId>org.apache.maven.plugins</groupId>
                 <artifactId>maven-failsafe-plugin</artifactId>
                 <configuration>
-                    <forkCount>${jepsen.forks}</forkCount>
                     <systemPropertyVariables>
                         <junit.jupiter.tempdir.factory.default>io.ratiskv.testing.MemoryTempDirs</junit.jupiter.tempdir.factory.default>
                         <tests.on-disk>${tests.on-disk}</tests.on-disk>

@@ -10,9 +10,11 @@ import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.sli
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import io.ratiskv.testing.WithoutTests;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Checks the allowed dependencies between the packages of this module. */
+@Tag("extended")
 final class PackageDependenciesTest {
     private static final JavaClasses CLASSES =
             new ClassFileImporter().withImportOption(new WithoutTests()).importPackages("io.ratiskv.cli");

@@ -12,6 +12,7 @@ import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.sli
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.junit.AnalyzeClasses;
+import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchCondition;
 import com.tngtech.archunit.lang.ArchRule;
@@ -23,6 +24,7 @@ import io.ratiskv.testing.WithoutTests;
 import java.util.Set;
 
 /** Dependencies and conventions of the client. */
+@ArchTag("extended")
 @AnalyzeClasses(packages = "io.ratiskv.client", importOptions = WithoutTests.class)
 class ArchitectureTest {
     private static final String INTERNAL = "io.ratiskv.client.internal";

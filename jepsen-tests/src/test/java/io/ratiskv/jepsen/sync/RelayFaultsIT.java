@@ -26,7 +26,6 @@ class RelayFaultsIT {
     private static final int PROGRESS_MESSAGES = 10;
 
     @Test
-    @Tag("smoke")
     void every_committed_message_arrives_once_and_in_order_while_relays_fail() throws Exception {
         // A pause within the database transaction would take the 10 s of its idle timeout.
         run(Engine.POSTGRESQL, "relays", (fault, step) -> switch (fault) {

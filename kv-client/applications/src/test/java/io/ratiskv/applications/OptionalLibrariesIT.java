@@ -11,7 +11,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -21,7 +20,6 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.util.ClassUtils;
 
 /** The starter without its optional libraries. Boot's {@code FilteredClassLoader} would hide them only from conditions. */
-@Tag("shortened")
 class OptionalLibrariesIT extends SharedCluster {
     private static final String SPRING = "org.springframework.transaction. org.springframework.dao. "
             + "org.springframework.jdbc. org.springframework.orm. org.springframework.integration. ";

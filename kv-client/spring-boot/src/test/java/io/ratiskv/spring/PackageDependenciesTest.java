@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.Test;
  *
  * <p>The entry points share the root package with the rest of the API, because applications refer to them by name.
  */
+@Tag("extended")
 final class PackageDependenciesTest {
     private static final String API = "io.ratiskv.spring";
     private static final String INTERNAL = API + ".internal.";

@@ -191,6 +191,7 @@ final class JdbcEquivalenceIT {
 
     // A server starts before its property: a skip inside the property would only discard one try.
     @Group
+    @Tag("shortened")
     final class OnPostgresql {
         @BeforeProperty
         void start() throws Exception {
@@ -205,6 +206,7 @@ final class JdbcEquivalenceIT {
     }
 
     @Group
+    @Tag("shortened")
     final class OnMysql {
         @BeforeProperty
         void start() throws Exception {

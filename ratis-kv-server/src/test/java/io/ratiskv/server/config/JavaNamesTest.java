@@ -16,10 +16,12 @@ import java.security.Security;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Each in a JVM of its own: Java settles on the first look-up how long it keeps them. */
+@Tag("extended")
 class JavaNamesTest {
     private static final String NAME = "n1.members";
     private static final String READY = "ready";

@@ -32,10 +32,12 @@ import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Checks the configuration, and the responses that a real server does not produce on demand. */
+@Tag("extended")
 final class S3FailuresTest {
     private static final String SECRET = "the-secret-key";
     private static final String TOKEN = "the-session-token";

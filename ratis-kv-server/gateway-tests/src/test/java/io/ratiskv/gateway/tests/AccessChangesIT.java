@@ -39,7 +39,6 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.RepetitionInfo;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -76,11 +75,6 @@ class AccessChangesIT {
     private GatewayProcess gateway;
     private AccessControl access;
     private AccessWorkload workload;
-
-    @Test
-    void a_change_of_access_loses_nothing_and_interrupts_only_its_user() throws Exception {
-        run(Long.getLong("access.seed", 87), 1);
-    }
 
     @Tag("soak")
     @RepeatedTest(4)

@@ -28,6 +28,7 @@ import io.ratiskv.jepsen.cluster.ClusterSpec;
 import io.ratiskv.jepsen.cluster.GatewayProcess;
 import io.ratiskv.jepsen.cluster.LocalCluster;
 import io.ratiskv.jepsen.cluster.Member;
+import io.ratiskv.testing.TestSeed;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -37,6 +38,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 
@@ -46,9 +48,10 @@ import org.junit.jupiter.api.TestMethodOrder;
  * runs.
  */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("shortened")
 class DifferentialIT {
-    private static final long SEED = Long.getLong("differential.seed", 54);
-    private static final int REQUESTS = Integer.getInteger("differential.requests", 3000);
+    private static final long SEED = Long.getLong("differential.seed", Long.getLong("tests.seed", 54));
+    private static final int REQUESTS = Integer.getInteger("differential.requests", TestSeed.tries(1000));
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     private static final RandomRequests requests = new RandomRequests(SEED);

@@ -83,11 +83,6 @@ class PatroniIT {
     }
 
     @Test
-    void patroni_fails_over_in_time_without_two_primaries() throws Exception {
-        cutOffThePinnedPrimary();
-    }
-
-    @Test
     @Tag("soak")
     void patroni_never_has_two_primaries_over_many_failovers_and_crashes_and_continues_after_a_restore()
             throws Exception {

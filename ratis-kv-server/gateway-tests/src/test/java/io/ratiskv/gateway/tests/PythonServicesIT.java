@@ -58,11 +58,6 @@ class PythonServicesIT {
     }
 
     @Test
-    void each_change_is_mirrored_once_and_in_order() throws Exception {
-        run(1);
-    }
-
-    @Test
     @Tag("soak")
     @Timeout(value = 20, unit = TimeUnit.MINUTES)
     void each_change_is_mirrored_once_and_in_order_through_many_crashes() throws Exception {

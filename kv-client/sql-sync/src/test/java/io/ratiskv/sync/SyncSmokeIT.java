@@ -2,16 +2,40 @@ package io.ratiskv.sync;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ratiskv.client.Message;
+import io.ratiskv.client.QueueSpec;
+import java.sql.Connection;
 import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Runs the jobs of a table set as an application does. */
+/** Runs an outbox and the jobs of a table set as an application does. */
 @Tag("smoke")
-final class SetSmokeIT {
+final class SyncSmokeIT {
     @RegisterExtension
     final SyncFixture fixture = new SyncFixture();
+
+    @Test
+    void an_outbox_sends_the_messages_of_committed_transactions_only() throws Exception {
+        TestDatabase shop = fixture.database(Engine.POSTGRESQL);
+        OutboxTable table = OutboxTable.of(shop.name(), shop.pool());
+        Outbox outbox = Outbox.withoutRelay(table);
+        fixture.db().queues().declare(QueueSpec.of(shop.name()));
+        fixture.newSync().run(table);
+
+        try (Connection sql = shop.begin()) {
+            outbox.send(sql, Message.to(shop.name()).body("rolled back"));
+            sql.rollback();
+            outbox.send(sql, Message.to(shop.name()).body("committed"));
+            sql.commit();
+        }
+
+        SyncFixture.eventually(() -> assertThat(shop.count("kv_outbox")).isZero());
+        assertThat(fixture.db().queues().peek(shop.name(), 0, 10))
+                .extracting(queued -> queued.sent().bodyText())
+                .containsExactly("committed");
+    }
 
     @Test
     void a_copy_includes_each_awaited_transaction_also_right_after_a_migration() throws Exception {
