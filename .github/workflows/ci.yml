@@ -54,7 +54,7 @@ jobs:
           key: soak-${{ matrix.java }}-${{ github.run_id }}
           restore-keys: soak-${{ matrix.java }}-
       # Maven ignores the HOME that the runner sets, and the scripts use it to find Maven's repository.
-      - run: mkdir -p "$HOME/.m2" && ln -s "$HOME/.m2" /root/.m2
+      - run: mkdir -p "$HOME/.m2" && ln -s "$HOME/.m2" ~root/.m2
       - run: ${{ matrix.command }}
       - uses: actions/cache/save@v4
         if: always() && matrix.command != '.ci/run'
