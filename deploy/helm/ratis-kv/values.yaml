@@ -1,10 +1,10 @@
 # The manual is docs/operate/kubernetes.md. Sizes are whole numbers of Mi, Gi or Ti.
 
-# The release whose defaults apply (docs/reference/defaults.md). Set "0.5" in a new installation.
+# The release whose defaults apply (docs/reference/defaults.md). Set "0.6" in a new installation.
 defaults: ""
 # The name of the StatefulSet and of the clients' Service, and the prefix of all other names. Default: the release's.
 fullnameOverride: ""
-# Whether a subchart is named RELEASE-ALIAS instead. Default: true with defaults "0.5". An existing store needs false.
+# Whether a subchart is named RELEASE-ALIAS instead. Default: true from defaults "0.5". An existing store needs false.
 distinctNames: null
 # The cluster's name. Only a recovery changes it. Default: the name of the StatefulSet.
 clusterId: ""
@@ -18,7 +18,7 @@ image:
   pullPolicy: IfNotPresent
   # Names of Secrets.
   pullSecrets: []
-  # Whether global.imageRegistry and global.imagePullSecrets apply. Default: true with defaults "0.5".
+  # Whether global.imageRegistry and global.imagePullSecrets apply. Default: true from defaults "0.5".
   useGlobalRegistry: null
   useGlobalPullSecrets: null
   # Has the shell and the file tools that the members' image lacks. Used by the toolbox and by recovery.mode=upload.

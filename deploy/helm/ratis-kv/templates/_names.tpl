@@ -2,7 +2,7 @@
 
 {{/* (list ROOT SETTING): whether a default of release 0.5 applies. Its own setting takes precedence. */}}
 {{- define "ratis-kv.isChosen" -}}
-{{ if kindIs "bool" (last .) | ternary (last .) (eq (toString (first .).Values.defaults) "0.5") }}true{{ end }}
+{{ if kindIs "bool" (last .) | ternary (last .) (not (has (toString ((first .).Values.defaults | default "")) (list "" "0.4"))) }}true{{ end }}
 {{- end }}
 
 {{/* In a subchart, .Chart.Name is the alias, which may contain capitals and underscores. */}}

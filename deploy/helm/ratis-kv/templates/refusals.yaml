@@ -21,7 +21,7 @@ by the hook `prepare`, because a rollback and Argo CD render without access to i
 
 {{- $stores := .Release.ratisKvStores | default dict }}
 {{- if gt (len (get $stores $name)) 1 }}
-  {{- $problems = append $problems (printf "The charts %s would all be named %s, and become one store. Give each new store defaults=0.5 and an alias that no other chart of the release uses, or a fullnameOverride of its own." (get $stores $name | sortAlpha | join " and ") $name) }}
+  {{- $problems = append $problems (printf "The charts %s would all be named %s, and become one store. Give each new store defaults=0.6 and an alias that no other chart of the release uses, or a fullnameOverride of its own." (get $stores $name | sortAlpha | join " and ") $name) }}
 {{- end }}
 {{- range list "archiver" "backup" "gateway" "gateway-metrics" "headless" "hook" "tools" "workers" }}
   {{- if hasKey $stores (print $name "-" .) }}
@@ -41,7 +41,7 @@ by the hook `prepare`, because a rollback and Argo CD render without access to i
   {{- if and (include "ratis-kv.mayBeRenamed" .) (not (has .Release.Name $existing))
       (lookup "v1" "PersistentVolumeClaim" .Release.Namespace (printf "data-%s-0" .Release.Name))
       (not (lookup "v1" "PersistentVolumeClaim" .Release.Namespace (printf "data-%s-0" $name))) }}
-    {{- $problems = append $problems (printf "The volume data-%s-0 exists, but defaults=0.5 names this store %s, so it would start empty. Set distinctNames=false to use the volumes, or true for a new store." .Release.Name $name) }}
+    {{- $problems = append $problems (printf "The volume data-%s-0 exists, but the value of defaults names this store %s, so it would start empty. Set distinctNames=false to use the volumes, or true for a new store." .Release.Name $name) }}
   {{- end }}
   {{- range $existing }}
     {{- if not (hasKey $stores .) }}

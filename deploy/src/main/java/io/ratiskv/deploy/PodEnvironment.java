@@ -16,7 +16,7 @@ public final class PodEnvironment {
         this.variables = variables;
         // The chart takes this variable from a ConfigMap of the store's former name, if that exists.
         if (variables.containsKey("FORMER_MEMBERS")) {
-            problems.add("FORMER_MEMBERS is set: this namespace has a store with the release's name, and defaults=0.5"
+            problems.add("FORMER_MEMBERS is set: this namespace has a store with the release's name, and 'defaults'"
                     + " would replace it with an empty one of another name. Set distinctNames=false to keep the store,"
                     + " or true for a new one");
         }

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Checks the chart as a dependency of another. A stand-in for the API server answers its lookups. */
 @Tag("extended")
 class SubchartTest {
-    private static final String BOTH = "{My_Store: {defaults: '0.5'}, orders: {defaults: 0.5, enabled: true}}";
+    private static final String BOTH = "{My_Store: {defaults: '0.5'}, orders: {defaults: 0.6, enabled: true}}";
     private static final String FIRST_KEEPS_ITS_NAME =
             "{My_Store: {defaults: '0.5', distinctNames: false}, orders: {defaults: '0.5'}}";
     private static final Map<String, String> GROUPS = Map.of(

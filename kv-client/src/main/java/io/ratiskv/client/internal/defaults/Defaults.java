@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Defaults {
     /** Oldest first. The chart's {@code values.schema.json} has the same list. */
-    public static final List<String> RELEASES = List.of("0.4", "0.5");
+    public static final List<String> RELEASES = List.of("0.4", "0.5", "0.6");
 
     /** A default that a release has changed. */
     public enum Change {
@@ -30,7 +30,9 @@ public final class Defaults {
         /** A Spring application with global transactions uses the JTA manager. */
         JTA_MANAGER("0.5", "true"),
         /** A write to the store that would survive the rollback of the current transaction is refused. */
-        REFUSE_DUAL_WRITES("0.5", "true");
+        REFUSE_DUAL_WRITES("0.5", "true"),
+        /** A Spring application does not start if its transactions cannot work, or if a safeguard is unavailable. */
+        STRICT_STARTUP("0.6", "true");
 
         private final String release;
         private final String value;
@@ -62,7 +64,7 @@ public final class Defaults {
         if (!release.isEmpty() && !RELEASES.contains(release)) {
             throw new IllegalArgumentException("'" + release
                     + "' is not one of the releases whose defaults this version"
-                    + " of ratis-kv knows, " + String.join(" and ", RELEASES) + "; write one of them exactly, or"
+                    + " of ratis-kv knows (" + String.join(", ", RELEASES) + "); write one of them exactly, or"
                     + " upgrade ratis-kv");
         }
         return new Defaults(RELEASES.indexOf(release));
