@@ -67,6 +67,7 @@ jobs:
           name: reports-${{ strategy.job-index }}
           path: |
             target/soak/
+            target/released/*/*.log
             **/target/**/*-reports/
             **/target/jepsen-runs/**/report.html
             **/target/jepsen-runs/**/*.log

@@ -9,6 +9,8 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests {@code .ci/soak-tests} with scripts in place of the build. Each class takes an hour of the shell's clock. */
@@ -25,7 +27,13 @@ class SoakScriptTest {
         write(".ci/prebuilt.sh", """
                 git() { echo abc; }
                 install_jars() { :; }
-                test_module() { echo "$@" >> calls; SECONDS=$((SECONDS + 3600)); [ ! -e broken ]; }
+                wait() { [[ $step != class* ]] || SECONDS=$((SECONDS + 3600)); builtin wait "$@"; }
+                test_module() {
+                    echo "$@" >> calls
+                    [ ! -e during-test ] || . ./during-test
+                    echo "[INFO] Tests run: 2, Failures: 0, Errors: 0, Skipped: ${skipped:-1}"
+                    [ ! -e broken ]
+                }
                 """);
     }
 
@@ -53,6 +61,50 @@ class SoakScriptTest {
         assertThat(soak("--failed")).contains("3 passed, 0 failed").endsWith("exit code 0");
         List<String> calls = Files.readAllLines(root.resolve("calls"));
         assertThat(calls).hasSize(4).endsWith(calls.get(0));
+    }
+
+    @Test
+    void a_failed_step_keeps_its_seed_when_it_is_selected_and_in_the_next_round() throws Exception {
+        write(".ci/soak-steps", "echo class m AIT");
+        write("broken", "");
+        soak("--minutes 30");
+        soak("--only AIT");
+        assertThat(soak("--minutes 30")).contains("a new round");
+
+        List<String> calls = Files.readAllLines(root.resolve("calls"));
+        assertThat(calls).hasSize(3).containsOnly(calls.get(0));
+    }
+
+    @Test
+    void a_step_fails_if_all_its_tests_are_skipped() throws Exception {
+        write("during-test", "skipped=2");
+
+        assertThat(soak("--only AIT")).contains("0 passed, 1 failed");
+    }
+
+    @Test
+    void a_signal_ends_the_running_step_without_a_result() throws Exception {
+        write("during-test", "kill $$; for _ in {1..50}; do sleep 0.1; done; touch survived");
+
+        assertThat(soak("--only AIT")).endsWith("exit code 130");
+        assertThat(root.resolve("survived")).doesNotExist();
+        assertThat(soak("--minutes 0")).contains("3 not run");
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void a_concurrent_call_is_rejected() throws Exception {
+        write("during-test", "bash .ci/soak-tests --only behavior 2> second || true");
+
+        assertThat(soak("--only AIT")).contains("1 passed, 0 failed");
+        assertThat(root.resolve("second")).content().contains("already running");
+    }
+
+    @Test
+    void an_invalid_selection_is_rejected_before_the_build() throws Exception {
+        for (String arguments : List.of("--only (", "--only", "--only --failed", "--failed")) {
+            assertThat(soak(arguments)).doesNotContain("Building").endsWith("exit code 2");
+        }
     }
 
     @Test
