@@ -12,6 +12,7 @@ import io.ratiskv.cli.RunbookSite.Cluster;
 import io.ratiskv.cli.RunbookSite.Service;
 import io.ratiskv.cli.health.MemberPages;
 import io.ratiskv.cli.health.ReportedJobs;
+import io.ratiskv.client.Admin;
 import io.ratiskv.client.Codec;
 import io.ratiskv.client.Delete;
 import io.ratiskv.client.KeyRange;
@@ -24,6 +25,11 @@ import io.ratiskv.client.QueueSpec;
 import io.ratiskv.client.Range;
 import io.ratiskv.client.Txn;
 import io.ratiskv.client.link.LinkRoute;
+import io.ratiskv.server.ServerParts;
+import io.ratiskv.server.consensus.ReplicatedLog;
+import io.ratiskv.server.raft.RaftParts;
+import io.ratiskv.server.raft.RatisMember;
+import io.ratiskv.server.testing.EmbeddedMember;
 import io.ratiskv.sync.Job;
 import io.ratiskv.sync.JobStatus;
 import io.ratiskv.transactions.Namespace;
@@ -36,6 +42,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -232,6 +240,55 @@ final class DisasterRecoveryIT {
     }
 
     @Test
+    void the_only_member_is_salvaged_after_the_second_is_lost_while_it_is_being_added() throws Exception {
+        AtomicReference<RatisMember> first = new AtomicReference<>();
+        CompletableFuture<Void> released = new CompletableFuture<>();
+        Cluster shop = site.cluster("shop", 1);
+        shop.member("n1").parts(new ServerParts() {
+            @Override
+            public ReplicatedLog log(RatisMember member) {
+                first.set(member);
+                return member.log();
+            }
+        });
+        fill(shop.start());
+        try (EmbeddedMember second = new EmbeddedMember("n2", directory.resolve("shop/n2"))) {
+            String raft = "127.0.0.1:" + second.raftPort();
+            second.parts(beforeEachSync(() -> {
+                if (isJoint(first.get())) {
+                    released.join();
+                }
+            }));
+            second.start(
+                    "--cluster.id=shop",
+                    "--cluster.bootstrap=false",
+                    "--raft.listen=" + raft,
+                    "--client.listen=" + second.endpoint());
+            try {
+                Admin admin = shop.db().admin();
+                var unused = CompletableFuture.runAsync(
+                        () -> admin.change(MembershipChange.add("n2", raft, second.endpoint())));
+                await().atMost(TIMEOUT).until(() -> isJoint(first.get()));
+                shop.stop();
+            } finally {
+                released.complete(null);
+            }
+        }
+
+        shop.start();
+        await().atMost(TIMEOUT)
+                .untilAsserted(() -> assertThat(site.run("doctor --timeout 1s").out())
+                        .contains("only 1 of 2 members respond", "disaster-recovery.md"));
+        shop.stop();
+        site.follow(SURVIVOR, "last.backup", DATA, "shop/n1").expect(0);
+        restoreBackup("last.backup");
+
+        Cluster restored = site.successor();
+        restored.db().put("orders/3", "later");
+        assertHasEverything(restored, "3=later");
+    }
+
+    @Test
     @Row(when = "Most or all members have new addresses, and still have their disks", then = "none")
     @Row(
             when = "A majority is lost for good, and one disk remains",
@@ -389,12 +446,33 @@ final class DisasterRecoveryIT {
 
     /** Starts a cluster with two orders and a message. */
     private Cluster shop(int members) throws IOException, InterruptedException {
-        Cluster shop = site.cluster("shop", members).start();
+        return fill(site.cluster("shop", members).start());
+    }
+
+    private static Cluster fill(Cluster shop) {
         shop.db().put("orders/1", "paid");
         shop.db().put("orders/2", "paid");
         shop.db().queues().define(QueueSpec.of("mails"));
         shop.db().queues().send(Message.to("mails").body("receipt"));
         return shop;
+    }
+
+    private static boolean isJoint(RatisMember member) {
+        return !member.leadership().voters().previous().isEmpty();
+    }
+
+    private static ServerParts beforeEachSync(Runnable task) {
+        return new ServerParts() {
+            @Override
+            public RaftParts raft() {
+                return new RaftParts() {
+                    @Override
+                    public void syncing(long index) {
+                        task.run();
+                    }
+                };
+            }
+        };
     }
 
     private static void assertHasEverything(Cluster cluster, String... laterOrders) {

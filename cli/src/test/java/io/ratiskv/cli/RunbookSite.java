@@ -81,6 +81,10 @@ final class RunbookSite implements AutoCloseable {
                     .toList();
         }
 
+        EmbeddedMember member(String name) {
+            return named(name).get(0);
+        }
+
         String peers() {
             return all.peers();
         }

@@ -238,6 +238,21 @@ final class BackgroundTasks {
             }
 
             @Override
+            public Set<Object> ownWork() {
+                return member.ownWork(writing.writes().hasWork());
+            }
+
+            @Override
+            public void requestEntry() {
+                var unused = writing.writes().passTime();
+            }
+
+            @Override
+            public Set<String> membersWithSpace() {
+                return writing.space().betterLeaders();
+            }
+
+            @Override
             public Map<String, Long> silences() {
                 return member.silences();
             }

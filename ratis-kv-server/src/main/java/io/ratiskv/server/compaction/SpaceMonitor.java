@@ -28,6 +28,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -129,6 +130,11 @@ public final class SpaceMonitor implements AutoCloseable {
         return report.diskLevel().isAtLeast(SpaceLevel.FULL)
                 ? Optional.of(GroupSpace.disk(member.leadership().voters().self(), report))
                 : Optional.empty();
+    }
+
+    /** See {@link GroupSpace#betterLeaders}. */
+    public Set<String> betterLeaders() {
+        return group.betterLeaders(own.report());
     }
 
     /** Returns whether this member or one of its followers is low on space. */

@@ -21,7 +21,8 @@ import org.slf4j.LoggerFactory;
  * Makes a leader give way when its followers have been waiting for it for about two seconds. Its heartbeats would
  * otherwise prevent an election. A leader must store entries, apply them, and exchange requests on the client port,
  * where reads are confirmed. Storing and applying are compared with what the followers achieve, not with a deadline, so
- * a cluster that is equally slow everywhere keeps its leader.
+ * a cluster that is equally slow everywhere keeps its leader. Whatever else hangs shows as work that waits only for
+ * the leader and makes no progress at all. A busy leader makes some.
  *
  * <p>A leader without a majority steps down, so that its clients look for another. Ratis checks that only when it has
  * had no event for an election timeout, and never while a new member catches up.
@@ -34,6 +35,9 @@ public final class FailingLeader {
     /** Checks are counted instead of seconds, because a suspended process runs none. */
     static final int FAILED_CHECKS = 4;
 
+    /** More than {@link #FAILED_CHECKS}, because nothing shows that another member would be faster. */
+    static final int STALLED_CHECKS = 7;
+
     /** Each attempt blocks writes, and a fault that affects every leader must not cause constant elections. */
     static final ExponentialBackoff BACKOFF = new ExponentialBackoff(Duration.ofSeconds(2), Duration.ofMinutes(1));
 
@@ -41,6 +45,15 @@ public final class FailingLeader {
     public interface Raft {
         /** Whether this leader's disk has been behind those of a majority for two seconds. */
         boolean diskHoldsUp();
+
+        /** Identifies each piece of work that waits only for this leader. Any progress changes its identifier. */
+        Set<Object> ownWork();
+
+        /** Requests an entry, an empty one if no write waits. It counts as a waiting write, and has no deadline. */
+        void requestEntry();
+
+        /** The members that have space for the writes which this leader rejects because its disk is full. */
+        Set<String> membersWithSpace();
 
         /** The milliseconds since each follower, by Raft id, last responded. */
         Map<String, Long> silences();
@@ -68,6 +81,7 @@ public final class FailingLeader {
 
     private int checksBehind;
     private int checksDisconnected;
+    private final Map<Object, Integer> checksByWork = new HashMap<>();
     /** By reason, so that a period of overload does not delay the reaction to a hung disk. */
     private final Map<String, Attempt> lastAttempts = new HashMap<>();
 
@@ -105,6 +119,7 @@ public final class FailingLeader {
             leadsSinceNanos = nanoTime.getAsLong();
             applyTarget = -1;
             checksDisconnected = 0;
+            checksByWork.clear();
         }
         Voters voters = leadership.voters();
         Map<String, Long> silences = raft.silences();
@@ -118,6 +133,8 @@ public final class FailingLeader {
         boolean disconnected =
                 voters.isMajority(followers) && !isMajorityWithLeader(voters, select(followers, reports::isConnected));
         checksDisconnected = disconnected ? checksDisconnected + 1 : 0;
+        boolean stalled = isStalled();
+        Set<String> withSpace = select(raft.membersWithSpace(), followers::contains);
 
         if (hasLostMajority(voters, followers)) {
             giveWay("no majority responds to it", Set.of());
@@ -129,12 +146,30 @@ public final class FailingLeader {
                     select(followers, id -> reports.applied(id) >= applyTarget));
         } else if (checksDisconnected >= FAILED_CHECKS) {
             resign("requests between it and a majority fail on the client port. Check the network", followers);
+        } else if (stalled && voters.isMajority(followers)) {
+            resign(
+                    "its writes or its log reads make no progress. Check its disk, network (MTU) and threads",
+                    followers);
+        } else if (voters.isMajority(withSpace)) {
+            resign("its disk is full, and a majority has space", withSpace);
         }
         reports.poll(
                 voters.current().stream()
                         .filter(peer -> !peer.memberId().equals(voters.self()))
                         .toList(),
                 log.appliedIndex());
+    }
+
+    private boolean isStalled() {
+        Set<Object> work = raft.ownWork();
+        checksByWork.keySet().retainAll(work);
+        work.forEach(piece -> checksByWork.merge(piece, 1, Integer::sum));
+        if (checksByWork.containsValue(2)) {
+            raft.requestEntry(); // A healthy leader that rejects every write would show no progress otherwise.
+        }
+        // An operator who has raised the election timeout expects longer delays.
+        long limit = Math.max(STALLED_CHECKS, 3 * electionTimeout.toSeconds());
+        return checksByWork.values().stream().anyMatch(checks -> checks >= limit);
     }
 
     /** One check is not enough: after a pause of this process, the responses have not been read yet. */

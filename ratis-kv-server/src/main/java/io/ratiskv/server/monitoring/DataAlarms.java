@@ -24,17 +24,20 @@ import java.util.function.Supplier;
 public final class DataAlarms {
     private final BooleanSupplier isStoreDamaged;
     private final Supplier<List<Path>> contradicting;
+    private final Supplier<List<String>> starvedFollowers;
     private final IntSupplier members;
     private final HistoryCheck history;
 
     DataAlarms(
             BooleanSupplier isStoreDamaged,
             Supplier<List<Path>> contradicting,
+            Supplier<List<String>> starvedFollowers,
             IntSupplier members,
             HistoryCheck history) {
         this.history = history;
         this.isStoreDamaged = isStoreDamaged;
         this.contradicting = contradicting;
+        this.starvedFollowers = starvedFollowers;
         this.members = members;
     }
 
@@ -42,6 +45,7 @@ public final class DataAlarms {
         return new DataAlarms(
                 () -> hasDamagedStore(member),
                 earlier::contradicting,
+                member::starvedFollowers,
                 () -> member.group().configuration().members().size(),
                 history);
     }
@@ -60,6 +64,10 @@ public final class DataAlarms {
         if (isStoreDamaged.getAsBoolean()) {
             alarms.add("its store is damaged, and reads of the damaged part fail. Check the disk; "
                     + StoreException.REFILL);
+        }
+        for (String follower : starvedFollowers.get()) {
+            alarms.add("its Raft log cannot be read, so " + follower + " cannot catch up. Before you restart it, see"
+                    + " 'Damaged files' in docs/operate/operations.md");
         }
         for (Path kept : contradicting.get()) {
             alarms.add(kept + " may have the only copy of acknowledged writes. Move it out of the data directory, and"

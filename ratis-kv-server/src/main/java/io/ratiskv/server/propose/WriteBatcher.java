@@ -213,6 +213,11 @@ public final class WriteBatcher implements AutoCloseable {
         return waiting.pendingCommands();
     }
 
+    /** Whether a write or an empty batch is waiting or in flight. */
+    public boolean hasWork() {
+        return pendingCommands() > 0 || timeToPass.get() != null || !window.isIdle();
+    }
+
     /** Refuses all waiting and future writes. Proposed batches still settle, or their deadlines expire. */
     @Override
     public void close() {

@@ -8,6 +8,7 @@ import io.ratiskv.server.raft.direct.Purpose;
 import java.io.IOException;
 import java.net.ProtocolException;
 import java.net.SocketTimeoutException;
+import java.time.Duration;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
@@ -67,6 +68,8 @@ final class DirectLogAppender extends KvLogAppender {
     private final ReentrantLock turn = new ReentrantLock();
     /** The connection for entries; null while they are sent over gRPC. */
     private volatile @Nullable FollowerConnection connection;
+    /** The first write to that connection since its last response. */
+    private volatile @Nullable Long unansweredSinceNanos;
     /** Guarded by {@link #turn}. */
     private long lastCall = HEARTBEAT_CALL;
 
@@ -219,7 +222,16 @@ final class DirectLogAppender extends KvLogAppender {
         getFollower().updateLastRpcSendTime(false);
     }
 
+    @Override
+    Duration entriesSilence() {
+        Long since = unansweredSinceNanos;
+        return since == null ? Duration.ZERO : Duration.ofNanos(System.nanoTime() - since);
+    }
+
     private void write(FollowerConnection to, AppendEntriesRequestProto request) {
+        if (unansweredSinceNanos == null) {
+            unansweredSinceNanos = System.nanoTime();
+        }
         try {
             to.write(request);
         } catch (IOException e) {
@@ -233,7 +245,9 @@ final class DirectLogAppender extends KvLogAppender {
         connection = made;
         try {
             while (true) {
-                onAnswer(made.read());
+                AppendEntriesReplyProto reply = made.read();
+                unansweredSinceNanos = null;
+                onAnswer(reply);
             }
         } catch (SocketTimeoutException e) {
             metrics.onRequestTimeout(getFollowerId().toString(), false);

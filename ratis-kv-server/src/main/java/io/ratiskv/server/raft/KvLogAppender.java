@@ -16,6 +16,8 @@ import java.time.Duration;
 import java.util.BitSet;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.apache.ratis.conf.RaftProperties;
@@ -103,13 +105,14 @@ class KvLogAppender extends GrpcLogAppender {
     private final LostReplyDetector lostReplies = new LostReplyDetector(System::nanoTime);
     private boolean lastChunkSent;
     private int preparations;
-    private long unreadableIndex = -1;
+    private volatile long unreadableIndex = -1;
     private int failedReads;
     /** The follower's tables of the snapshot that the gate prepares, or that is being sent. */
     private volatile CompletableFuture<KeptTablesResponse> kept = new CompletableFuture<>();
 
     private volatile @Nullable SnapshotInfo sent;
     private volatile boolean asksFirst;
+    private volatile @Nullable Object unfinishedRead;
 
     /** @param inquiry null if the follower cannot be asked for its tables, and is sent all of them */
     KvLogAppender(
@@ -132,6 +135,8 @@ class KvLogAppender extends GrpcLogAppender {
 
     @Override
     public void run() throws IOException {
+        Set<KvLogAppender> running = ((KvStateMachine) getServer().getStateMachine()).appenders();
+        running.add(this);
         try {
             while (failsAndMustResume()) {
                 CHECK_INTERVAL
@@ -141,6 +146,7 @@ class KvLogAppender extends GrpcLogAppender {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } finally {
+            running.remove(this);
             abandonPreparation();
             claim.end();
         }
@@ -182,6 +188,21 @@ class KvLogAppender extends GrpcLogAppender {
                     what,
                     e);
         }
+    }
+
+    /** Whether the follower waits for an entry that could not be read. Thread: any. */
+    boolean isAtUnreadableEntry() {
+        return unreadableIndex == getFollower().getNextIndex();
+    }
+
+    /** How long the connection for entries has been without a response that is due; zero if that is unknown. */
+    Duration entriesSilence() {
+        return Duration.ZERO;
+    }
+
+    /** Identifies the read of the log that is in progress. Thread: any. */
+    Optional<Object> unfinishedRead() {
+        return Optional.ofNullable(unfinishedRead);
     }
 
     private boolean othersAreMajority() {
@@ -371,8 +392,13 @@ class KvLogAppender extends GrpcLogAppender {
                 && first != getFollower().getSnapshotIndex() + 1) {
             return null; // Purged: the next round sends a snapshot.
         }
-        List<LogEntryProto> entries =
-                outgoing.sendable(toSend.from(first, () -> getHeartbeatWaitTimeMs() > untilHeartbeat / 2));
+        List<LogEntryProto> entries;
+        unfinishedRead = new Object();
+        try {
+            entries = outgoing.sendable(toSend.from(first, () -> getHeartbeatWaitTimeMs() > untilHeartbeat / 2));
+        } finally {
+            unfinishedRead = null;
+        }
         if (entries.isEmpty()) {
             return null;
         }

@@ -37,6 +37,7 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
@@ -90,6 +91,7 @@ final class KvStateMachine extends BaseStateMachine implements ElectionFence.Own
     private final RaftObserver observer;
     private final LogTail logTail;
     private final Map<Long, PendingBatch> pendingByCallId = new ConcurrentHashMap<>();
+    private final Set<KvLogAppender> appenders = ConcurrentHashMap.newKeySet();
     private final AtomicLong logBytesSinceSnapshot = new AtomicLong();
     private final AtomicLong transferDueNanos = new AtomicLong(System.nanoTime());
     private final SnapshotInstall install = new SnapshotInstall();
@@ -395,6 +397,11 @@ final class KvStateMachine extends BaseStateMachine implements ElectionFence.Own
                             + " otherwise repair it. Then start this member again.",
                     e);
         }
+    }
+
+    /** The log appenders whose threads are running. They add and remove themselves. */
+    Set<KvLogAppender> appenders() {
+        return appenders;
     }
 
     /** The files that this member retains, while it leads, for followers that are catching up. */

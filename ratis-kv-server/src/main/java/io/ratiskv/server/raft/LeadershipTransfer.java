@@ -4,6 +4,7 @@ import io.ratiskv.server.command.LogPosition;
 import io.ratiskv.server.consensus.MemberId;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
@@ -23,6 +24,7 @@ import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.TransferLeadershipRequest;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.protocol.RaftServerProtocol;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.jspecify.annotations.Nullable;
@@ -110,23 +112,48 @@ public final class LeadershipTransfer {
     }
 
     private boolean resignTo(Predicate<String> isEligible, Duration atMost) throws InterruptedException {
+        if (resignsWithoutLastEntries(isEligible)) {
+            return true;
+        }
         // With a hung disk, a leader is deposed by the vote request, but never learns of its successor.
         if (toOneOf(isEligible, atMost) || !division.getInfo().isLeader()) {
             return true;
         }
         for (RaftPeerId successor : candidates()) {
-            if (isEligible.test(successor.toString()) && startsElection(successor)) {
+            if (isEligible.test(successor.toString()) && startsElection(successor, lastEntry.get())) {
                 return true;
             }
         }
         return false;
     }
 
-    /** A follower declines if it lacks an entry. The call has Raft's request timeout. */
-    private boolean startsElection(RaftPeerId follower) {
+    /**
+     * If a majority gets heartbeats but no entries, as when a network drops large packets, no transfer can complete.
+     * That majority can elect its member with the longest log without this leader's vote.
+     */
+    private boolean resignsWithoutLastEntries(Predicate<String> isEligible) {
+        KvStateMachine machine = (KvStateMachine) division.getStateMachine();
+        List<RaftPeerId> candidates = candidates();
+        List<FollowerInfo> cutOff = machine.appenders().stream()
+                .filter(to -> to.entriesSilence().toMillis() > silenceMillis)
+                .map(KvLogAppender::getFollower)
+                .filter(follower -> candidates.contains(follower.getId())
+                        && isEligible.test(follower.getId().toString()))
+                .toList();
+        if (cutOff.size() <= division.getRaftConf().getCurrentPeers().size() / 2) {
+            return false;
+        }
+        FollowerInfo longest = Collections.max(cutOff, Comparator.comparingLong(FollowerInfo::getMatchIndex));
+        TermIndex applied = machine.getLastAppliedTermIndex();
+        return applied != null
+                && startsElection(longest.getId(), new LogPosition(applied.getTerm(), applied.getIndex()));
+    }
+
+    /** A follower declines if its log ends before the required entry. The call has Raft's request timeout. */
+    private boolean startsElection(RaftPeerId follower, LogPosition required) {
         try {
             return server.getServerRpc()
-                    .startLeaderElection(electionRequest(division.getId(), follower))
+                    .startLeaderElection(electionRequest(division.getId(), follower, required))
                     .getServerReply()
                     .getSuccess();
         } catch (IOException | RuntimeException e) {
@@ -188,13 +215,12 @@ public final class LeadershipTransfer {
 
     private boolean startElection(String leaderId) throws IOException {
         return ((RaftServerProtocol) division)
-                .startLeaderElection(electionRequest(RaftPeerId.valueOf(leaderId), division.getId()))
+                .startLeaderElection(electionRequest(RaftPeerId.valueOf(leaderId), division.getId(), lastEntry.get()))
                 .getServerReply()
                 .getSuccess();
     }
 
-    private StartLeaderElectionRequestProto electionRequest(RaftPeerId leader, RaftPeerId candidate) {
-        LogPosition last = lastEntry.get();
+    private StartLeaderElectionRequestProto electionRequest(RaftPeerId leader, RaftPeerId candidate, LogPosition last) {
         return StartLeaderElectionRequestProto.newBuilder()
                 .setServerRequest(ClientProtoUtils.toRaftRpcRequestProtoBuilder(
                         RaftGroupMemberId.valueOf(leader, division.getGroup().getGroupId()), candidate))

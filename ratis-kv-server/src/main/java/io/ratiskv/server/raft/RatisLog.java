@@ -13,7 +13,9 @@ import io.ratiskv.server.runtime.Alarm;
 import io.ratiskv.server.runtime.AlarmClock;
 import java.io.IOException;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
@@ -220,6 +222,25 @@ final class RatisLog implements ReplicatedLog, Leadership {
             alarm.by(System.nanoTime() + SAMPLE_INTERVAL_NANOS);
         }
         return (unsynced && disk.hangs()) || disk.holdsUp();
+    }
+
+    /** See {@link RatisMember#ownWork}. */
+    Set<Object> ownWork(boolean writesWait) {
+        Set<Object> work = new HashSet<>();
+        machine.appenders().forEach(appender -> appender.unfinishedRead().ifPresent(work::add));
+        LogStatus log = status();
+        long end = lastEntry().index();
+        // A follower whose disk is slow still responds on the connection for entries.
+        long waiting = machine.appenders().stream()
+                .filter(to -> to.getFollower().getMatchIndex() >= end
+                        || !to.entriesSilence().isZero())
+                .count();
+        if (waiting > division.getRaftConf().getCurrentPeers().size() / 2
+                && log.appliedIndex() >= log.commitIndex()
+                && (writesWait || log.commitIndex() < end)) {
+            work.add(log.commitIndex());
+        }
+        return work;
     }
 
     /** Includes the entries that Ratis appends itself: configurations, and the first entry of a term. */

@@ -38,6 +38,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -192,6 +193,25 @@ public final class RatisMember implements AutoCloseable {
      */
     public boolean diskHoldsUp() {
         return log.diskHoldsUp();
+    }
+
+    /**
+     * Identifies the work that waits only for this leader: its reads of the log, and the next commit. That commit does
+     * not count while followers store entries or this member applies one, which may take as long with any leader.
+     *
+     * @param writesWait whether writes were accepted that may not be in the log yet
+     */
+    public Set<Object> ownWork(boolean writesWait) {
+        return log.ownWork(writesWait);
+    }
+
+    /** The names of the members that wait for an entry which this leader cannot read. */
+    public List<String> starvedFollowers() {
+        KvStateMachine machine = (KvStateMachine) division.getStateMachine();
+        return machine.appenders().stream()
+                .filter(KvLogAppender::isAtUnreadableEntry)
+                .map(appender -> MemberId.nameOf(appender.getFollowerId().toString()))
+                .toList();
     }
 
     /** Has {@link #tick} run from now on. To be called before anything is proposed. */

@@ -8,8 +8,10 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -79,6 +81,17 @@ public final class GroupSpace {
         pressed = fresh().anyMatch(t -> t.report().level().isAtLeast(SpaceLevel.PRESSED));
         compactRevisionNeeded =
                 fresh().mapToLong(t -> t.report().compactRevisionNeeded()).max().orElse(0);
+    }
+
+    /** The members with ample space, if this leader rejects writes for its own disk and they would accept them. */
+    public Set<String> betterLeaders(SpaceReport own) {
+        if (own.diskLevel() != SpaceLevel.FULL || worst(SpaceLevel.CRITICAL).isPresent()) {
+            return Set.of();
+        }
+        return reports.entrySet().stream()
+                .filter(t -> isFresh(t.getValue()) && t.getValue().report().level() == SpaceLevel.ROOMY)
+                .map(Map.Entry::getKey)
+                .collect(Collectors.toSet());
     }
 
     /** Why a leader takes no writes that grow the data now, if so. */

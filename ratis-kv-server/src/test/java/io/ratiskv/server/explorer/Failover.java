@@ -62,6 +62,21 @@ final class Failover implements FailingLeader.Raft {
     }
 
     @Override
+    public Set<Object> ownWork() {
+        return member.ownWork(false);
+    }
+
+    @Override
+    public void requestEntry() {
+        // Writes go straight to the log here, so none is rejected on its way.
+    }
+
+    @Override
+    public Set<String> membersWithSpace() {
+        return Set.of();
+    }
+
+    @Override
     public Map<String, Long> silences() {
         return member.silences();
     }

@@ -1,6 +1,7 @@
 package io.ratiskv.server.failover;
 
 import static io.ratiskv.server.failover.FailingLeader.FAILED_CHECKS;
+import static io.ratiskv.server.failover.FailingLeader.STALLED_CHECKS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ratiskv.server.command.LogPosition;
@@ -30,6 +31,9 @@ class FailingLeaderTest {
     private long nanos;
     private boolean slowDisk;
     private int stepDowns;
+    private Set<String> withSpace = Set.of();
+    private Set<Object> work = Set.of();
+    private Runnable onEntryRequest = () -> {};
     private Map<String, Long> silences = RESPONSIVE;
     private Set<String> unreachable = Set.of();
     private Set<String> withoutLeader = Set.of();
@@ -161,6 +165,51 @@ class FailingLeaderTest {
     }
 
     @Test
+    void a_leader_resigns_if_one_piece_of_its_work_makes_no_progress() {
+        for (int i = 0; i < STALLED_CHECKS; i++) {
+            assertThat(resignations).isEmpty();
+            work = Set.of("hung read", i);
+            check(1);
+        }
+        assertThat(resignations).containsExactly(Set.of("n2", "n3"));
+    }
+
+    @Test
+    void an_overloaded_leader_stays_while_it_makes_any_progress() {
+        for (int i = 0; i < 10; i++) {
+            work = Set.of(i);
+            check(STALLED_CHECKS - 1);
+        }
+        assertThat(resignations).isEmpty();
+    }
+
+    @Test
+    void a_leader_that_rejects_every_write_stays_if_it_can_commit_an_empty_entry() {
+        work = Set.of(applied);
+        onEntryRequest = () -> work = Set.of(++applied);
+        check(CHECKS_PER_MINUTE);
+        assertThat(resignations).isEmpty();
+    }
+
+    @Test
+    void a_stalled_leader_stays_if_the_others_are_no_majority() {
+        work = Set.of("hung read");
+        silences = Map.of("n2", 0L, "n3", 9_000L);
+        check(CHECKS_PER_MINUTE);
+        assertThat(resignations).isEmpty();
+    }
+
+    @Test
+    void a_leader_with_a_full_disk_resigns_only_if_a_majority_has_space() {
+        withSpace = Set.of("n2");
+        check(CHECKS_PER_MINUTE);
+        assertThat(resignations).isEmpty();
+        withSpace = Set.of("n2", "n3");
+        check(1);
+        assertThat(resignations).containsExactly(withSpace);
+    }
+
+    @Test
     void a_follower_does_nothing() {
         role = Role.FOLLOWER;
         silences = Map.of();
@@ -192,6 +241,21 @@ class FailingLeaderTest {
         @Override
         public boolean diskHoldsUp() {
             return slowDisk;
+        }
+
+        @Override
+        public Set<Object> ownWork() {
+            return work;
+        }
+
+        @Override
+        public void requestEntry() {
+            onEntryRequest.run();
+        }
+
+        @Override
+        public Set<String> membersWithSpace() {
+            return withSpace;
         }
 
         @Override

@@ -29,7 +29,7 @@ class DataAlarmsTest {
 
     @Test
     void a_healthy_member_has_no_alarm() {
-        DataAlarms data = new DataAlarms(() -> false, List::of, () -> 3, history);
+        DataAlarms data = new DataAlarms(() -> false, List::of, List::of, () -> 3, history);
 
         assertThat(data.alarms()).isEmpty();
         assertThat(isReady(data)).isTrue();
@@ -38,7 +38,7 @@ class DataAlarmsTest {
 
     @Test
     void a_damaged_store_is_reported_with_its_remedy_and_fails_readiness() {
-        DataAlarms data = new DataAlarms(() -> true, List::of, () -> 3, history);
+        DataAlarms data = new DataAlarms(() -> true, List::of, List::of, () -> 3, history);
 
         assertThat(data.alarms()).singleElement().asString().contains("is damaged", "ready voters", "/readyz");
         assertThat(isReady(data)).isFalse();
@@ -46,14 +46,22 @@ class DataAlarmsTest {
     }
 
     @Test
+    void a_follower_that_waits_for_an_unreadable_entry_is_named_and_its_leader_stays_ready() {
+        DataAlarms data = new DataAlarms(() -> false, List::of, () -> List.of("n2"), () -> 3, history);
+
+        assertThat(data.alarms()).singleElement().asString().contains("log cannot be read", "n2 cannot catch up");
+        assertThat(isReady(data)).isTrue();
+    }
+
+    @Test
     void the_only_member_stays_ready_with_a_damaged_store() {
-        assertThat(isReady(new DataAlarms(() -> true, List::of, () -> 1, history)))
+        assertThat(isReady(new DataAlarms(() -> true, List::of, List::of, () -> 1, history)))
                 .isTrue();
     }
 
     @Test
     void kept_writes_are_reported_and_do_not_fail_readiness() {
-        DataAlarms data = new DataAlarms(() -> false, () -> List.of(Path.of("earlier.1")), () -> 3, history);
+        DataAlarms data = new DataAlarms(() -> false, () -> List.of(Path.of("earlier.1")), List::of, () -> 3, history);
 
         assertThat(data.alarms()).singleElement().asString().contains("earlier.1", "only copy");
         assertThat(isReady(data)).isTrue();
@@ -62,7 +70,7 @@ class DataAlarmsTest {
 
     @Test
     void another_history_is_reported_and_does_not_fail_readiness() {
-        DataAlarms data = new DataAlarms(() -> false, List::of, () -> 3, history);
+        DataAlarms data = new DataAlarms(() -> false, List::of, List::of, () -> 3, history);
         try (ServerMetrics metrics = new ServerMetrics("shop", "n1", "test")) {
             data.connect(metrics.member);
             assertThat(metrics.member.history.now()).isNaN();

@@ -3,12 +3,28 @@ package io.ratiskv.server.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.ratiskv.server.apply.ReplicatedState;
+import io.ratiskv.server.command.CommandBatch;
 import io.ratiskv.server.membership.GroupMember;
+import io.ratiskv.server.raft.workaround.RequesteeGuard;
+import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.thirdparty.io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
+import org.apache.ratis.thirdparty.io.grpc.Metadata;
+import org.apache.ratis.thirdparty.io.grpc.ServerCall;
+import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -30,19 +46,16 @@ class FailingLeaderIT {
             GroupMember added = group.startOutside("n4");
             String leader = group.leader();
             String intact = leader.equals("n1") ? "n2" : "n1";
-            try (Stream<Path> files = Files.walk(group.directoryOf(leader))) {
-                Path segment = files.filter(
-                                file -> file.getFileName().toString().startsWith("log_0-"))
-                        .findFirst()
-                        .orElseThrow();
-                byte[] bytes = Files.readAllBytes(segment);
-                bytes[bytes.length / 2] ^= 1;
-                Files.write(segment, bytes);
-            }
+            Path segment = firstSegment(group.directoryOf(leader));
+            byte[] bytes = Files.readAllBytes(segment);
+            bytes[bytes.length / 2] ^= 1;
+            Files.write(segment, bytes);
+            assertThat(group.member(leader).starvedFollowers()).isEmpty();
 
             group.stop(intact);
             beginAdding(group.member(leader), added);
             await().during(Duration.ofSeconds(4)).atMost(LocalGroup.TIMEOUT).until(group.faults::isEmpty);
+            await().atMost(LocalGroup.TIMEOUT).until(group.member(leader)::starvedFollowers, List.of("n4")::equals);
             group.start(intact);
 
             await().atMost(LocalGroup.TIMEOUT).until(() -> !group.faults.isEmpty());
@@ -75,6 +88,171 @@ class FailingLeaderIT {
             await().atMost(LocalGroup.TIMEOUT)
                     .until(successor.log()::status, status -> !status.isLeader() || status.term() > term);
             assertThat(group.faults).isEmpty();
+        }
+    }
+
+    @Test
+    void a_hung_read_of_the_log_is_work_without_progress_and_does_not_prevent_a_resignation() throws Exception {
+        try (LocalGroup group = new LocalGroup(root, 3)) {
+            for (String id : IDS) {
+                group.start(id);
+            }
+            group.putIncompressible("fill", 30);
+            group.awaitAllApplied();
+            GroupMember added = group.startOutside("n4");
+            String first = group.leader();
+            RatisMember leader = group.member(first);
+            await().atMost(LocalGroup.TIMEOUT).until(() -> leader.ownWork(false).isEmpty());
+            // Opening a named pipe blocks until it has a writer.
+            Path segment = firstSegment(group.directoryOf(first));
+            Path original = Files.move(segment, root.resolve("segment"));
+            Process mkfifo = new ProcessBuilder("mkfifo", segment.toString()).start();
+            assertThat(mkfifo.onExit()).succeedsWithin(LocalGroup.TIMEOUT).returns(0, Process::exitValue);
+            try {
+                beginAdding(leader, added);
+                await().atMost(LocalGroup.TIMEOUT).until(() -> {
+                    Set<Object> before = leader.ownWork(false);
+                    group.put("other work", 1);
+                    return !before.isEmpty() && before.equals(leader.ownWork(false));
+                });
+
+                await().atMost(LocalGroup.TIMEOUT).until(() -> {
+                    leader.handOver().resignToAnother(Duration.ofSeconds(3));
+                    return !group.leader().equals(first);
+                });
+                group.put("at the successor", 1);
+            } finally {
+                try (RandomAccessFile ignored = new RandomAccessFile(segment.toFile(), "rw")) {
+                    Files.move(original, segment, StandardCopyOption.ATOMIC_MOVE);
+                }
+            }
+        }
+    }
+
+    @Test
+    void writes_are_not_the_leaders_own_work_while_all_members_store_or_apply_an_entry() throws Exception {
+        AtomicBoolean slow = new AtomicBoolean();
+        CompletableFuture<Void> stored = new CompletableFuture<>();
+        CompletableFuture<Void> applied = new CompletableFuture<>();
+        RaftParts parts = new RaftParts() {
+            @Override
+            public void syncing(long index) {
+                if (slow.get()) {
+                    stored.join();
+                }
+            }
+
+            @Override
+            public List<byte[]> apply(ReplicatedState state, long term, long index, CommandBatch batch) {
+                applied.join();
+                return state.apply(term, index, batch);
+            }
+        };
+        try (LocalGroup group = new LocalGroup(root, 3)) {
+            for (String id : IDS) {
+                group.give(id, parts);
+                group.start(id);
+            }
+            try {
+                group.awaitAllApplied();
+                RatisMember leader = group.member(group.leader());
+                Long committed = leader.log().status().commitIndex();
+                await().atMost(LocalGroup.TIMEOUT)
+                        .until(() -> leader.ownWork(true).contains(committed));
+
+                slow.set(true);
+                var unused = group.propose("slow", 1);
+                await().pollDelay(Duration.ofMillis(300))
+                        .atMost(LocalGroup.TIMEOUT)
+                        .until(() -> leader.ownWork(true).isEmpty());
+
+                stored.complete(null);
+                await().atMost(LocalGroup.TIMEOUT)
+                        .until(() -> leader.log().status().commitIndex() > committed);
+                await().during(Duration.ofMillis(300))
+                        .atMost(LocalGroup.TIMEOUT)
+                        .until(() -> leader.ownWork(true).isEmpty());
+            } finally {
+                stored.complete(null);
+                applied.complete(null);
+            }
+        }
+    }
+
+    @Test
+    void a_leader_whose_heartbeats_arrive_but_whose_entries_do_not_can_resign() throws Exception {
+        EntryLoss loss = new EntryLoss();
+        try (LocalGroup group = new LocalGroup(root, 3)) {
+            for (String id : IDS) {
+                group.give(id, loss);
+                group.start(id);
+            }
+            try {
+                group.put("before", 1);
+                group.awaitAllApplied();
+                String first = group.leader();
+                RatisMember leader = group.member(first);
+                Long committed = leader.log().status().commitIndex();
+                loss.sender = first;
+                var unused = group.propose("lost", 1);
+                await().during(LocalGroup.ELECTION_TIMEOUT)
+                        .atMost(LocalGroup.TIMEOUT)
+                        .until(() -> leader.ownWork(false).contains(committed));
+
+                await().atMost(LocalGroup.TIMEOUT)
+                        .until(() -> leader.handOver().resignToAnother(Duration.ofSeconds(1)));
+
+                await().atMost(LocalGroup.TIMEOUT).until(() -> !group.leader().equals(first));
+                group.put("at the successor", 1);
+            } finally {
+                loss.ended.complete(null);
+            }
+        }
+    }
+
+    /** Blocks a direct connection at the first entry of one sender, and drops its entries on gRPC. */
+    private static final class EntryLoss implements RaftParts {
+        final CompletableFuture<Void> ended = new CompletableFuture<>();
+        volatile String sender = "";
+
+        private boolean affects(RaftRpcRequestProto request) {
+            return request.getRequestorId().toStringUtf8().equals(sender);
+        }
+
+        @Override
+        public RequesteeGuard requesteeGuard(RaftPeerId self) {
+            return new RequesteeGuard(self) {
+                @Override
+                public boolean isMeantHere(RaftRpcRequestProto request) {
+                    if (affects(request) && request.getCallId() != 0) {
+                        ended.join();
+                    }
+                    return true;
+                }
+
+                @Override
+                public <Q, A> ServerCall.Listener<Q> interceptCall(
+                        ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+                    return new SimpleForwardingServerCallListener<>(next.startCall(call, headers)) {
+                        @Override
+                        public void onMessage(Q request) {
+                            if (!(request instanceof AppendEntriesRequestProto append
+                                    && append.getEntriesCount() > 0
+                                    && affects(append.getServerRequest()))) {
+                                super.onMessage(request);
+                            }
+                        }
+                    };
+                }
+            };
+        }
+    }
+
+    private static Path firstSegment(Path directory) throws IOException {
+        try (Stream<Path> files = Files.walk(directory)) {
+            return files.filter(file -> file.getFileName().toString().startsWith("log_0-"))
+                    .findFirst()
+                    .orElseThrow();
         }
     }
 

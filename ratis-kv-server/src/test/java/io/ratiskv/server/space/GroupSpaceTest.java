@@ -41,6 +41,15 @@ class GroupSpaceTest {
     }
 
     @Test
+    void members_with_space_are_better_leaders_than_a_full_one_unless_a_disk_is_critical() {
+        assertThat(look(FULL, ROOMY, FULL)).isPresent();
+        assertThat(group.betterLeaders(FULL)).containsExactly("n2~7");
+        assertThat(group.betterLeaders(ROOMY)).isEmpty();
+        assertThat(look(FULL, ROOMY, CRITICAL)).isPresent();
+        assertThat(group.betterLeaders(FULL)).isEmpty();
+    }
+
+    @Test
     void one_full_follower_blocks_no_writes_but_two_of_three_do() {
         assertThat(look(ROOMY, FULL, ROOMY)).isEmpty();
         assertThat(look(ROOMY, FULL, FULL)).isPresent();

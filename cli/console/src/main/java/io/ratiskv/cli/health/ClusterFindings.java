@@ -96,7 +96,8 @@ final class ClusterFindings {
                     "",
                     few + (isAnyLate() ? "if the others are down, " : "") + "writes are blocked until " + majority
                             + " are available",
-                    "restart or reconnect the missing members");
+                    "restart or reconnect the missing members; if they are lost for good, see"
+                            + " docs/operate/disaster-recovery.md");
         } else if (voters.size() > 1 && responding == majority && responding < voters.size()) {
             found(
                     Severity.CRITICAL,
