@@ -116,7 +116,11 @@ public final class Doctor {
             found(
                     Severity.WARNING,
                     report.member(),
-                    "its disk is nearly full: " + left,
+                    "its disk is nearly full: " + left
+                            + (free < 2 * required
+                                    ? ", and it counts as full below " + mebibytes(required)
+                                            + " (storage.min-free-bytes)"
+                                    : ""),
                     "compact the history ('kvctl compact', compaction.*), delete unneeded keys, or enlarge"
                             + " the volume");
         }

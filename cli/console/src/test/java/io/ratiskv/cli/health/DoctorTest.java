@@ -136,6 +136,10 @@ class DoctorTest {
                                 + " add data are rejected");
         assertThat(findingsWith("ratiskv_storage_free_disk_bytes " + 5 * GIB))
                 .containsExactly("WARNING n1: its disk is nearly full: 5120 MiB of 102400 MiB are free");
+        assertThat(findingsWith("ratiskv_storage_free_disk_bytes " + GIB))
+                .singleElement()
+                .asString()
+                .endsWith("it counts as full below 1024 MiB (storage.min-free-bytes)");
     }
 
     @Test
