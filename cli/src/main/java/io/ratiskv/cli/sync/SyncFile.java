@@ -9,6 +9,7 @@ import io.ratiskv.protocol.units.Units;
 import io.ratiskv.sync.Capture;
 import io.ratiskv.sync.Follow;
 import io.ratiskv.sync.OutboxTable;
+import io.ratiskv.sync.TargetSchema;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -91,6 +92,12 @@ public final class SyncFile {
     /** Returns at least one job: the outboxes, then the captures, then the followers. */
     public List<FileJob> jobs() {
         return List.copyOf(jobs);
+    }
+
+    /** Returns the style of generated tables that the defaults select; empty if none are chosen. */
+    public Optional<TargetSchema.Style> tableStyle() {
+        return defaults.release()
+                .map(release -> release.equals("0.4") ? TargetSchema.Style.EXACT : TargetSchema.Style.WIDE);
     }
 
     /** Returns the line to print at startup if the file does not choose its defaults. */

@@ -75,7 +75,7 @@ public final class FollowSet implements Job {
         return with(copy -> copy.schema = JobNames.identifier("schema name", schemaName));
     }
 
-    /** Sets the tables that are followed. The default is all tables of the set. */
+    /** Sets the tables that are followed. The default is all tables of the set, except inboxes and fences. */
     public FollowSet tables(String... names) {
         return with(copy -> copy.tables = copy.tables.only(names));
     }

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.ratiskv.client.Kv;
 import io.ratiskv.client.KvClient;
 import io.ratiskv.client.KvException;
+import io.ratiskv.client.PermissionDeniedException;
 import io.ratiskv.sync.internal.JobBlockedException;
 import io.ratiskv.sync.internal.capture.CaptureWorker;
 import io.ratiskv.sync.internal.capture.ChangeRecorder;
@@ -18,6 +19,7 @@ import io.ratiskv.sync.internal.outbox.OutboxWorker;
 import io.ratiskv.sync.internal.set.PositionTable;
 import io.ratiskv.sync.internal.set.capture.SetCaptureWorker;
 import io.ratiskv.sync.internal.set.ddl.SetDdl;
+import io.ratiskv.sync.internal.set.follow.AcceptedLosses;
 import io.ratiskv.sync.internal.set.follow.CopyInspection;
 import io.ratiskv.sync.internal.set.follow.PositionWait;
 import io.ratiskv.sync.internal.set.follow.SetFollower;
@@ -32,12 +34,14 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
@@ -70,7 +74,10 @@ public final class TableSync implements AutoCloseable {
 
     /** What a repair does if a follower's table has not been filled by that follower, from its prefix and cluster. */
     public enum ForeignRows {
-        /** Overwrites or deletes the rows. */
+        /**
+         * Overwrites or deletes the rows. A table that joins the copy of a set after its first load must be named in
+         * {@link FollowSet#tables}, {@link FollowSet#toTable} or {@link TableSync#takeOver}.
+         */
         REPLACE,
         /** Throws {@link SyncException}, and keeps the rows. */
         REFUSE
@@ -167,9 +174,17 @@ public final class TableSync implements AutoCloseable {
      */
     public static TargetSchema targetSchema(FollowSet follower, Collection<? extends Job> others, Supplier<Kv> store)
             throws SQLException {
+        return targetSchema(follower, others, store, TargetSchema.Style.WIDE);
+    }
+
+    /** Like {@link #targetSchema(FollowSet, Collection, Supplier)}, with a choice of types and constraints. */
+    public static TargetSchema targetSchema(
+            FollowSet follower, Collection<? extends Job> others, Supplier<Kv> store, TargetSchema.Style style)
+            throws SQLException {
         List<JobSettings> related = settingsOfAll(others);
         FollowSetSettings settings = follower.settings();
-        return OwnThread.call(follower, () -> SetDdl.of(settings, CopyInspection.sourcesOf(settings, related, store)));
+        return OwnThread.call(
+                follower, () -> SetDdl.of(settings, CopyInspection.sourcesOf(settings, related, store), style));
     }
 
     /**
@@ -325,6 +340,22 @@ public final class TableSync implements AutoCloseable {
     }
 
     /**
+     * Like {@link #repair(Job, LongConsumer)}, and <b>also replaces the rows of these tables</b>, which have joined the
+     * copy after its first load and have rows that the follower has not written.
+     *
+     * @param tables named exactly as in the source
+     */
+    public Differences takeOver(FollowSet set, Collection<String> tables, LongConsumer progress)
+            throws SQLException, InterruptedException {
+        return OwnThread.callInterruptibly(set, () -> {
+            try (SetFollower follower = follower(set)) {
+                follower.repair(true, Set.copyOf(tables), progress);
+            }
+            return verify(set, progress);
+        });
+    }
+
+    /**
      * Lets an outbox or capture continue that has stopped for an operator's decision: its database was restored beyond
      * the store's history or replaces another one, its prefix has changed or was not empty, or its tables, triggers or
      * a captured column are gone. Otherwise this does nothing. <b>Do not call this during a restore.</b>
@@ -333,9 +364,13 @@ public final class TableSync implements AutoCloseable {
      * With {@link RowsInDoubt#DISCARD}, the follower of a queue continues without the rows that its database has lost,
      * and an outbox removes its note about messages that a restore of the store has lost.
      *
+     * <p>With {@link RowsInDoubt#DISCARD}, the follower of a set freezes the tables and columns that the set has lost:
+     * it keeps their data, and no longer writes them. For the capture of a set, this calls {@link #resumeSet} with the
+     * jobs that this instance has started.
+     *
      * @return the number of discarded rows
      * @throws IllegalArgumentException for the follower of a prefix, which {@link #repair(Job, LongConsumer)} lets
-     *     continue, and for that of a queue with {@link RowsInDoubt#SEND}
+     *     continue, and for that of a queue or set with {@link RowsInDoubt#SEND}
      */
     public long resume(Job job, RowsInDoubt decision) throws SQLException {
         if (job instanceof OutboxTable outbox) {
@@ -349,10 +384,17 @@ public final class TableSync implements AutoCloseable {
             });
         }
         if (job instanceof CaptureSet set) {
-            return OwnThread.call(job, () -> {
-                new SetCaptureWorker(db, set.settings()).resume();
-                return 0L;
-            });
+            resumeSet(set, ownJobs());
+            return 0;
+        }
+        if (job instanceof FollowSet set) {
+            if (decision == RowsInDoubt.SEND) {
+                throw new IllegalArgumentException(
+                        "job " + job.name() + " is a follower, which has no rows to send; with the"
+                                + " decision to discard, it freezes what its set has lost");
+            }
+            AcceptedLosses.acceptAll(db, set.settings());
+            return 0;
         }
         if (!(job instanceof Follow follow) || !followsQueue(follow)) {
             throw new IllegalArgumentException("job " + job.name() + " is a follower; use repair instead of resume");
@@ -366,6 +408,40 @@ public final class TableSync implements AutoCloseable {
             new QueueFollower(db, follow.settings()).resume();
             return 0L;
         });
+    }
+
+    /**
+     * {@linkplain #resume Resumes} the capture of a set, and its followers among these jobs, whose databases it does not
+     * need. Any other follower that uses a lost table or column stays blocked until its own operator decides.
+     */
+    public void resumeSet(CaptureSet set, Collection<? extends Job> own) throws SQLException {
+        OwnThread.call(set, () -> {
+            new SetCaptureWorker(db, set.settings()).resume(() -> resumeFollowers(set, own));
+            return true;
+        });
+    }
+
+    private void resumeFollowers(CaptureSet set, Collection<? extends Job> own) {
+        List<String> problems = new ArrayList<>();
+        for (Job job : own) {
+            if (job instanceof FollowSet follower && follower.source().equals(set.name())) {
+                try {
+                    AcceptedLosses.acceptAll(db, follower.settings());
+                } catch (PermissionDeniedException e) {
+                    problems.add("capture " + set.name() + " has resumed, but not follower " + job.name() + ": "
+                            + e.getMessage() + "; if it is blocked, resume it with its own user");
+                }
+            }
+        }
+        JobBlockedException.throwIfAny(problems);
+    }
+
+    /**
+     * Returns the sorted names of the followers that have loaded tables of a set. One of release 0.4 or 0.5 counts if it
+     * has a table of the same name. This needs the permission to read {@code sync/} and the set's prefix.
+     */
+    public List<String> followersOf(CaptureSet set) throws SQLException {
+        return OwnThread.call(set, () -> CopyInspection.followersOf(db, set.settings()));
     }
 
     /** Deletes a row of an outbox without sending it, and returns whether the row existed. */
@@ -493,12 +569,20 @@ public final class TableSync implements AutoCloseable {
             return new SetCaptureWorker(db, set.settings());
         }
         if (job instanceof FollowSet set) {
-            return new SetFollower(db, set.settings());
+            return follower(set);
         }
         Follow follow = (Follow) job;
         return followsQueue(follow)
                 ? new QueueFollower(db, follow.settings())
                 : new PrefixFollower(db, follow.settings());
+    }
+
+    private SetFollower follower(FollowSet set) {
+        return new SetFollower(db, set.settings(), () -> settingsOfAll(ownJobs()));
+    }
+
+    private List<Job> ownJobs() {
+        return jobs().stream().map(RunningJob::job).toList();
     }
 
     private static boolean followsQueue(Follow follow) {

@@ -10,6 +10,14 @@ import java.util.List;
  *     columns as they are, including any line breaks
  */
 public record TargetSchema(List<String> statements, List<String> notes) {
+    /** The types and constraints of the tables. */
+    public enum Style {
+        /** Wider types than the source's, and no constraint but the key, so that few migrations block the follower. */
+        WIDE,
+        /** The source's types, NOT NULL, unique indexes and foreign keys, as release 0.4 has printed them. */
+        EXACT
+    }
+
     public TargetSchema {
         statements = List.copyOf(statements);
         notes = List.copyOf(notes);

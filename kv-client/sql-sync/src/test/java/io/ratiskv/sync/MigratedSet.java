@@ -45,6 +45,8 @@ final class MigratedSet {
 
     private static final Pattern REMEDY = Pattern.compile("kvctl sync (repair|resume) FILE ([\\w-]+)");
 
+    private static final Pattern TAKEOVER = Pattern.compile("--take-over (\\w+)");
+
     /** A follower can be blocked for a few steps, until the capture has published a migration. */
     private static final int BLOCKED_STEPS = 8;
 
@@ -227,9 +229,15 @@ final class MigratedSet {
                 .findFirst()
                 .orElseThrow();
         if (remedy.group(1).equals("repair")) {
-            set.sync.repair(job, compared -> {});
+            set.sync.takeOver(
+                    (FollowSet) job,
+                    TAKEOVER.matcher(problem)
+                            .results()
+                            .map(table -> table.group(1))
+                            .toList(),
+                    compared -> {});
         } else {
-            set.sync.resume(job, TableSync.RowsInDoubt.SEND);
+            set.sync.resume(job, job instanceof FollowSet ? TableSync.RowsInDoubt.DISCARD : TableSync.RowsInDoubt.SEND);
         }
         // A running job would notice the remedy with its next attempt.
         Stream.of(set.capture(), migrated.job()).forEach(SteppedJob::close);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.sql.SQLException;
 import java.util.List;
+import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -360,6 +361,47 @@ final class SetDdlIT {
 
         create(set.following(follow -> follow.toColumn("boxes", "xmin", "x").toColumn("boxes", longName, "y")));
         assertThat(set.copy().target.rows("SELECT id, x, y FROM boxes")).containsExactly("1|2|3");
+    }
+
+    @OnEachDialect
+    void a_table_is_generated_again_after_a_change_of_key_that_has_removed_duplicates(Engine engine) throws Exception {
+        SyncedSet set = new SyncedSet(fixture, Engine.POSTGRESQL, engine);
+        set.commit(
+                "CREATE TABLE tags (id INT PRIMARY KEY, name VARCHAR(9))",
+                "INSERT INTO tags VALUES (1, 'a'), (2, 'a')");
+        create(set);
+        set.copy().commit("DELETE FROM tags WHERE id = 2", "ALTER TABLE tags DROP id, ADD PRIMARY KEY (name)");
+        assertThat(set.rejection()).contains("drop it and run the output of");
+
+        set.target.execute("DROP TABLE tags");
+        create(set);
+
+        set.copy().assertEqual(List.of("tags"));
+    }
+
+    @OnEachDialect
+    void the_exact_style_has_the_types_and_constraints_of_the_source(Engine engine) throws Exception {
+        SyncedSet set = new SyncedSet(fixture, engine, engine);
+        set.source.execute(SyncedSet.SHOP);
+        set.commit("INSERT INTO customers VALUES (1, 'ann', NULL)", "INSERT INTO orders VALUES (10, 1, 6)");
+        set.source.execute("CREATE TABLE sizes (id SMALLINT PRIMARY KEY, d DECIMAL(5, 2), t TIME(3))");
+
+        runScript(
+                set,
+                TableSync.targetSchema(
+                        set.followSet(), List.of(set.captureSet()), fixture::db, TargetSchema.Style.EXACT));
+
+        set.copy().assertVerified();
+        String tables = " WHERE table_name NOT LIKE 'kv%' AND table_schema = "
+                + (engine.isPostgres() ? "current_schema" : "DATABASE()");
+        for (String query : List.of(
+                "SELECT table_name, column_name, data_type, character_maximum_length, numeric_precision,"
+                        + " datetime_precision, is_nullable FROM information_schema.columns",
+                "SELECT table_name, constraint_type FROM information_schema.table_constraints")) {
+            assertThat(set.target.rows(query + tables))
+                    .isNotEmpty()
+                    .containsExactlyInAnyOrderElementsOf(set.source.rows(query + tables));
+        }
     }
 
     /** Creates a table with a row of the values, and a row of NULLs. */

@@ -130,8 +130,7 @@ final class SetOmissionsIT {
         assertThat(fixture.db().get(keys(set).problem().utf8()).orElseThrow().valueText())
                 .contains("upgrade");
 
-        assertThatThrownBy(() -> set.sync.resume(set.captureSet(), TableSync.RowsInDoubt.SEND))
-                .hasMessageContaining("table files is not captured");
+        assertThatThrownBy(set::resume).hasMessageContaining("table files is not captured");
         assertThat(description(set, "items")).doesNotContain("\"name\":\"price\",\"nullable\"");
         set.copyAfterMigration();
     }
@@ -143,8 +142,7 @@ final class SetOmissionsIT {
         set.relay();
         set.source.execute("DROP TABLE items", "ALTER TABLE files DROP CONSTRAINT files_pkey");
 
-        assertThatThrownBy(() -> set.sync.resume(set.captureSet(), TableSync.RowsInDoubt.SEND))
-                .hasMessageContaining("table files is not captured");
+        assertThatThrownBy(set::resume).hasMessageContaining("table files is not captured");
 
         assertThat(values(set, "items")).isEmpty();
     }

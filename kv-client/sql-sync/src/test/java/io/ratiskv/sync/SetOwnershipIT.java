@@ -2,9 +2,13 @@ package io.ratiskv.sync;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ratiskv.client.recipes.JdbcFence;
+import io.ratiskv.client.recipes.JdbcInbox;
 import io.ratiskv.sync.internal.state.JobKeys;
 import java.io.ByteArrayOutputStream;
+import java.sql.Connection;
 import java.util.List;
 import java.util.logging.Logger;
 import java.util.logging.SimpleFormatter;
@@ -82,9 +86,9 @@ final class SetOwnershipIT {
         set.both(create).copy().both("DROP TABLE jobs").copy();
         assertThat(filledTables(set)).doesNotContain("jobs");
 
-        set.sync.resume(set.captureSet(), TableSync.RowsInDoubt.SEND);
+        set.resume();
         set.both(create).copy().source.execute("DROP TABLE jobs");
-        set.sync.resume(set.captureSet(), TableSync.RowsInDoubt.SEND);
+        set.resume();
         set.copyAfterMigration();
         set.target.execute("DROP TABLE jobs", create, "INSERT INTO jobs VALUES (1)");
         set.commit(create);
@@ -147,6 +151,43 @@ final class SetOwnershipIT {
         assertThat(set.following(same -> same).rejection())
                 .contains("use a type like")
                 .doesNotContain("exclude-columns");
+    }
+
+    @Test
+    void a_repair_takes_over_a_later_table_only_if_it_is_named() throws Exception {
+        SyncedSet set = SyncedSet.shop(fixture, Engine.POSTGRESQL).both("CREATE TABLE audit (id INT PRIMARY KEY)");
+        set.target.execute("INSERT INTO audit VALUES (1)");
+        set.relay();
+
+        assertThatThrownBy(() -> set.sync.repair(set.followSet(), compared -> {}))
+                .hasMessageContaining("--take-over audit");
+        assertThatThrownBy(() -> set.sync.takeOver(set.followSet(), List.of("adit"), compared -> {}))
+                .hasMessageContaining("does not follow a table adit");
+        assertThat(set.target.count("audit")).isEqualTo(1);
+
+        set.sync.takeOver(set.followSet(), List.of("audit"), compared -> {});
+        assertThat(set.target.count("audit")).isZero();
+    }
+
+    @Test
+    void inboxes_and_fences_are_skipped_unless_they_are_named_or_already_followed() throws Exception {
+        SyncedSet set = SyncedSet.shop(fixture, Engine.POSTGRESQL);
+        FollowSet whole = set.followSet();
+        for (TestDatabase database : List.of(set.source, set.target)) {
+            try (Connection connection = database.begin()) {
+                JdbcInbox.inTable("inbox").createTable(connection);
+                JdbcFence.inTable("fences").createTable(connection);
+                connection.commit();
+            }
+        }
+        set.target.execute("INSERT INTO inbox VALUES ('own', 'done', NULL, 1)");
+        set.commit("INSERT INTO fences VALUES ('stock', 1)");
+        set.copy().sync.repair(whole, compared -> {});
+        assertThat(set.target.count("inbox")).isEqualTo(1);
+        assertThat(set.target.count("fences")).isZero();
+
+        set.following(any -> whole.toTable("fences", "fences")).copy().commit("UPDATE fences SET newest = 2");
+        set.following(any -> whole).copy().assertEqual(List.of("fences"));
     }
 
     private String filledTables(SyncedSet set) {

@@ -131,7 +131,7 @@ final class SetSchemaIT {
         other.follows();
         assertThat(fixture.db().get(wholeMarker).map(KeyValue::modRevision)).contains(seenByRelease04);
 
-        set.sync.resume(set.captureSet(), TableSync.RowsInDoubt.SEND);
+        set.resume();
         set.copyAfterMigration();
         assertThat(set.target.count("items")).isEqualTo(3);
         assertThat(fixture.db().get(wholeMarker).orElseThrow().modRevision()).isGreaterThan(seenByRelease04);
@@ -164,7 +164,8 @@ final class SetSchemaIT {
                 .contains("files/2");
         other.follows();
 
-        set.capturing(capture -> capture.excludeColumns("files", "body")).copy();
+        set.capturing(capture -> capture.excludeColumns("files", "body")).resume();
+        set.copy();
         assertThat(set.target.count("files")).isEqualTo(2);
     }
 
@@ -214,6 +215,60 @@ final class SetSchemaIT {
                 .until(() -> assertThat(set.follower().notes())
                         .anyMatch(note -> note.contains("[remark] of table events are being loaded")));
         set.copy().assertEqual(List.of("events"));
+    }
+
+    @Test
+    void a_migration_omits_only_the_columns_whose_values_it_can_have_changed() throws Exception {
+        SyncedSet set = new SyncedSet(fixture, Engine.POSTGRESQL, Engine.POSTGRESQL);
+        set.commit(
+                "CREATE TYPE stage AS ENUM ('new')",
+                "CREATE TABLE t (id INT PRIMARY KEY, name VARCHAR(5), s stage, a INT, b INT, hidden INT)",
+                "INSERT INTO t VALUES (1, 'x', 'new', 2, 3, 4)");
+        set.capturing(capture -> capture.excludeColumns("t", "hidden")).relay();
+
+        for (String line : List.of(
+                "ALTER TABLE t ALTER name TYPE VARCHAR(9) -> []",
+                "ALTER TABLE t ALTER name TYPE TEXT -> []",
+                "ALTER TYPE stage ADD VALUE 'paid' -> []",
+                "CLUSTER t USING t_pkey -> []",
+                "ALTER TABLE t ALTER hidden TYPE BIGINT -> []",
+                "ALTER TYPE stage RENAME VALUE 'new' TO 'open' -> [[s]]",
+                "ALTER TABLE t ALTER a TYPE INT USING a + 7 -> [[a]]",
+                "ALTER TABLE t DROP b, ADD b INT -> [[b]]",
+                "ALTER TABLE t RENAME b TO c -> [[b, c]]",
+                "ALTER TABLE t DROP c -> [[c]]",
+                "ALTER TABLE t ALTER id TYPE INT USING id + 1 -> [[]]",
+                "ALTER TABLE t ADD d INT; TRUNCATE t -> [[]]")) {
+            String[] parts = line.split(" -> ", -1);
+            set.commit(parts[0]);
+            assertThat(pendingColumns(set)).as(line).hasToString(parts[1]);
+            set.relay();
+            assertThat(set.sync.verify(set.captureSet(), compared -> {}).isEqual())
+                    .as(line)
+                    .isTrue();
+        }
+    }
+
+    @Test
+    void the_repair_of_columns_stays_limited_through_another_migration_and_in_another_process() throws Exception {
+        SyncedSet set = SyncedSet.shop(fixture, Engine.POSTGRESQL);
+        set.commit("INSERT INTO customers SELECT n, n FROM generate_series(3, 3000) n");
+        set.relay();
+        set.commit("ALTER TABLE customers ADD a INT");
+        assertThat(pendingColumns(set)).containsExactly(List.of("a"));
+
+        set.commit("ALTER TABLE customers ADD b INT");
+
+        assertThat(pendingColumns(set)).containsExactly(List.of("a", "b"));
+        assertThat(pendingColumns(set.capturing(same -> same))).containsExactly(List.of("a", "b"));
+    }
+
+    /** Returns those of each pending omission of the next marker; none stand for a whole table. */
+    private List<List<String>> pendingColumns(SyncedSet set) throws SQLException {
+        return omissionsOfNextMarker(set).stream()
+                .filter(omission -> !omission.needsOperator())
+                .map(Omission::columns)
+                .toList();
     }
 
     @Test
@@ -327,7 +382,7 @@ final class SetSchemaIT {
 
         assertThat(set.rejection()).contains("has been replaced", "restore");
         assertThat(set.target.count("items")).isEqualTo(3);
-        set.sync.resume(set.captureSet(), TableSync.RowsInDoubt.SEND);
+        set.resume();
         set.copyAfterMigration().assertEqual(SHOP_TABLES);
     }
 

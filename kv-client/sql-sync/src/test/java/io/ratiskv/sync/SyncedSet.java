@@ -131,6 +131,11 @@ final class SyncedSet {
         return copy();
     }
 
+    /** Decides for the capture and the follower, as for two jobs of one file. */
+    void resume() throws SQLException {
+        sync.resumeSet(captureSet, List.of(followSet));
+    }
+
     boolean hasReached(Position position) throws SQLException, InterruptedException {
         try {
             TableSync.await(followSet, position, Duration.ZERO);

@@ -9,7 +9,10 @@ import io.ratiskv.cli.session.UsageException;
 import io.ratiskv.cli.sync.FileJob;
 import io.ratiskv.cli.text.JsonValue;
 import io.ratiskv.client.KvClient;
+import io.ratiskv.client.PermissionDeniedException;
 import io.ratiskv.protocol.units.Units;
+import io.ratiskv.sync.CaptureSet;
+import io.ratiskv.sync.FollowSet;
 import io.ratiskv.sync.Job;
 import io.ratiskv.sync.JobStatus;
 import io.ratiskv.sync.OutboxTable;
@@ -17,6 +20,7 @@ import io.ratiskv.sync.Readiness;
 import io.ratiskv.sync.TableSync;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -25,6 +29,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -270,20 +275,25 @@ public final class SyncCommand extends CommandGroup {
         @Parameters(index = "0", paramLabel = "FILE", description = SelectedJobs.FILE)
         private Path file = Path.of("");
 
-        @Parameters(index = "1", paramLabel = "JOB", description = "An outbox, a capture, or the follower of a queue.")
+        @Parameters(
+                index = "1",
+                paramLabel = "JOB",
+                description = "An outbox, a capture, or the follower of a queue or set.")
         private String name = "";
 
         @Option(
                 names = "--send",
                 description = "Send the outbox's rows that may have been sent before the restore, at the risk of"
-                        + " duplicates. A capture replaces all keys under its prefix.")
+                        + " duplicates. A capture replaces all keys under its prefix. For a set, its followers in this"
+                        + " file freeze the tables and columns that it has lost.")
         private boolean sends;
 
         @Option(
                 names = "--discard",
                 description = "Delete the outbox's rows that may have been sent before the restore, at the risk of"
                         + " losing messages. The follower of a queue continues without the rows that its database"
-                        + " has lost. Also removes an outbox's note about messages that a restore of the store"
+                        + " has lost, and that of a set freezes the tables and columns that the set has lost."
+                        + " Also removes an outbox's note about messages that a restore of the store"
                         + " has lost.")
         private boolean discards;
 
@@ -297,9 +307,16 @@ public final class SyncCommand extends CommandGroup {
                 throw new UsageException(
                         "specify either --send, which can duplicate messages, or --discard, which can lose them");
             }
-            List<FileJob> selected = SelectedJobs.read(session, file, List.of(name));
+            List<FileJob> all = SelectedJobs.read(session, file).jobs();
+            List<FileJob> selected = SelectedJobs.select(all, file, List.of(name));
+            boolean followsSet = selected.get(0).job() instanceof FollowSet;
+            if (followsSet && sends) {
+                throw new UsageException(
+                        "job " + name + " follows a set, and has no rows to send; --discard lets it freeze"
+                                + " the tables and columns that the set has lost");
+            }
             Job.Type type = selected.get(0).job().type();
-            if (type == Job.Type.FOLLOW && selected.get(0).keepsCopy()) {
+            if (type == Job.Type.FOLLOW && !followsSet && selected.get(0).keepsCopy()) {
                 throw new UsageException(
                         "job " + name + " is a follower, which has no rows in doubt; use 'kvctl sync repair'");
             }
@@ -315,17 +332,42 @@ public final class SyncCommand extends CommandGroup {
                     KvClient db = session.connect();
                     TableSync sync = TableSync.of(db)) {
                 return jobs.forEach(job -> {
-                    long discarded =
-                            sync.resume(job.job(), sends ? TableSync.RowsInDoubt.SEND : TableSync.RowsInDoubt.DISCARD);
+                    long discarded = 0;
+                    if (job.job() instanceof CaptureSet set) {
+                        noteOtherFollowers(sync, set, all);
+                        sync.resumeSet(set, all.stream().map(FileJob::job).toList());
+                    } else {
+                        discarded = sync.resume(
+                                job.job(), sends ? TableSync.RowsInDoubt.SEND : TableSync.RowsInDoubt.DISCARD);
+                    }
                     session.output(Format.SIMPLE)
                             .one(
                                     new Row().text("job", name).number("discarded", discarded),
                                     "job " + name + " needs no further decision; "
-                                            + (type == Job.Type.FOLLOW
-                                                    ? "rows that its database has lost stay missing"
-                                                    : "rows discarded: " + discarded));
+                                            + (followsSet
+                                                    ? "what its set has lost is frozen"
+                                                    : type == Job.Type.FOLLOW
+                                                            ? "rows that its database has lost stay missing"
+                                                            : "rows discarded: " + discarded));
                     return ExitCode.OK;
                 });
+            }
+        }
+
+        private void noteOtherFollowers(TableSync sync, CaptureSet set, List<FileJob> own) throws SQLException {
+            String others;
+            try {
+                others = sync.followersOf(set).stream()
+                        .filter(follower -> own.stream().map(FileJob::name).noneMatch(follower::equals))
+                        .collect(Collectors.joining(", "));
+            } catch (PermissionDeniedException e) {
+                others = "listing them needs 'read' on the prefix 'sync/'";
+            }
+            if (!others.isEmpty()) {
+                session.console()
+                        .note("this does not decide for the followers outside " + file + " (" + printable(others)
+                                + "). One that uses a lost table or column stays blocked until its own operator decides,"
+                                + " unless it still runs release 0.4 or 0.5, which stops writing them");
             }
         }
     }

@@ -11,6 +11,7 @@ import io.ratiskv.cli.sync.FileJob;
 import io.ratiskv.cli.text.JsonValue;
 import io.ratiskv.client.KvClient;
 import io.ratiskv.sync.Differences;
+import io.ratiskv.sync.FollowSet;
 import io.ratiskv.sync.Job;
 import io.ratiskv.sync.TableSync;
 import java.io.IOException;
@@ -24,6 +25,7 @@ import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.function.LongConsumer;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** Base class of the commands that compare tables with the store and print the differences. */
@@ -79,7 +81,7 @@ abstract class SyncCompareCommand implements Callable<Integer> {
         }
     }
 
-    private List<FileJob> select() throws IOException {
+    List<FileJob> select() throws IOException {
         List<FileJob> named = SelectedJobs.read(session, file, names);
         List<FileJob> copies = named.stream().filter(FileJob::keepsCopy).toList();
         if (copies.isEmpty() || (!names.isEmpty() && copies.size() < named.size())) {
@@ -149,12 +151,33 @@ abstract class SyncCompareCommand implements Callable<Integer> {
             footerHeading = "%nExamples:%n",
             footer = {"  kvctl sync repair sync.yaml customers"})
     static final class Repair extends SyncCompareCommand {
+        @Option(
+                names = "--take-over",
+                paramLabel = "TABLE",
+                description = "Also replace the rows of this table, which has joined the copy of a set after its first"
+                        + " load. Name it as the source does. Can be repeated.")
+        private List<String> takenOver = List.of();
+
         Repair(Session session) {
             super(session, "repairing");
         }
 
         @Override
+        List<FileJob> select() throws IOException {
+            List<FileJob> jobs = super.select();
+            if (!takenOver.isEmpty()
+                    && !(areJobsNamed() && jobs.size() == 1 && jobs.get(0).job() instanceof FollowSet)) {
+                throw new UsageException(
+                        "--take-over applies to the follower of a set; name one job under follow-sets");
+            }
+            return jobs;
+        }
+
+        @Override
         Differences compare(TableSync sync, Job job, LongConsumer progress) throws SQLException, InterruptedException {
+            if (job instanceof FollowSet set && !takenOver.isEmpty()) {
+                return sync.takeOver(set, takenOver, progress);
+            }
             return sync.repair(
                     job, areJobsNamed() ? TableSync.ForeignRows.REPLACE : TableSync.ForeignRows.REFUSE, progress);
         }

@@ -8,6 +8,7 @@ import io.ratiskv.cli.session.Session;
 import io.ratiskv.cli.session.UsageException;
 import io.ratiskv.cli.sync.DatabasePool;
 import io.ratiskv.cli.sync.FileJob;
+import io.ratiskv.cli.sync.SyncFile;
 import io.ratiskv.cli.text.JsonValue;
 import io.ratiskv.client.Kv;
 import io.ratiskv.client.KvClient;
@@ -26,6 +27,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
@@ -71,6 +73,14 @@ final class SyncDdlCommand implements Callable<Integer> {
                     + " capture. Default jobs: all under follow-sets.")
     private boolean tables;
 
+    @Option(
+            names = "--style",
+            paramLabel = "STYLE",
+            description = "With --tables: wide for wider types than the source's and no constraint but the key, or"
+                    + " exact for the source's types and constraints. Default: exact with the defaults of release 0.4,"
+                    + " otherwise wide.")
+    private TargetSchema.@Nullable Style style;
+
     /** Connected only if a set must be read from the store. */
     private @Nullable KvClient store;
 
@@ -109,8 +119,18 @@ final class SyncDdlCommand implements Callable<Integer> {
         if (tables && beforeMigration) {
             throw new UsageException("specify either --tables or --before-migration");
         }
-        List<FileJob> all = SelectedJobs.read(session, file).jobs();
+        if (style != null && !tables) {
+            throw new UsageException("--style applies only to --tables; add that option, or remove it");
+        }
+        SyncFile definitions = SelectedJobs.read(session, file);
+        Optional<TargetSchema.Style> chosen = Optional.ofNullable(style).or(definitions::tableStyle);
+        List<FileJob> all = definitions.jobs();
         List<FileJob> selected = select(all);
+        if (tables && chosen.isEmpty()) {
+            session.console()
+                    .note("the tables have wide types and no constraint but their key; --style exact prints the"
+                            + " source's types and constraints, as release 0.4 did");
+        }
         Map<DatabasePool, Script> scripts = new LinkedHashMap<>();
         selected.forEach(job ->
                 scripts.computeIfAbsent(job.database(), Script::new).failedJobs.add(job.name()));
@@ -120,7 +140,8 @@ final class SyncDdlCommand implements Callable<Integer> {
             code = jobs.forEach(job -> {
                 Script script = scripts.computeIfAbsent(job.database(), Script::new);
                 if (tables && job.job() instanceof FollowSet set) {
-                    TargetSchema schema = TableSync.targetSchema(set, others, this::store);
+                    TargetSchema schema =
+                            TableSync.targetSchema(set, others, this::store, chosen.orElse(TargetSchema.Style.WIDE));
                     script.add(job, schema.statements());
                     script.notes.addAll(schema.notes());
                 } else {

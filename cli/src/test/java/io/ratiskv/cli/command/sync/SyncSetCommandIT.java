@@ -130,6 +130,12 @@ final class SyncSetCommandIT {
         pipe(psql, offline("sync ddl sync.yaml billing-shop --tables").expect(0).out);
         Run tables = offline("sync ddl sync.yaml --tables --database shop").expect(0);
         assertThat(tables.out).contains("-- Note: in invoices.gr\u00fcn?;;");
+        assertThat(tables.err).contains("--style exact");
+        Files.writeString(
+                directory.resolve("old.yaml"), "defaults: 0.4\n" + Files.readString(directory.resolve("sync.yaml")));
+        assertThat(offline("sync ddl old.yaml --tables --database shop").out).contains("`id` INT NOT NULL");
+        assertThat(offline("sync ddl old.yaml --tables --database shop --style wide").out)
+                .isEqualTo(tables.out);
         pipe(mariadb, tables.out);
 
         online("sync check sync.yaml").expect(0);
@@ -194,6 +200,14 @@ final class SyncSetCommandIT {
         assertThat(pipe(psql, "SELECT id FROM late.orders;")).isEqualTo("9\n");
         eventually(() -> online("sync repair late.yaml late").expect(0));
         assertThat(pipe(psql, "SELECT id FROM late.orders;")).isEqualTo("10\n");
+
+        online("sync repair late.yaml --take-over orders").expect(ExitCode.USAGE);
+        eventually(() -> assertThat(
+                        online("sync repair late.yaml late --take-over odrers").expect(ExitCode.NO).err)
+                .contains("odrers"));
+        eventually(() -> assertThat(online("sync resume sync.yaml shop --send").expect(0).err)
+                .contains("outside sync.yaml (late)"));
+        online("sync resume late.yaml late --discard").expect(0);
     }
 
     private String position(String capture) {

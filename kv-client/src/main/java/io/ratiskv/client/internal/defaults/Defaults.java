@@ -70,6 +70,11 @@ public final class Defaults {
         return new Defaults(RELEASES.indexOf(release));
     }
 
+    /** Returns the chosen release. */
+    public Optional<String> release() {
+        return chosen < 0 ? Optional.empty() : Optional.of(RELEASES.get(chosen));
+    }
+
     /**
      * Returns whether the new default applies. Call this at startup, and only for a setting that has no explicit value.
      *

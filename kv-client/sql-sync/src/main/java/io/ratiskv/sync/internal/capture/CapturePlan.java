@@ -66,7 +66,7 @@ public record CapturePlan(
                         : Optional.empty(),
                 incarnation,
                 Digests.of(
-                        dialect.layout(session, info.name())
+                        dialect.layout(session, info.name()).toString()
                                 + incarnation
                                 + dialect.incarnation(session, changes.table().name()),
                         DEFINITION_DIGITS));

@@ -48,7 +48,7 @@ public record Omission(String table, List<String> columns, Cause cause, String r
                 "the captured table " + table + " no longer exists, or the user cannot see it. If a restore is in"
                         + " progress, its followers continue after it. Otherwise drop or rename it in their targets too, or"
                         + " run 'kvctl sync resume FILE " + set
-                        + " --send', after which they keep its rows but stop writing it");
+                        + " --send', which deletes its keys, and freezes it in the copies of that file");
     }
 
     public boolean needsOperator() {

@@ -13,6 +13,7 @@ import io.ratiskv.sync.internal.sql.TableName;
 import java.sql.SQLException;
 import java.sql.SQLTransientException;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -26,8 +27,16 @@ import java.util.function.Predicate;
 public final class SchemaCatalog {
     private static final int REREAD_TABLES = 5;
 
-    /** @param layout see {@link Dialect#layout} */
-    public record Table(TableInfo info, Constraints constraints, Incarnation incarnation, String layout) {}
+    /**
+     * @param layout see {@link Dialect#layout}
+     * @param versions see {@link SchemaVersions#columns}; also empty if they changed while the table was read
+     */
+    public record Table(
+            TableInfo info,
+            Constraints constraints,
+            Incarnation incarnation,
+            List<String> layout,
+            Map<String, SchemaVersions.ColumnVersion> versions) {}
 
     private record Cached(String fingerprint, Table table) {}
 
@@ -139,6 +148,7 @@ public final class SchemaCatalog {
         }
         Dialect dialect = session.dialect();
         TableName qualified = new TableName(schema, name);
+        Map<String, SchemaVersions.ColumnVersion> versions = SchemaVersions.columns(session, qualified);
         // In this order, a table that is replaced meanwhile counts as replaced later, and is not mistaken for this one.
         Incarnation incarnation = dialect.incarnation(session, qualified);
         TableInfo info = dialect.describe(session, qualified)
@@ -147,7 +157,8 @@ public final class SchemaCatalog {
                 info,
                 SetDialect.of(dialect).constraints(session, qualified),
                 incarnation,
-                dialect.layout(session, qualified));
+                dialect.layout(session, qualified),
+                versions.equals(SchemaVersions.columns(session, qualified)) ? versions : Map.of());
         cache.put(name, new Cached(requireNonNull(fingerprints.get(name)), table));
         return table;
     }

@@ -159,8 +159,11 @@ public sealed interface Dialect permits PostgresDialect, MysqlDialect {
     /** Inserts a change record in the application's session, without changing the id that this has last generated. */
     void recordUnnoticed(Session session, TableName changes, String key) throws SQLException;
 
-    /** Returns a text that changes when a column takes the place of another, or a value of an enum is renamed. */
-    String layout(Session session, TableName table) throws SQLException;
+    /**
+     * Returns texts that change when a column takes the place of another, or a value of an enum is renamed. Each starts
+     * with the number of its column and a space.
+     */
+    List<String> layout(Session session, TableName table) throws SQLException;
 
     /** Returns what tells apart the servers of a database whose tables have different {@link #incarnation}s. */
     long serverId(Session session) throws SQLException;

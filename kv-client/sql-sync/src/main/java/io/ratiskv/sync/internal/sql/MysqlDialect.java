@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -477,13 +478,12 @@ final class MysqlDialect implements Dialect {
 
     /** A column has no id here, and its type includes the labels of an enum. */
     @Override
-    public String layout(Session session, TableName table) throws SQLException {
+    public List<String> layout(Session session, TableName table) throws SQLException {
         return session.strings(
-                        "SELECT CONCAT_WS(' ', ordinal_position, column_name, column_type) FROM"
-                                + " information_schema.columns" + OF_TABLE + " ORDER BY ordinal_position",
-                        table.schema(),
-                        table.name())
-                .toString();
+                "SELECT CONCAT_WS(' ', ordinal_position, column_name, column_type) FROM" + " information_schema.columns"
+                        + OF_TABLE + " ORDER BY ordinal_position",
+                table.schema(),
+                table.name());
     }
 
     @Override

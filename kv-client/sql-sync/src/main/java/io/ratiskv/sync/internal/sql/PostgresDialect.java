@@ -464,14 +464,14 @@ final class PostgresDialect implements Dialect {
     }
 
     @Override
-    public String layout(Session session, TableName table) throws SQLException {
+    public List<String> layout(Session session, TableName table) throws SQLException {
         return session.strings(USED_TYPES + """
                         SELECT concat_ws(' ', u.attnum, u.type, e.oid, quote_literal(e.enumlabel),
                             (SELECT string_agg(CAST(a.attnum AS text), ',' ORDER BY a.attnum)
                                 FROM pg_type t JOIN pg_attribute a ON a.attrelid = t.typrelid
                                 WHERE t.oid = u.type AND a.attnum > 0 AND NOT a.attisdropped))
                         FROM used u LEFT JOIN pg_enum e ON e.enumtypid = u.type ORDER BY u.attnum, u.type, e.oid\
-                        """, quote(table)).toString();
+                        """, quote(table));
     }
 
     /** A physical replica has the same object ids, so it need not be told apart. */

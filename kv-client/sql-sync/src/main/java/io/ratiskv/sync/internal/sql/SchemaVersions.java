@@ -118,7 +118,32 @@ public final class SchemaVersions {
 
     private static final int PRIVILEGE_MISSING = 1227;
 
+    /**
+     * The catalog's row for a column on PostgreSQL.
+     *
+     * @param number is never reused within its table
+     * @param version changes with each statement that alters the column
+     */
+    public record ColumnVersion(int number, String version, boolean isPartitioned) {}
+
     private SchemaVersions() {}
+
+    /** Returns a table's columns by name. Empty on MySQL and MariaDB, where columns have no identity. */
+    public static Map<String, ColumnVersion> columns(Session session, TableName table) throws SQLException {
+        if (!(session.dialect() instanceof PostgresDialect)) {
+            return Map.of();
+        }
+        return session
+                .list(
+                        "SELECT attname, attnum, CAST(a.xmin AS text), relkind = 'p' FROM pg_attribute a"
+                                + " JOIN pg_class c ON c.oid = attrelid WHERE attrelid = to_regclass(?) AND attnum > 0",
+                        row -> Map.entry(
+                                row.getString(1),
+                                new ColumnVersion(row.getInt(2), row.getString(3), row.getBoolean(4))),
+                        session.name(table))
+                .stream()
+                .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
+    }
 
     /**
      * Returns the tables of MySQL and MariaDB, each with a text that changes when it is truncated, or a partition of it

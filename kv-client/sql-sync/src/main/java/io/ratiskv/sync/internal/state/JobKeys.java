@@ -27,6 +27,16 @@ public final class JobKeys {
         return ROOT + job + "/tables";
     }
 
+    /** The key of the lost tables and columns that the follower of a set continues without. */
+    public static String acceptedKey(String job) {
+        return ROOT + job + "/accepted";
+    }
+
+    /** The key of the repairs of a captured set that concern only some columns. */
+    public static String columnRepairsKey(String job) {
+        return ROOT + job + "/column-repairs";
+    }
+
     public static String columnsKey(String job) {
         return ROOT + job + "/columns";
     }

@@ -193,7 +193,7 @@ public final class SetCaptureWorker implements VerifiableWorker {
         holds.retain(Set.of());
         Open opened = new Open(
                 installed,
-                new SetRelay(db, database, installed, keys, holds, installation::columnsOf),
+                new SetRelay(db, database, installed, keys, holds, new ColumnRepairs(db, set.name())),
                 installed.plan().captured().stream().map(this::comparison).toList());
         if (repair != null && !opened.relay().table(repair.table.tag()).equals(Optional.of(repair.table))) {
             repair = null;
@@ -446,10 +446,12 @@ public final class SetCaptureWorker implements VerifiableWorker {
         }
     }
 
-    public void resume() throws SQLException {
+    /** Accepts the source as it is, and then runs the action, even if some tables still cannot be captured. */
+    public void resume(Runnable onAccepted) throws SQLException {
         for (int attempt = 1; ; attempt++) {
             try {
                 SetInstallation.Installed installed = inspect(true).set();
+                onAccepted.run();
                 requireNone(
                         "has resumed its other tables",
                         installed.omissions().stream()

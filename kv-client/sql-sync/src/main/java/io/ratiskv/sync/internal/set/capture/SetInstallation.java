@@ -16,7 +16,6 @@ import io.ratiskv.sync.internal.job.Ticker;
 import io.ratiskv.sync.internal.relay.Receipt;
 import io.ratiskv.sync.internal.relay.ReceiptChain;
 import io.ratiskv.sync.internal.relay.RestoreWatch;
-import io.ratiskv.sync.internal.relay.RowId;
 import io.ratiskv.sync.internal.set.Marker;
 import io.ratiskv.sync.internal.set.Omission;
 import io.ratiskv.sync.internal.set.PositionTable;
@@ -90,8 +89,6 @@ final class SetInstallation {
         void run() throws SQLException;
     }
 
-    private record ColumnLoad(RowId request, List<String> columns) {}
-
     private final KvClient db;
     private final Database database;
     private final CaptureSetSettings set;
@@ -100,9 +97,6 @@ final class SetInstallation {
 
     /** The tables whose triggers could not be created or dropped because of a lock. */
     private final Map<String, Ticker> locked = new HashMap<>();
-
-    /** The latest request of each table, if that concerns only new columns. Other processes treat it like any other. */
-    private final Map<String, ColumnLoad> columnLoads = new HashMap<>();
 
     private @Nullable SetPlan previous;
 
@@ -191,12 +185,6 @@ final class SetInstallation {
         return described;
     }
 
-    /** Returns the columns that a request for a repair concerns; empty if it concerns the whole table. */
-    List<String> columnsOf(SetChanges.ChangeRecord request) {
-        ColumnLoad load = columnLoads.get(request.tag());
-        return load != null && load.request().equals(request.id()) ? load.columns() : List.of();
-    }
-
     /** Lets the next installation try every table at once. */
     void forgetLocks() {
         locked.clear();
@@ -239,7 +227,7 @@ final class SetInstallation {
                                         "table " + table.name() + " no longer has the captured columns " + table.lost()
                                                 + ", or the user may not read them. Drop or rename them in the followers' targets too, or "
                                                 + resume()
-                                                + ", after which followers keep the old values but stop writing them."
+                                                + ", which freezes them in the copies of that file."
                                                 + " Before that, make those columns of the targets allow NULL or give them a default")));
         return omissions;
     }
@@ -447,7 +435,7 @@ final class SetInstallation {
             return;
         }
         List<String> stale = new ArrayList<>();
-        Map<String, List<String>> added = new HashMap<>();
+        Map<String, Set<String>> staleColumns = new HashMap<>();
         for (SourceTable table : changed) {
             SourceTable before = known.get(table.name());
             if (!installed.plan().vouchesFor(table.name())) {
@@ -456,28 +444,20 @@ final class SetInstallation {
             if (before == null || table.hasOtherStorageThan(before)) {
                 stale.add(SetChanges.tagOf(table.name()));
             } else if (!before.stamp().equals(table.stamp())) {
-                Optional<TableGrowth> growth = growth(before, installed.plan());
-                if (growth.isEmpty() || !growth.get().isHarmless(database)) {
-                    String tag = SetChanges.tagOf(table.name());
-                    stale.add(tag);
-                    growth.ifPresent(found -> added.put(tag, found.addedColumns()));
+                Optional<Set<String>> columns = changedColumns(before, installed.plan());
+                if (columns.isEmpty()) {
+                    stale.add(SetChanges.tagOf(table.name()));
+                } else if (!columns.get().isEmpty()) {
+                    staleColumns.put(SetChanges.tagOf(table.name()), columns.get());
                 }
             }
         }
         SetChanges changes = installed.plan().changes();
-        columnLoads
-                .keySet()
-                .retainAll(described.keySet().stream().map(SetChanges::tagOf).toList());
         database.update(session -> {
             bookmark.lock(session);
             bookmark.define(session, installed.definition());
             changes.request(session, stale);
-            for (Map.Entry<String, List<String>> table : added.entrySet()) {
-                List<RowId> requests = changes.requests(session, table.getKey(), 2);
-                if (requests.size() == 1) {
-                    columnLoads.put(table.getKey(), new ColumnLoad(requests.get(0), table.getValue()));
-                }
-            }
+            new ColumnRepairs(db, set.name()).request(session, changes, staleColumns);
         });
         for (SourceTable table : changed) {
             commit(installed, Put.of(keys.description(table.name()), table.encode()));
@@ -501,8 +481,8 @@ final class SetInstallation {
         }
     }
 
-    /** Returns how a table has changed, if its published stamp is that of this process's previous plan. */
-    private Optional<TableGrowth> growth(SourceTable published, SetPlan plan) {
+    /** See {@link TableChange#columns}. Empty unless the published stamp is that of this process's previous plan. */
+    private Optional<Set<String>> changedColumns(SourceTable published, SetPlan plan) throws SQLException {
         String name = published.name();
         if (previous == null || !previous.vouchesFor(name)) {
             return Optional.empty();
@@ -511,13 +491,14 @@ final class SetInstallation {
         CapturedTable after = requireNonNull(plan.tables().get(name));
         String triggers = previous.triggerStamps().getOrDefault(name, "");
         return before.describe(previous.tables(), triggers, "").stamp().equals(published.stamp())
-                ? Optional.of(new TableGrowth(
-                        before,
-                        triggers,
-                        after,
-                        plan.keepsTriggersOf(previous, after)
-                                ? triggers
-                                : plan.triggerStamps().getOrDefault(name, "")))
+                ? new TableChange(
+                                before,
+                                triggers,
+                                after,
+                                plan.keepsTriggersOf(previous, after)
+                                        ? triggers
+                                        : plan.triggerStamps().getOrDefault(name, ""))
+                        .columns(database)
                 : Optional.empty();
     }
 

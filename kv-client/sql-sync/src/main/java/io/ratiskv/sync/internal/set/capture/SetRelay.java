@@ -36,7 +36,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -93,8 +92,7 @@ final class SetRelay {
 
     private final TableHolds holds;
 
-    /** See {@link SetInstallation#columnsOf}. */
-    private final Function<SetChanges.ChangeRecord, List<String>> columnsOfRequest;
+    private final ColumnRepairs columnRepairs;
 
     /** The change records of oversized rows. */
     private final Map<RowId, Omission> oversized = new HashMap<>();
@@ -118,14 +116,14 @@ final class SetRelay {
             SetInstallation.Installed set,
             SetKeys keys,
             TableHolds holds,
-            Function<SetChanges.ChangeRecord, List<String>> columnsOfRequest) {
+            ColumnRepairs columnRepairs) {
         this.db = db;
         this.database = database;
         this.set = set;
         this.changes = set.plan().changes();
         this.keys = keys;
         this.holds = holds;
-        this.columnsOfRequest = columnsOfRequest;
+        this.columnRepairs = columnRepairs;
         this.omissions = set.omissions();
         set.plan().captured().forEach(table -> byTag.put(table.tag(), table));
     }
@@ -177,8 +175,8 @@ final class SetRelay {
         private final Bookmark.State bookmark;
         private final Optional<Position> position;
 
-        /** The columns to repair, by tag; empty for all. */
-        private final Map<String, List<String>> requests = new TreeMap<>();
+        /** By tag; empty if a table has several. */
+        private final Map<String, Optional<RowId>> requests = new TreeMap<>();
 
         private final Map<String, Omission> held = holds.current();
         private final Map<String, Omission> withOversizedRows = new TreeMap<>();
@@ -262,7 +260,7 @@ final class SetRelay {
                     // If the table becomes part of the set, it is repaired.
                     keysOfRecords.put(record.id(), Set.of());
                 } else if (record.keys().requestsRepair()) {
-                    requests.merge(record.tag(), columnsOfRequest.apply(record), (one, another) -> List.of());
+                    requests.merge(record.tag(), Optional.of(record.id()), (one, another) -> Optional.empty());
                 } else if (oversized.containsKey(record.id())) {
                     withOversizedRows.putIfAbsent(table.name(), requireNonNull(oversized.get(record.id())));
                     kept.addAll(changes.keysOf(record, table));
@@ -400,7 +398,9 @@ final class SetRelay {
             List<Omission> found = new ArrayList<>(set.omissions());
             found.addAll(held.values());
             found.addAll(withOversizedRows.values());
-            requests.forEach((tag, columns) -> {
+            Map<RowId, List<String>> limited = requests.isEmpty() ? Map.of() : columnRepairs.read();
+            requests.forEach((tag, request) -> {
+                List<String> columns = request.map(limited::get).orElse(List.of());
                 String table = requireNonNull(byTag.get(tag)).name();
                 found.add(
                         columns.isEmpty()

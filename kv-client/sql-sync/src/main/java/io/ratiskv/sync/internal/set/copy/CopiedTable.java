@@ -386,7 +386,8 @@ public final class CopiedTable {
     }
 
     public JobBlockedException blocked(Bytes key, String reason) {
-        return new JobBlockedException("key " + FieldNotes.shortened(key.utf8()) + " cannot be written to table "
-                + name() + ": " + reason + ". Change the table or the row; the follower then continues");
+        return new JobBlockedException(
+                "key " + FieldNotes.shortened(key.utf8()) + " cannot be written to table " + name() + ": " + reason
+                        + ". Change the table or the row; the follower then continues" + CopyPlan.regeneration("JOB"));
     }
 }

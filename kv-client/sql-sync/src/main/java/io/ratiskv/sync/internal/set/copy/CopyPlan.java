@@ -25,6 +25,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -58,14 +59,26 @@ public record CopyPlan(
         List<String> notes) {
     private static final int DEFINITION_DIGITS = 32;
 
+    private static final Set<String> INBOX_COLUMNS = Set.of("id", "state", "answer", "changed_ms");
+    private static final Set<String> FENCE_COLUMNS = Set.of("resource", "newest");
+
     /**
-     * The follower <em>uses</em> a selected table or column if the target has it or the job lists it. Each of these is
-     * followed, awaited or a problem.
+     * What the store records of a follower.
      *
      * @param known the source's tables that the follower has written. If there are any, another table that the target lacks
      *     is left out, because a new table must not stop the others
      * @param followed those of them that the copy includes now. Only a restore is expected to remove one before the source
      *     does, so the follower does not go on without it
+     * @param written by table, the source's columns that the copy includes or is loading
+     * @param accepted the losses that its operator has accepted
+     */
+    public record Past(
+            Set<String> known, Set<String> followed, Map<String, List<String>> written, Set<SetPart> accepted) {}
+
+    /**
+     * The follower <em>uses</em> a selected table or column if the target has it or the job lists it. Each of these is
+     * followed, awaited, frozen or a problem.
+     *
      * @throws JobBlockedException with all reasons why the target cannot follow the set
      */
     public static CopyPlan read(
@@ -74,9 +87,10 @@ public record CopyPlan(
             SchemaCatalog catalog,
             Map<String, SourceTable> sources,
             List<Omission> omissions,
-            Set<String> known,
-            Set<String> followed)
+            Past past)
             throws SQLException {
+        Set<String> known = past.known();
+        LostParts lost = new LostParts(follow, past);
         Set<String> existing = catalog.refresh(session);
         List<String> problems = new ArrayList<>();
         List<String> notes = new ArrayList<>();
@@ -94,14 +108,37 @@ public record CopyPlan(
             SourceTable source = sources.get(name);
             List<Omission> own = omissionsOfTables.getOrDefault(name, List.of());
             boolean isListed = !follow.tables().included().isEmpty();
-            if (target != null || isListed) {
-                own.stream().filter(omission -> omission.columns().isEmpty()).forEach(used::add);
+            if (!past.written().containsKey(name)
+                    && ((source != null && isSkipped(follow, name, source.columnNames()))
+                            || (target != null
+                                    && isSkipped(
+                                            follow,
+                                            name,
+                                            catalog.table(session, target).info().columns().stream()
+                                                    .map(Column::name)
+                                                    .toList())))) {
+                if (targets.remove(name) != null) {
+                    notes.add(skippedNote(name));
+                }
+                continue;
             }
-            if (source == null || own.stream().anyMatch(Omission::isTableGone)) {
+            boolean isGone = own.stream().anyMatch(Omission::isTableGone);
+            if (target != null || isListed) {
+                if (isGone) {
+                    lost.addTable(name, true);
+                } else {
+                    own.stream()
+                            .filter(omission -> omission.columns().isEmpty())
+                            .forEach(used::add);
+                }
+            }
+            if (source == null || isGone) {
                 continue;
             }
             if (target == null) {
-                if (isListed || known.isEmpty() || (followed.isEmpty() ? known : followed).contains(name)) {
+                if (isListed
+                        || known.isEmpty()
+                        || (past.followed().isEmpty() ? known : past.followed()).contains(name)) {
                     absent.add(name);
                 } else {
                     notes.add("the new table " + name + " is not followed: "
@@ -117,34 +154,40 @@ public record CopyPlan(
                 CopiedTable table = CopiedTable.of(session.dialect(), follow, source, catalog.table(session, target));
                 tables.put(table.folder(), table);
                 notes.addAll(table.notes());
+                lost.addColumnsOf(table, own);
                 own.stream()
-                        .filter(omission -> usesAny(follow, table, omission.columns()))
+                        .filter(omission -> table.mappings().stream()
+                                .anyMatch(mapping -> omission.columns()
+                                        .contains(mapping.source().name())))
                         .forEach(used::add);
                 if (!table.ignored().isEmpty()) {
                     notes.add("table " + table.name() + " lacks the source's columns " + table.ignored());
                 }
             } catch (JobBlockedException e) {
-                problems.addAll(e.problems());
+                // Any other table may be the application's own.
+                String remedy = known.contains(name) ? regeneration(follow.name()) : "";
+                e.problems().forEach(problem -> problems.add(problem + remedy));
             }
         }
         used.stream()
                 .filter(Omission::needsOperator)
                 .forEach(omission -> problems.add("in capture " + follow.source() + ", " + omission.reason()
-                        + (omission.isTableGone() && isNamed(follow, omission.table())
-                                ? ". In both cases, also remove the table from the follower's settings"
-                                : "")
                         + (known.contains(omission.table())
                                 ? ""
                                 : ". If the follower does not need the table, exclude it")));
         if (!absent.isEmpty()) {
             problems.add(noTables(follow, catalog.schema(), absent));
         }
-        JobBlockedException.throwIfAny(problems);
+        Set<String> free = new TreeSet<>(existing);
+        targets.values().forEach(free::remove);
         known.stream()
-                .filter(name -> !sources.containsKey(name) && follow.tables().wouldSelect(name))
-                .filter(name -> !targets(follow, List.of(name), existing, new ArrayList<>())
-                        .isEmpty())
-                .forEach(name -> notes.add("the set no longer has the table " + name + ", whose copy stays as it is"));
+                .filter(name -> !names.contains(name) && follow.tables().wouldSelect(name))
+                .filter(name ->
+                        !targets(follow, List.of(name), free, new ArrayList<>()).isEmpty())
+                .forEach(name -> lost.addTable(name, false));
+        lost.problem().ifPresent(problems::add);
+        JobBlockedException.throwIfAny(problems);
+        lost.note().ifPresent(note -> notes.add(0, note));
         return new CopyPlan(
                 tables,
                 existing.stream()
@@ -163,28 +206,22 @@ public record CopyPlan(
                 notes);
     }
 
-    /** Returns whether one of the source's columns is written, or would be if the source still had it. */
-    private static boolean usesAny(FollowSetSettings follow, CopiedTable table, List<String> fields) {
-        if (fields.isEmpty()) {
-            return false;
-        }
-        List<String> unwritten = table.target().info().columns().stream()
-                .filter(column -> !column.generated())
-                .map(Column::name)
-                .filter(name -> table.columns().stream()
-                        .noneMatch(column -> column.name().equals(name)))
-                .toList();
-        List<String> excluded = follow.tables().excludedColumnsOf(table.source().name());
-        List<String> lost = fields.stream()
-                .filter(name -> !table.source().columnNames().contains(name))
-                .filter(name -> !TableSelection.matchesAny(excluded, name))
-                .toList();
-        boolean takesAll =
-                TableSelection.setting(follow.columns(), table.source().name()).isEmpty();
-        return table.mappings().stream()
-                        .anyMatch(mapping -> fields.contains(mapping.source().name()))
-                || (takesAll
-                        && !FieldNames.match(lost, unwritten).fieldOfColumn().isEmpty());
+    /** Returns the sentence that ends a problem with a copied table. Its remedy works after any migration. */
+    public static String regeneration(String job) {
+        return ". For a generated table, you can instead drop it and run the output of 'kvctl sync ddl FILE " + job
+                + " --tables'";
+    }
+
+    /** Each service has its own inbox and fences. It chooses their names, so only their columns identify them. */
+    private static boolean isSkipped(FollowSetSettings follow, String table, List<String> columns) {
+        Set<String> names =
+                columns.stream().map(name -> name.toLowerCase(Locale.ROOT)).collect(Collectors.toSet());
+        return (names.equals(INBOX_COLUMNS) || names.equals(FENCE_COLUMNS)) && !isNamed(follow, table);
+    }
+
+    private static String skippedNote(String table) {
+        return "table " + table + " is skipped, because it holds a service's own inbox or fences; exclude it, or to"
+                + " copy it, name it in the follower's tables or to-tables";
     }
 
     /** Returns whether a plan for this marker would be the same, unless the target has changed. */
@@ -204,10 +241,16 @@ public record CopyPlan(
         return Digests.of(definitions.sorted().toList().toString(), DEFINITION_DIGITS);
     }
 
-    /** Returns the names of the source's tables that the job follows. */
+    /** Returns the names of the source's tables that a new follower with these settings follows. */
     public static List<String> select(
             FollowSetSettings follow, Map<String, SourceTable> sources, List<String> problems, List<String> notes) {
-        return select(follow, sources.keySet(), problems, notes);
+        List<String> selected = new ArrayList<>(select(follow, sources.keySet(), problems, notes));
+        sources.forEach((name, source) -> {
+            if (isSkipped(follow, name, source.columnNames()) && selected.remove(name)) {
+                notes.add(skippedNote(name));
+            }
+        });
+        return selected;
     }
 
     private static List<String> select(
@@ -222,7 +265,7 @@ public record CopyPlan(
     }
 
     /** A name in the job's settings counts as misspelled once the set no longer has that table. */
-    private static boolean isNamed(FollowSetSettings follow, String table) {
+    static boolean isNamed(FollowSetSettings follow, String table) {
         return Stream.of(
                         follow.tables().included(),
                         configured(follow),

@@ -6,6 +6,7 @@ import io.ratiskv.sync.internal.set.copy.ColumnMapping;
 import io.ratiskv.sync.internal.settings.FollowSetSettings;
 import io.ratiskv.sync.internal.settings.TableSelection;
 import io.ratiskv.sync.internal.sql.Column;
+import io.ratiskv.sync.internal.sql.Kind;
 import java.util.Set;
 
 /** A column that {@link SetDdl} plans. Its type changes while the plan adapts it to the size of a key or row. */
@@ -23,6 +24,12 @@ final class DdlColumn {
 
     final boolean isKey;
 
+    /** Whether the column is part of the key, or refers to such a column, and so needs a type that a key can have. */
+    boolean isKeyLike;
+
+    /** The bits of an integer of PostgreSQL, or of the widest one that a foreign key connects it to. */
+    long bits;
+
     DdlType type = DdlType.fixed("", 0);
 
     DdlColumn(FollowSetSettings settings, SourceTable table, Column source) {
@@ -38,6 +45,8 @@ final class DdlColumn {
                 .filter(conversions -> !isKey)
                 .orElse(Set.of());
         this.everywhere = isKey ? Set.of() : settings.everywhere();
+        this.isKeyLike = isKey;
+        this.bits = source.size();
     }
 
     boolean isFromPostgres() {
@@ -55,6 +64,18 @@ final class DdlColumn {
     boolean losesZeroDates() {
         return allows(Conversion.ZERO_DATES_TO_NULL)
                 && ColumnMapping.concerns(Conversion.ZERO_DATES_TO_NULL, source, source);
+    }
+
+    /** Returns whether different values of the source become equal. */
+    boolean mergesValues() {
+        return source.kind() == Kind.INTEGER
+                && type.sql().equals("boolean")
+                && !source.type().equals("bit(1)");
+    }
+
+    /** Returns the fractional digits of a second. */
+    int digits() {
+        return Math.min(6, ColumnMapping.digitsOf(source, isFromPostgres()));
     }
 
     @Override

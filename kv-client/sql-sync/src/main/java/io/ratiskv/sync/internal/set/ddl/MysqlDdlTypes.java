@@ -4,6 +4,7 @@ import io.ratiskv.sync.Conversion;
 import io.ratiskv.sync.internal.set.copy.ColumnMapping;
 import io.ratiskv.sync.internal.sql.Column;
 import java.util.Locale;
+import java.util.UUID;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -17,14 +18,14 @@ final class MysqlDdlTypes {
 
     private static final int PRECISION_MAX = 65;
     private static final int SCALE_MAX = 30;
-    private static final int ENUM_CHARACTERS_MAX = 255;
+    static final int ENUM_CHARACTERS_MAX = 255;
     private static final int POSTGRES_LABEL_CHARACTERS_MAX = 63;
     private static final int UUID_BYTES = 16;
 
     /** Enough for every year of PostgreSQL, with microseconds, the zone and the era. */
     private static final int INSTANT_CHARACTERS = 32;
 
-    private static final Pattern DECIMAL = Pattern.compile("(?:numeric|decimal)\\((\\d{1,4}),(\\d{1,4})\\)[a-z ]*");
+    static final Pattern DECIMAL = Pattern.compile("(?:numeric|decimal)\\((\\d{1,4}),(\\d{1,4})\\)[a-z ]*");
     private static final Pattern FRACTIONS = Pattern.compile("(numeric|real|double precision).*");
 
     private MysqlDdlTypes() {}
@@ -35,7 +36,7 @@ final class MysqlDdlTypes {
         boolean isSameProduct = product.equals(column.product);
         return switch (source.kind()) {
             case INTEGER -> integer(column);
-            case DECIMAL -> decimal(column);
+            case DECIMAL -> decimal(column, PRECISION_MIN);
             case FLOAT -> finite(column, DdlType.fixed("FLOAT", 4));
             case DOUBLE -> finite(column, DdlType.fixed("DOUBLE", 8));
             case BOOLEAN -> DdlType.fixed("TINYINT(1)", 1);
@@ -93,17 +94,17 @@ final class MysqlDdlTypes {
         return DdlType.fixed(sql, Long.BYTES);
     }
 
-    private static DdlType decimal(DdlColumn column) {
+    static DdlType decimal(DdlColumn column, int precisionMin) {
         Matcher decimal = DECIMAL.matcher(column.source.type());
         if (decimal.matches()) {
             int scale = Integer.parseInt(decimal.group(2));
             int precision = Math.max(scale, Integer.parseInt(decimal.group(1)));
             if (precision <= PRECISION_MAX && scale <= SCALE_MAX) {
-                return finite(column, decimal(Math.max(precision, PRECISION_MIN), scale));
+                return finite(column, decimal(Math.max(precision, precisionMin), scale));
             }
         }
         // As text, 1.5 and 1.50 would be different keys.
-        return column.isKey
+        return column.isKeyLike
                 ? decimal(PRECISION_MAX, SCALE_MAX)
                         .remark("a number with more than 35 digits before or 30 after the point blocks the follower")
                 : text(Column.UNLIMITED)
@@ -117,7 +118,7 @@ final class MysqlDdlTypes {
 
     /** TIMESTAMP ends in 2038, and cannot be part of a key. */
     private static DdlType instant(DdlColumn column, boolean isSameProduct) {
-        if (column.isKey) {
+        if (column.isKeyLike) {
             return text(INSTANT_CHARACTERS)
                     .remark("a key keeps its time zone only as text, such as 2026-03-29T00:30:00Z");
         }
@@ -139,7 +140,7 @@ final class MysqlDdlTypes {
         }
         if (!ColumnMapping.isArray(column.source)) {
             // Of these types, a key can have only enums.
-            return text(column.isKey ? POSTGRES_LABEL_CHARACTERS_MAX : Column.UNLIMITED);
+            return text(column.isKeyLike ? POSTGRES_LABEL_CHARACTERS_MAX : Column.UNLIMITED);
         }
         if (!column.allows(Conversion.JSON_ARRAYS)) {
             return text(Column.UNLIMITED)

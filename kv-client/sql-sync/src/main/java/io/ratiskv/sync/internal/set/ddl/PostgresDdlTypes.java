@@ -6,6 +6,7 @@ import io.ratiskv.sync.internal.sql.Column;
 import io.ratiskv.sync.internal.sql.Session;
 import java.sql.SQLException;
 import java.util.Set;
+import java.util.UUID;
 import java.util.regex.Pattern;
 
 /**
@@ -119,7 +120,7 @@ final class PostgresDdlTypes {
         return new DdlType(sql, DdlType.Storage.DOCUMENT, DdlType.UNBOUNDED, "");
     }
 
-    private static DdlType fixed(String sql) {
+    static DdlType fixed(String sql) {
         return DdlType.fixed(sql, FIXED_BYTES);
     }
 }

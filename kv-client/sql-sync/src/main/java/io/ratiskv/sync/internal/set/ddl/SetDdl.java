@@ -25,12 +25,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/**
- * Derives the tables of a set's target from those of its source. Tables that exist are left as they are.
- *
- * <p>The tables have no constraints besides their keys. Every state of the copy is a state of the source, so a
- * constraint would add nothing, but would block the follower once the source relaxes it.
- */
+/** Derives the tables of a set's target from those of its source. Tables that exist are left as they are. */
 public final class SetDdl {
     private final Session session;
     private final Dialect dialect;
@@ -54,18 +49,20 @@ public final class SetDdl {
      * @throws JobBlockedException with all reasons why the job's settings or the source's names do not allow such
      *     tables
      */
-    public static TargetSchema of(FollowSetSettings follow, Map<String, SourceTable> sources) throws SQLException {
+    public static TargetSchema of(FollowSetSettings follow, Map<String, SourceTable> sources, TargetSchema.Style style)
+            throws SQLException {
         if (sources.isEmpty()) {
             throw new JobBlockedException("the prefix " + follow.prefix() + " has no tables: capture "
                     + follow.source() + " has never run, or has another name or prefix; start it, or define both jobs"
                     + " together");
         }
-        return new Database(follow.pool()).transaction(session -> new SetDdl(session, follow).plan(sources));
+        return new Database(follow.pool()).transaction(session -> new SetDdl(session, follow).plan(sources, style));
     }
 
-    private TargetSchema plan(Map<String, SourceTable> sources) throws SQLException {
+    private TargetSchema plan(Map<String, SourceTable> sources, TargetSchema.Style style) throws SQLException {
         Set<String> names = catalog.refresh(session);
-        select(sources, names);
+        select(sources, names, style);
+        List<String> foreignKeys = complete();
         if (names.isEmpty() && !follow.schema().isEmpty()) {
             createSchema();
         }
@@ -73,20 +70,36 @@ public final class SetDdl {
         statements.add(copy.createTable(dialect));
         statements.add(session.grantStatement(String.join(", ", CopyState.PRIVILEGES), copy.table()));
         statements.addAll(product.followerGrants(session, catalog.schema()));
-        Set<String> types = product.isPostgres() ? PostgresDdlTypes.available(session) : Set.of();
         for (DdlTable table : tables.values()) {
             if (!existing.contains(table)) {
-                table.chooseTypes(types);
                 statements.addAll(table.statements());
                 notes.addAll(table.notes);
             }
             statements.add(session.grantStatement("SELECT, INSERT, UPDATE, DELETE", table.name));
         }
+        statements.addAll(foreignKeys);
         addRemarks();
         return new TargetSchema(statements, notes);
     }
 
-    private void select(Map<String, SourceTable> sources, Set<String> names) {
+    /** Chooses the types and constraints, and returns the statements that add foreign keys. */
+    private List<String> complete() throws SQLException {
+        Set<String> types = product.isPostgres() ? PostgresDdlTypes.available(session) : Set.of();
+        Map<String, ExactTable> related = new TreeMap<>();
+        tables.forEach((name, table) -> {
+            if (table instanceof WideTable wide) {
+                wide.chooseTypes(types);
+            } else {
+                related.put(name, (ExactTable) table);
+            }
+        });
+        ExactSchema schema = new ExactSchema(session, follow, catalog, related, existing);
+        List<String> foreignKeys = schema.plan();
+        notes.addAll(schema.notes);
+        return foreignKeys;
+    }
+
+    private void select(Map<String, SourceTable> sources, Set<String> names, TargetSchema.Style style) {
         List<String> problems = new ArrayList<>();
         List<String> selected = CopyPlan.select(follow, sources, problems, notes);
         Map<String, String> found = CopyPlan.targets(follow, selected, names, problems);
@@ -94,12 +107,12 @@ public final class SetDdl {
         for (String name : selected) {
             String target = found.getOrDefault(
                     name, TableSelection.setting(follow.targets(), name).orElse(name));
-            DdlTable table = new DdlTable(
-                    dialect,
-                    follow,
-                    requireNonNull(sources.get(name)),
-                    new TableName(catalog.schema(), target),
-                    problems);
+            SourceTable source = requireNonNull(sources.get(name));
+            TableName qualified = new TableName(catalog.schema(), target);
+            DdlTable table = switch (style) {
+                case WIDE -> new WideTable(dialect, follow, source, qualified, problems);
+                case EXACT -> new ExactTable(dialect, follow, source, qualified, problems);
+            };
             tables.put(name, table);
             if (!used.add(target)) {
                 problems.add("the job writes two tables to " + target + "; give each its own");

@@ -2,8 +2,8 @@
  * Derives the statements that create the tables of a set's target from the tables of its source. Start with
  * {@code SetDdl}.
  *
- * <p>Invariant: the only constraint of a table is its key, and the types hold all values of the source, also after it
- * has widened a column; a note names each type that cannot hold all present values.
+ * <p>Invariant: no constraint is stricter than the source's, and a note names each type that cannot hold all present
+ * values. The statements of both styles are released output, on which the readers of a copy depend.
  */
 @NullMarked
 package io.ratiskv.sync.internal.set.ddl;

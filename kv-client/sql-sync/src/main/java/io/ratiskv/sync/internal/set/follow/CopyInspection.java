@@ -6,6 +6,7 @@ import io.ratiskv.client.Range;
 import io.ratiskv.sync.Differences;
 import io.ratiskv.sync.internal.JobBlockedException;
 import io.ratiskv.sync.internal.follow.prefix.FollowerVerification;
+import io.ratiskv.sync.internal.job.PublishedStatus;
 import io.ratiskv.sync.internal.job.SetupChecks;
 import io.ratiskv.sync.internal.set.Marker;
 import io.ratiskv.sync.internal.set.Omission;
@@ -25,8 +26,10 @@ import io.ratiskv.sync.internal.sql.Column;
 import io.ratiskv.sync.internal.sql.Database;
 import io.ratiskv.sync.internal.sql.SetDialect;
 import io.ratiskv.sync.internal.state.Bookmark;
+import io.ratiskv.sync.internal.state.JobKeys;
 import io.ratiskv.sync.internal.verify.TableComparison;
 import io.ratiskv.sync.internal.verify.Verification;
+import java.lang.System.Logger.Level;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
@@ -61,8 +64,8 @@ public record CopyInspection(KvClient db, Database database, FollowSetSettings f
             return new Differences(0, 0, 0, List.of(), Optional.of(noMarker()));
         }
         Optional<Marker> latest = Marker.latest(db, keys);
-        FilledTables owned = FilledTables.read(db, follow.name());
-        CopyPlan plan = plan(sources, latest.map(Marker::omissions).orElse(List.of()), owned);
+        FilledTables owned = FilledTables.read(db, follow.name()).upgraded(keys, sources);
+        CopyPlan plan = plan(sources, latest.map(Marker::omissions).orElse(List.of()), owned, List.of());
         String obstacle = row.revision() == 0 ? "the follower has not finished a load" : row.problem();
         if (obstacle.isEmpty() && !plan.awaited().isEmpty()) {
             obstacle = waitingFor(plan);
@@ -122,6 +125,26 @@ public record CopyInspection(KvClient db, Database database, FollowSetSettings f
         return sources;
     }
 
+    /** Earlier releases have not recorded their set, so their followers are recognized by the names of their tables. */
+    public static List<String> followersOf(Kv db, CaptureSetSettings set) {
+        SetKeys keys = new SetKeys(set.prefix());
+        Set<String> tables = SourceTable.readAll(db, keys, 0).keySet();
+        List<String> followers = new ArrayList<>();
+        for (String job : PublishedStatus.jobsWith(db, JobKeys::followerKey)) {
+            try {
+                if (FilledTables.read(db, job).tables().entrySet().stream()
+                        .anyMatch(table -> table.getValue().folder().isEmpty()
+                                ? tables.contains(table.getKey())
+                                : table.getValue().folder().equals(keys.folder(table.getKey())))) {
+                    followers.add(job);
+                }
+            } catch (JobBlockedException e) {
+                System.getLogger("io.ratiskv.sync").log(Level.DEBUG, () -> job + " follows no set", e);
+            }
+        }
+        return followers;
+    }
+
     void check(SetupChecks checks) throws SQLException {
         checks.ownKeys(follow.name());
         checks.permitted(follow.name(), "read on the prefix " + keys.prefix(), Range.prefix(keys.prefix()));
@@ -135,9 +158,9 @@ public record CopyInspection(KvClient db, Database database, FollowSetSettings f
             throw new JobBlockedException("the prefix " + keys.prefix() + " has no tables: capture " + follow.source()
                     + " has never run, or has another name or prefix; start it, or check both jobs together");
         }
-        FilledTables owned = FilledTables.read(db, follow.name());
+        FilledTables owned = FilledTables.read(db, follow.name()).upgraded(keys, sources);
         Optional<Marker> latest = Marker.latest(db, keys);
-        CopyPlan plan = plan(sources, latest.map(Marker::omissions).orElse(List.of()), owned);
+        CopyPlan plan = plan(sources, latest.map(Marker::omissions).orElse(List.of()), owned, checks.others());
         plan.notes().forEach(checks::note);
         for (CopiedTable table : plan.tables().values()) {
             checks.privileges(
@@ -155,7 +178,7 @@ public record CopyInspection(KvClient db, Database database, FollowSetSettings f
             Optional<CopyState.Row> row = database.transaction(copy::findIfCreated);
             ownership.requireAnchor(row);
             row.ifPresent(found -> latest.ifPresent(marker -> ownership.requireSameSource(found, marker)));
-            ownership.requireNoForeignRows(plan, CopyOwnership.unowned(plan, owned, row), row, latest);
+            ownership.requireNoForeignRows(plan, owned, CopyOwnership.unowned(plan, owned, row), row, latest);
         }
     }
 
@@ -169,15 +192,11 @@ public record CopyInspection(KvClient db, Database database, FollowSetSettings f
                 + plan.awaited().get(0).reason();
     }
 
-    private CopyPlan plan(Map<String, SourceTable> sources, List<Omission> omissions, FilledTables owned)
+    private CopyPlan plan(
+            Map<String, SourceTable> sources, List<Omission> omissions, FilledTables owned, List<JobSettings> own)
             throws SQLException {
+        AcceptedLosses accepted = AcceptedLosses.read(db, follow.name()).withExclusions(follow, own, owned, sources);
         return database.transaction(session -> CopyPlan.read(
-                session,
-                follow,
-                new SchemaCatalog(follow.schema()),
-                sources,
-                omissions,
-                owned.tables().keySet(),
-                owned.followed()));
+                session, follow, new SchemaCatalog(follow.schema()), sources, omissions, owned.past(keys, accepted)));
     }
 }

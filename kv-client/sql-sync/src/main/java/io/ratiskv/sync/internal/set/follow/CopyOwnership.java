@@ -12,6 +12,7 @@ import io.ratiskv.sync.internal.set.copy.CopiedTable;
 import io.ratiskv.sync.internal.set.copy.CopyPlan;
 import io.ratiskv.sync.internal.set.copy.CopyState;
 import io.ratiskv.sync.internal.settings.FollowSetSettings;
+import io.ratiskv.sync.internal.settings.TableSelection;
 import io.ratiskv.sync.internal.sql.Database;
 import io.ratiskv.sync.internal.state.CreationPolicy;
 import io.ratiskv.sync.internal.state.JobKeys;
@@ -19,10 +20,12 @@ import io.ratiskv.sync.internal.state.StoreCalls;
 import io.ratiskv.sync.internal.verify.TableComparison;
 import java.lang.System.Logger.Level;
 import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /** Makes sure that the follower of a set writes only its own database and tables, and only from its own source. */
 record CopyOwnership(KvClient db, Database database, FollowSetSettings follow, SetKeys keys) {
@@ -86,21 +89,37 @@ record CopyOwnership(KvClient db, Database database, FollowSetSettings follow, S
                         .isPresent());
     }
 
-    /** A load deletes the rows without a key, so a wrong table or schema would destroy data. */
-    FilledTables claim(CopyPlan plan, FilledTables owned, CopyState.Row row, Marker marker, boolean takesOver)
+    /**
+     * A load deletes the rows without a key, so a wrong table or schema would destroy data.
+     *
+     * @param named the tables that the operator's command names, as the source does
+     */
+    FilledTables claim(
+            CopyPlan plan, FilledTables owned, CopyState.Row row, Marker marker, boolean takesOver, Set<String> named)
             throws SQLException {
+        for (String name : named) {
+            if (plan.tables().values().stream()
+                    .noneMatch(table -> table.source().name().equals(name))) {
+                throw new JobBlockedException(
+                        "nothing was repaired, because follower " + follow.name() + " does not follow a table " + name
+                                + "; write its name as the source does, or add it to the job's settings");
+            }
+        }
         List<CopiedTable> unowned = unowned(plan, owned, Optional.of(row));
         if (unowned.isEmpty()) {
             return owned;
         }
-        if (!takesOver) {
-            requireNoForeignRows(plan, unowned, Optional.of(row), Optional.of(marker));
-        }
+        List<CopiedTable> guarded = unowned.stream()
+                .filter(table -> !takesOver
+                        || (needsNaming(table, owned, Optional.of(row))
+                                && !named.contains(table.source().name())))
+                .toList();
+        requireNoForeignRows(plan, owned, guarded, Optional.of(row), Optional.of(marker));
         FilledTables claimed = owned.claiming(unowned);
         claimed.write(db, follow.name());
         // A table that was migrated for the copy cannot be told from an empty one of the application.
-        if (!takesOver && row.revision() > 0) {
-            for (CopiedTable table : unowned) {
+        if (row.revision() > 0) {
+            for (CopiedTable table : guarded) {
                 LOG.log(
                         Level.WARNING,
                         "follower {0} takes over table {1}, and will overwrite or delete the rows of other writers;"
@@ -110,6 +129,18 @@ record CopyOwnership(KvClient db, Database database, FollowSetSettings follow, S
             }
         }
         return claimed;
+    }
+
+    /** Returns whether the table has joined the copy after its first load, and without a word from its user. */
+    private boolean needsNaming(CopiedTable table, FilledTables owned, Optional<CopyState.Row> row) {
+        String name = table.source().name();
+        boolean wasLoaded = !owned.followed().isEmpty()
+                || (!owned.tables().isEmpty()
+                        && row.filter(found -> found.revision() > 0).isPresent());
+        return wasLoaded
+                && !owned.followed().contains(name)
+                && follow.tables().included().isEmpty()
+                && TableSelection.setting(follow.targets(), name).isEmpty();
     }
 
     static List<CopiedTable> unowned(CopyPlan plan, FilledTables owned, Optional<CopyState.Row> row) {
@@ -125,18 +156,33 @@ record CopyOwnership(KvClient db, Database database, FollowSetSettings follow, S
      * seeded both, or they are what the follower wrote under the table's former name.
      */
     void requireNoForeignRows(
-            CopyPlan plan, List<CopiedTable> tables, Optional<CopyState.Row> row, Optional<Marker> latest)
+            CopyPlan plan,
+            FilledTables owned,
+            List<CopiedTable> tables,
+            Optional<CopyState.Row> row,
+            Optional<Marker> latest)
             throws SQLException {
+        List<CopiedTable> foreign = new ArrayList<>();
         for (CopiedTable table : tables) {
             if (database.transaction(table::hasRows)
                     && !(latest.isPresent() && hasOnlyRowsOf(table, latest.get().revision()))
                     && !(row.isPresent() && latest.isPresent() && wasWritten(plan, table, row.get(), latest.get()))
                     // Another process claims a table before it writes the first row.
                     && !FilledTables.read(db, follow.name()).owns(table)) {
-                throw new JobBlockedException("table " + table.name() + " has rows that follower " + follow.name()
-                        + " has not written. If it is the application's own table, exclude it; otherwise "
-                        + repairRemedy());
+                foreign.add(table);
             }
+        }
+        if (!foreign.isEmpty()) {
+            String options = foreign.stream()
+                    .filter(table -> needsNaming(table, owned, row))
+                    .map(table -> " --take-over " + table.source().name())
+                    .collect(Collectors.joining());
+            throw new JobBlockedException((foreign.size() == 1 ? "table " : "each of the tables ")
+                    + foreign.stream().map(table -> table.name().toString()).collect(Collectors.joining(", "))
+                    + " has rows that follower " + follow.name()
+                    + " has not written, and is left as it is. If it is the application's own table,"
+                    + " exclude it; otherwise run 'kvctl sync repair FILE " + follow.name() + options
+                    + "', which replaces its rows");
         }
     }
 

@@ -86,7 +86,7 @@ abstract sealed class CopyWriter permits PostgresCopyWriter, MysqlCopyWriter {
         return new JobBlockedException(
                 "the target rejects a state of the source: " + Dialect.message(cause) + ". It keeps its last consistent"
                         + " state. If only the target has this constraint or type, remove or widen it, or correct the"
-                        + " source's rows; the follower then continues",
+                        + " source's rows; the follower then continues" + CopyPlan.regeneration("JOB"),
                 cause);
     }
 

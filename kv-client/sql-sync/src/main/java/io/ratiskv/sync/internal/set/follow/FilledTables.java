@@ -7,8 +7,11 @@ import io.ratiskv.client.KvClient;
 import io.ratiskv.client.Put;
 import io.ratiskv.client.Txn;
 import io.ratiskv.sync.internal.JobBlockedException;
+import io.ratiskv.sync.internal.set.SetKeys;
+import io.ratiskv.sync.internal.set.SourceTable;
 import io.ratiskv.sync.internal.set.copy.CopiedTable;
 import io.ratiskv.sync.internal.set.copy.CopyPlan;
+import io.ratiskv.sync.internal.set.copy.SetPart;
 import io.ratiskv.sync.internal.sql.Incarnation;
 import io.ratiskv.sync.internal.sql.Json;
 import io.ratiskv.sync.internal.state.JobKeys;
@@ -20,20 +23,32 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The tables that the follower of a set has filled, by the names of their sources. It is a key in the store, so that a
  * restore of the database leaves it alone.
  */
 record FilledTables(Map<String, Entry> tables) {
+    /** With longer lists of columns, only the first of each table is recorded. */
+    private static final int VALUE_BYTES_MAX = 1024 * 1024;
+
     /**
      * @param created see {@link Incarnation#created}
      * @param definition see {@link CopiedTable#definition}; empty unless the table is loaded and followed
+     * @param folder that of its keys; empty if release 0.4 or 0.5 has written the entry
+     * @param columns the source's columns that are written; empty unless the table is followed or being loaded
      */
-    record Entry(String target, String created, String definition) {
+    record Entry(String target, String created, String definition, String folder, List<String> columns) {
         static Entry of(CopiedTable table, String definition) {
             return new Entry(
-                    table.name().toString(), table.target().incarnation().created(), definition);
+                    table.name().toString(),
+                    table.target().incarnation().created(),
+                    definition,
+                    table.folder(),
+                    table.mappings().stream()
+                            .map(mapping -> mapping.source().name())
+                            .toList());
         }
     }
 
@@ -52,7 +67,11 @@ record FilledTables(Map<String, Entry> tables) {
                                 new Entry(
                                         Json.string(fields.get("target")),
                                         Json.string(fields.get("created")),
-                                        Json.string(fields.get("definition"))));
+                                        Json.string(fields.get("definition")),
+                                        Json.string(fields.getOrDefault("folder", "")),
+                                        Json.array(fields.getOrDefault("columns", List.of())).stream()
+                                                .map(Json::string)
+                                                .toList()));
                     });
         } catch (IllegalArgumentException e) {
             throw JobBlockedException.nameTaken(
@@ -62,10 +81,45 @@ record FilledTables(Map<String, Entry> tables) {
         return new FilledTables(tables);
     }
 
+    /** Completes the entries of earlier releases. For those, what the set no longer describes is already decided. */
+    FilledTables upgraded(SetKeys keys, Map<String, SourceTable> sources) {
+        Map<String, Entry> all = new TreeMap<>(tables);
+        all.replaceAll((name, entry) -> {
+            if (!entry.folder().isEmpty()) {
+                return entry;
+            }
+            SourceTable source = sources.get(name);
+            List<String> columns = source == null || entry.definition().isEmpty()
+                    ? List.of()
+                    : Stream.concat(source.columnNames().stream(), source.lost().stream())
+                            .toList();
+            return new Entry(entry.target(), entry.created(), entry.definition(), keys.folder(name), columns);
+        });
+        return new FilledTables(all);
+    }
+
+    CopyPlan.Past past(SetKeys keys, AcceptedLosses accepted) {
+        Map<String, List<String>> written = new TreeMap<>();
+        tables.forEach((name, entry) -> {
+            if (!entry.columns().isEmpty() && entry.folder().equals(keys.folder(name))) {
+                written.put(name, entry.columns());
+            }
+        });
+        return new CopyPlan.Past(tables.keySet(), followed(), written, accepted.parts());
+    }
+
+    /** Returns the tables, and their written columns. */
+    Stream<SetPart> parts() {
+        return tables.entrySet().stream()
+                .flatMap(table -> Stream.concat(Stream.of(""), table.getValue().columns().stream())
+                        .map(column -> new SetPart(table.getKey(), column)));
+    }
+
     /** Returns these tables after a load of the plan's. The others stay the follower's while they exist. */
     FilledTables loaded(CopyPlan plan) {
         Map<String, Entry> all = new TreeMap<>();
-        tables.forEach((name, entry) -> all.put(name, new Entry(entry.target(), entry.created(), "")));
+        tables.forEach((name, entry) ->
+                all.put(name, new Entry(entry.target(), entry.created(), "", entry.folder(), List.of())));
         all.values().removeIf(entry -> !plan.existing().contains(entry.target()));
         plan.tables().values().forEach(table -> all.put(table.source().name(), Entry.of(table, table.definition())));
         return new FilledTables(all);
@@ -117,11 +171,28 @@ record FilledTables(Map<String, Entry> tables) {
     }
 
     void write(KvClient db, String job) {
+        Bytes whole = encode(Long.MAX_VALUE);
+        StoreCalls.commit(
+                db,
+                Txn.of(Put.of(
+                        Bytes.of(JobKeys.tablesKey(job)), whole.length() <= VALUE_BYTES_MAX ? whole : encode(1))));
+    }
+
+    private Bytes encode(long columnsMax) {
         Map<String, Object> json = new TreeMap<>();
         tables.forEach((name, entry) -> json.put(
                 name,
                 new TreeMap<>(Map.of(
-                        "target", entry.target(), "created", entry.created(), "definition", entry.definition()))));
-        StoreCalls.commit(db, Txn.of(Put.of(Bytes.of(JobKeys.tablesKey(job)), Json.write(json))));
+                        "target",
+                        entry.target(),
+                        "created",
+                        entry.created(),
+                        "definition",
+                        entry.definition(),
+                        "folder",
+                        entry.folder(),
+                        "columns",
+                        entry.columns().stream().limit(columnsMax).toList()))));
+        return Json.write(json);
     }
 }

@@ -21,6 +21,7 @@ import io.ratiskv.sync.internal.set.copy.CopiedTable;
 import io.ratiskv.sync.internal.set.copy.CopyPlan;
 import io.ratiskv.sync.internal.set.copy.CopyState;
 import io.ratiskv.sync.internal.settings.FollowSetSettings;
+import io.ratiskv.sync.internal.settings.JobSettings;
 import io.ratiskv.sync.internal.sql.Database;
 import io.ratiskv.sync.internal.sql.Dialect;
 import io.ratiskv.sync.internal.state.StoreCalls;
@@ -37,6 +38,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -83,6 +85,10 @@ public final class SetFollower implements VerifiableWorker {
 
     private final KvClient db;
     private final FollowSetSettings follow;
+
+    /** The jobs that run beside this one, and so belong to the same user. */
+    private final Supplier<List<JobSettings>> own;
+
     private final SetKeys keys;
     private final Database database;
     private final SchemaCatalog catalog;
@@ -107,11 +113,21 @@ public final class SetFollower implements VerifiableWorker {
     private volatile String captureProblem = "";
     private volatile int waiting;
 
-    public SetFollower(KvClient db, FollowSetSettings follow) {
-        this(db, follow, QuietPeriod.DEFAULT, System::nanoTime);
+    public SetFollower(KvClient db, FollowSetSettings follow, Supplier<List<JobSettings>> own) {
+        this(db, follow, own, QuietPeriod.DEFAULT, System::nanoTime);
     }
 
     public SetFollower(KvClient db, FollowSetSettings follow, Duration quietPeriod, LongSupplier nanoTime) {
+        this(db, follow, List::of, quietPeriod, nanoTime);
+    }
+
+    private SetFollower(
+            KvClient db,
+            FollowSetSettings follow,
+            Supplier<List<JobSettings>> own,
+            Duration quietPeriod,
+            LongSupplier nanoTime) {
+        this.own = own;
         this.db = db;
         this.follow = follow;
         this.keys = new SetKeys(follow.prefix());
@@ -141,7 +157,7 @@ public final class SetFollower implements VerifiableWorker {
                     close();
                 }
             }
-            enter(catchUp(mover, false, false));
+            enter(catchUp(mover, false, false, Set.of()));
             return state instanceof Streaming ? Pause.NONE : MARKER_POLL_PAUSE;
         } catch (SQLException | RuntimeException e) {
             reportIfBlocked(e);
@@ -232,7 +248,7 @@ public final class SetFollower implements VerifiableWorker {
     }
 
     private boolean isUnchanged(CopyPlan current) throws SQLException {
-        CopyPlan plan = plan(current.omissions(), FilledTables.read(db, follow.name()));
+        CopyPlan plan = plan(current.omissions(), filledTables(), AcceptedLosses.read(db, follow.name()));
         return plan.definition().equals(current.definition())
                 && plan.version().isSame(current.version())
                 && plan.notes().equals(current.notes())
@@ -257,8 +273,10 @@ public final class SetFollower implements VerifiableWorker {
      *
      * @param isRepair whether to compare all tables, without waiting for a restore to end
      * @param takesOver whether an operator has allowed replacing rows that this follower did not write
+     * @param named see {@link CopyOwnership#claim}
      */
-    private State catchUp(CopyMover writer, boolean isRepair, boolean takesOver) throws SQLException {
+    private State catchUp(CopyMover writer, boolean isRepair, boolean takesOver, Set<String> named)
+            throws SQLException {
         boolean isInspecting = inspection.isDue() || isRepair;
         CopyState copy = opened == null || isInspecting ? ownership.openState(takesOver) : opened;
         opened = copy;
@@ -285,8 +303,14 @@ public final class SetFollower implements VerifiableWorker {
         if (!marker.tables().equals(SourceTable.digest(sources.values()))) {
             sources = readSources(marker);
         }
-        FilledTables owned = FilledTables.read(db, follow.name());
-        CopyPlan plan = plan(marker.omissions(), owned);
+        FilledTables owned = filledTables();
+        AcceptedLosses recorded = AcceptedLosses.read(db, follow.name());
+        AcceptedLosses accepted =
+                recorded.withoutReturned(marker, sources).withExclusions(follow, own.get(), owned, sources);
+        if (!accepted.equals(recorded)) {
+            accepted.write(db, follow.name());
+        }
+        CopyPlan plan = plan(marker.omissions(), owned, accepted);
         if (!plan.awaited().isEmpty()) {
             notes = Stream.concat(Stream.of(inspector.waitingFor(plan)), plan.notes().stream())
                     .toList();
@@ -297,7 +321,7 @@ public final class SetFollower implements VerifiableWorker {
         if (!isRepair && CopyOwnership.isReplaced(plan, owned) && !quiet.hasPassed(plan.definition())) {
             return new Loading();
         }
-        owned = ownership.claim(plan, owned, row, marker, takesOver);
+        owned = ownership.claim(plan, owned, row, marker, takesOver, named);
         if (!(state instanceof Blocked)) {
             // The problem of an earlier process would end every wait until this one has caught up.
             reportCaptureProblem(copy);
@@ -338,20 +362,36 @@ public final class SetFollower implements VerifiableWorker {
         return found;
     }
 
-    private CopyPlan plan(List<Omission> omissions, FilledTables owned) throws SQLException {
-        return database.transaction(session -> CopyPlan.read(
-                session, follow, catalog, sources, omissions, owned.tables().keySet(), owned.followed()));
+    /** Upgrades the record at once, because the capture may forget a loss while this follower is blocked by it. */
+    private FilledTables filledTables() {
+        FilledTables recorded = FilledTables.read(db, follow.name());
+        FilledTables upgraded = recorded.upgraded(keys, sources);
+        if (!upgraded.equals(recorded)) {
+            upgraded.write(db, follow.name());
+        }
+        return upgraded;
+    }
+
+    private CopyPlan plan(List<Omission> omissions, FilledTables owned, AcceptedLosses accepted) throws SQLException {
+        return database.transaction(
+                session -> CopyPlan.read(session, follow, catalog, sources, omissions, owned.past(keys, accepted)));
     }
 
     @Override
     public void repair(boolean replacesForeignRows, LongConsumer compared) throws SQLException, InterruptedException {
+        repair(replacesForeignRows, Set.of(), compared);
+    }
+
+    /** Repairs the copy, and can also take over the named tables, which have joined it after the first load. */
+    public void repair(boolean replacesForeignRows, Set<String> named, LongConsumer compared)
+            throws SQLException, InterruptedException {
         AtomicLong total = new AtomicLong();
         CopyMover reporting =
                 new CopyMover(db, database, follow, keys, chunk -> compared.accept(total.addAndGet(chunk)));
         Ticker timeout = new Ticker(SetCaptureWorker.HEARTBEAT.multipliedBy(3));
         timeout.restart();
         while (true) {
-            enter(catchUp(reporting, true, replacesForeignRows));
+            enter(catchUp(reporting, true, replacesForeignRows, named));
             if (state instanceof Streaming) {
                 return;
             }
