@@ -694,6 +694,8 @@ class JtaIT extends SharedCluster {
     @Test
     void an_inner_method_can_choose_a_stricter_isolation_level_than_the_pool_has_but_no_weaker_one() {
         assertThat(seesConcurrentCommit(in::global, in::repeatableRead)).isFalse();
+        assertThat(seesConcurrentCommit(in::local, in::repeatableRead)).isFalse();
+        assertThat(seesConcurrentCommit(in::local, in::readCommitted)).isEqualTo(engine == Engine.POSTGRESQL);
 
         if (engine == Engine.POSTGRESQL) {
             assertThat(seesConcurrentCommit(in::global, in::readCommitted)).isTrue();
@@ -704,16 +706,17 @@ class JtaIT extends SharedCluster {
     }
 
     @Test
-    void another_isolation_level_is_refused_once_a_database_is_used() {
-        for (Consumer<Runnable> transaction : localAndGlobal()) {
-            assertThatThrownBy(() -> transaction.accept(() -> {
-                        shop.insert("lost");
-                        in.serializable(() -> {});
-                    }))
-                    .isInstanceOf(InvalidIsolationLevelException.class);
-        }
+    void once_a_database_is_used_another_isolation_level_is_ignored_locally_and_refused_globally() {
+        Consumer<String> work = label -> {
+            shop.insert(label);
+            in.serializable(() -> {});
+        };
 
-        assertThat(shop.labels()).isEmpty();
+        assertThatThrownBy(() -> in.global(() -> work.accept("lost")))
+                .isInstanceOf(InvalidIsolationLevelException.class);
+        in.local(() -> work.accept("kept"));
+
+        assertThat(shop.labels()).containsExactly("kept");
     }
 
     @Test

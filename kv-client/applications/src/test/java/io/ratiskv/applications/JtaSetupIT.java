@@ -12,17 +12,26 @@ import io.ratiskv.applications.JtaIT.Service;
 import io.ratiskv.client.internal.defaults.Defaults;
 import io.ratiskv.spring.KvAutoConfiguration;
 import io.ratiskv.spring.KvSetupException;
+import io.ratiskv.spring.KvTemplate;
 import io.ratiskv.spring.KvTransactional;
 import io.ratiskv.spring.KvTransactionsAutoConfiguration;
+import io.ratiskv.spring.internal.frameworks.FrameworkName;
 import io.ratiskv.testing.database.PostgresServer;
+import io.ratiskv.transactions.TransactionHeaders;
+import io.ratiskv.transactions.Transactions;
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.EntityManagerFactory;
+import jakarta.servlet.Filter;
+import jakarta.servlet.http.HttpServletRequest;
 import java.lang.reflect.Method;
+import java.util.Collections;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
@@ -33,11 +42,16 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.beans.BeanUtils;
 import org.springframework.beans.factory.annotation.Qualifier;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.diagnostics.FailureAnalyzer;
+import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.SpringBootTest;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.test.context.runner.WebApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
@@ -48,13 +62,17 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
 import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
+import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.jms.config.DefaultJmsListenerContainerFactory;
+import org.springframework.mock.web.MockHttpServletRequest;
+import org.springframework.mock.web.MockHttpServletResponse;
 import org.springframework.orm.jpa.LocalContainerEntityManagerFactoryBean;
 import org.springframework.orm.jpa.SharedEntityManagerCreator;
 import org.springframework.orm.jpa.persistenceunit.PersistenceManagedTypes;
 import org.springframework.orm.jpa.vendor.HibernateJpaVendorAdapter;
 import org.springframework.test.annotation.DirtiesContext;
 import org.springframework.test.context.TestContextManager;
+import org.springframework.test.util.ReflectionTestUtils;
 import org.springframework.transaction.annotation.EnableTransactionManagement;
 import org.springframework.transaction.annotation.Propagation;
 import org.springframework.transaction.annotation.Transactional;
@@ -165,6 +183,21 @@ class JtaSetupIT extends SharedCluster {
         @Override
         protected Object determineCurrentLookupKey() {
             return requireNonNull(shard.get());
+        }
+    }
+
+    /** Has the method of dynamic-datasource's router. */
+    static class Dynamic extends DriverManagerDataSource {
+        public DataSource determineDataSource() {
+            return east;
+        }
+    }
+
+    static class PrimaryManager {
+        @Bean
+        @Primary
+        JdbcTransactionManager own(DataSource pool) {
+            return new JdbcTransactionManager(pool);
         }
     }
 
@@ -418,6 +451,138 @@ class JtaSetupIT extends SharedCluster {
                 .containsExactly("direct");
         assertThat(new JdbcTemplate(west).queryForList("SELECT label FROM note", String.class))
                 .containsExactly("routed", "routed");
+    }
+
+    @Test
+    void dynamic_datasource_gets_the_same_refusal_whether_or_not_it_is_registered() {
+        ApplicationContextRunner dynamic = application.withBean("pool", DataSource.class, Dynamic::new);
+
+        assertRefused(dynamic, "dynamic-datasource, which cannot work");
+        assertRefused(dynamic.withPropertyValues(DATABASES + "east=pool"), "dynamic-datasource, which cannot work");
+    }
+
+    @Test
+    void a_second_primary_manager_is_reported_and_fails_a_strict_startup() {
+        assertReported(
+                application
+                        .withBean("pool", DataSource.class, () -> east)
+                        .withPropertyValues(DATABASES + "east=pool")
+                        .withUserConfiguration(PrimaryManager.class),
+                "primary transaction manager");
+    }
+
+    @Test
+    void a_bean_with_the_name_of_the_manager_is_explained() {
+        application
+                .withBean("transactionManager", JdbcTransactionManager.class, () -> new JdbcTransactionManager(east))
+                .run(context -> {
+                    FailureAnalyzer analyzer = BeanUtils.instantiateClass(
+                            Class.forName("io.ratiskv.spring.internal.diagnostics.SecondManagerAnalyzer"),
+                            FailureAnalyzer.class);
+                    assertThat(analyzer.analyze(context.getStartupFailure()).getAction())
+                            .contains("Remove that bean");
+                });
+    }
+
+    @Test
+    @OnBothBoots
+    void the_frameworks_have_every_name_that_a_safeguard_needs() {
+        assertThat(FrameworkName.problems(
+                        EnumSet.allOf(FrameworkName.Scope.class), getClass().getClassLoader()))
+                .isEmpty();
+    }
+
+    @Test
+    void a_missing_name_of_a_framework_is_reported_and_fails_a_strict_startup() {
+        String moved = DefaultJmsListenerContainerFactory.class.getName();
+
+        assertReported(application.withClassLoader(new FilteredClassLoader(moved)), moved);
+    }
+
+    private static void assertReported(ApplicationContextRunner runner, String problem) {
+        for (String settings : List.of("ratis-kv.defaults=0.5", "ratis-kv.transactions.strict-startup=false")) {
+            Runnable start = () -> runner.withPropertyValues("ratis-kv.defaults=0.6", settings)
+                    .run(context -> {
+                        Object health =
+                                ReflectionTestUtils.invokeMethod(context.getBean("ratisKvHealthIndicator"), "health");
+                        assertThat(health).asString().startsWith("UP").contains(problem);
+                    });
+            assertThat(Warnings.of(KvTransactional.class, start))
+                    .singleElement()
+                    .asString()
+                    .contains(problem);
+        }
+        assertRefused(runner.withPropertyValues("ratis-kv.defaults=0.6"), problem);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void a_service_without_join_refuses_only_the_writes_of_a_handler_that_ignores_the_transaction(boolean usesJta)
+            throws Exception {
+        String name = "unjoined_" + usesJta;
+        DataSource pool = new DriverManagerDataSource(Engine.POSTGRESQL.createDatabase(postgres, name));
+        new WebApplicationContextRunner()
+                .withConfiguration(
+                        AutoConfigurations.of(KvAutoConfiguration.class, KvTransactionsAutoConfiguration.class))
+                .withPropertyValues(
+                        "ratis-kv.endpoints=" + String.join(",", cluster.endpoints()),
+                        "ratis-kv.transactions.group=test",
+                        "ratis-kv.transactions.jta=" + usesJta,
+                        DATABASES + name + "=pool")
+                .withBean("pool", DataSource.class, () -> pool)
+                .run(context -> checkUnjoinedRequests(context, name));
+    }
+
+    private void checkUnjoinedRequests(ApplicationContext context, String key) throws Exception {
+        Transactions own = context.getBean(Transactions.class);
+        JdbcTemplate sql = new JdbcTemplate(context.getBean(DataSource.class));
+        sql.execute("CREATE TABLE note (label text)");
+        String insert = "INSERT INTO note VALUES (?)";
+
+        for (Runnable write : List.<Runnable>of(
+                () -> sql.update(insert, "lost"),
+                () -> own.run(t -> sql.update(insert, "lost")),
+                () -> own.run(t -> t.put(key, "lost")),
+                () -> context.getBean(KvTemplate.class).put(key, "lost"))) {
+            MockHttpServletResponse response = request(context, "any", request -> {
+                Collections.list(request.getHeaderNames()).forEach(request::getHeader);
+                write.run();
+            });
+            assertThat(response.getStatus()).isEqualTo(400);
+            assertThat(response.getContentAsString()).contains("ratis-kv.transactions.join=true");
+        }
+        assertThat(request(context, "any", request -> own.run(t -> sql.queryForList("SELECT * FROM note")))
+                        .getStatus())
+                .isEqualTo(200);
+        try (Transactions caller = Transactions.of(cluster.client(), "test")) {
+            caller.run(t -> {
+                String copied = t.header();
+                request(
+                        context,
+                        copied,
+                        request -> t.vote(own.join(copied, joined -> sql.update(insert, "joined"))
+                                .vote()));
+                request(context, t.header(), request -> {
+                    String header = request.getHeader(TransactionHeaders.TRANSACTION);
+                    sql.update("INSERT INTO note VALUES ('attempt')");
+                    t.vote(own.join(header, joined -> "").vote());
+                });
+            });
+        }
+
+        assertThat(sql.queryForList("SELECT label FROM note", String.class))
+                .containsExactlyInAnyOrder("joined", "attempt");
+        assertThat(cluster.client().get(key)).isEmpty();
+    }
+
+    private static MockHttpServletResponse request(
+            ApplicationContext context, String header, Consumer<HttpServletRequest> handler) throws Exception {
+        MockHttpServletRequest request = new MockHttpServletRequest("POST", "/");
+        request.addHeader(TransactionHeaders.TRANSACTION, header);
+        MockHttpServletResponse response = new MockHttpServletResponse();
+        context.getBean(Filter.class)
+                .doFilter(request, response, (wrapped, same) -> handler.accept((HttpServletRequest) wrapped));
+        return response;
     }
 
     private ApplicationContextRunner withUnit(String url, Map<String, ?> properties) {

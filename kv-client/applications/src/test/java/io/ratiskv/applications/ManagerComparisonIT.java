@@ -18,6 +18,7 @@ import io.ratiskv.applications.TransactionProgram.Action;
 import io.ratiskv.testing.TestSeed;
 import io.ratiskv.testing.database.DatabaseServer;
 import io.ratiskv.transactions.GlobalTransaction;
+import io.ratiskv.transactions.JtaTransactions;
 import io.ratiskv.transactions.NotPreparableException;
 import io.ratiskv.transactions.RolledBackException;
 import io.ratiskv.transactions.TransactionHeaders;
@@ -40,9 +41,11 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import javax.sql.DataSource;
 import org.hibernate.LazyInitializationException;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -61,6 +64,8 @@ import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 import org.springframework.mock.web.MockHttpServletRequest;
 import org.springframework.mock.web.MockHttpServletResponse;
 import org.springframework.mock.web.MockServletContext;
+import org.springframework.transaction.InvalidIsolationLevelException;
+import org.springframework.transaction.NestedTransactionNotSupportedException;
 import org.springframework.transaction.UnexpectedRollbackException;
 import org.springframework.web.context.support.GenericWebApplicationContext;
 
@@ -74,14 +79,8 @@ import org.springframework.web.context.support.GenericWebApplicationContext;
 class ManagerComparisonIT extends SharedCluster {
     private static final Duration LIMIT = Duration.ofMinutes(2);
 
-    /** The auto-configurations of the other tests' libraries, which would only slow the start. */
-    private static final String UNUSED =
-            ImportCandidates.load(AutoConfiguration.class, ManagerComparisonIT.class.getClassLoader())
-                    .getCandidates()
-                    .stream()
-                    .filter(name ->
-                            !name.matches(".*(ratiskv|\\.(aop|context|dao|jdbc|jpa|hibernate|transaction)\\.).*"))
-                    .collect(Collectors.joining(","));
+    /** Well below the timeout of the transactions, which would also release their branches. */
+    private static final Duration RELEASE_LIMIT = Duration.ofMinutes(1);
 
     private final List<AutoCloseable> started = new ArrayList<>();
 
@@ -92,6 +91,10 @@ class ManagerComparisonIT extends SharedCluster {
         ROOT,
         ROOT_IN_READ_ONLY_CLASS,
         CALLED,
+        /** The root calls it, and then a service that calls a third one and may fail afterwards. */
+        FIRST_IN_CHAIN,
+        /** As before, but it is the third one. */
+        LAST_IN_CHAIN,
         BLOCK,
         CALLED_WITHOUT_ANNOTATION;
 
@@ -114,6 +117,8 @@ class ManagerComparisonIT extends SharedCluster {
     enum Difference {
         READ_ONLY_FLUSH("any | an explicit `flush` in a read-only method | skips changed entities | is an SQL write"),
         CACHED_MAPPER("global | a write through a MyBatis mapper with a cache | works | is refused"),
+        SAVEPOINT("global | `NESTED` or a savepoint | works, except in a transaction with JPA | is refused"),
+        ISOLATION("global | an inner method with another isolation level | ignores the level | may be refused"),
         BULK_UPDATE("global | a read after a bulk update | may return the cached entity | may return the updated row"),
         ROLLBACK_EXCEPTION("global | a commit that rolls back | `UnexpectedRollbackException` | `RolledBackException`"),
         INNER_ROLLBACK("unannotated | a method that rolls back | rolls back alone | rolls back the whole transaction"),
@@ -173,7 +178,7 @@ class ManagerComparisonIT extends SharedCluster {
             for (int i = 0; i < Math.min(expected.size(), actual.size()); i++) {
                 Ending right = expected.get(i);
                 Ending found = actual.get(i);
-                if (!right.toString().equals(found.toString())
+                if (!(right.step().equals(found.step()) && right.result().equals(found.result()))
                         && !isRollbackException(right.thrown(), found.thrown())) {
                     return departure(right, found, hasFailed);
                 }
@@ -200,6 +205,10 @@ class ManagerComparisonIT extends SharedCluster {
             boolean failsOnlyOnBoot = right.thrown() != null && found.thrown() == null;
             if (variant.form().isGlobal() && isRefusal(found) && isRolledBack()) {
                 used.add(Difference.CACHED_MAPPER);
+            } else if (variant.form().isGlobal() && found.thrown() instanceof NestedTransactionNotSupportedException) {
+                used.add(Difference.SAVEPOINT);
+            } else if (variant.form().isGlobal() && found.thrown() instanceof InvalidIsolationLevelException) {
+                used.add(Difference.ISOLATION);
             } else if (isUnannotated && failsOnlyOnBoot && right.thrown() instanceof LazyInitializationException) {
                 used.add(Difference.LAZY_OUTSIDE);
             } else if (isUnannotated && failsOnlyOnBoot && right.isReadOnly()) {
@@ -296,16 +305,23 @@ class ManagerComparisonIT extends SharedCluster {
     @ParameterizedTest
     @MethodSource(Engine.SELECTED)
     void programs_behave_as_on_the_manager_of_spring_boot(Engine engine) throws Exception {
+        DatabaseServer database = engine.start();
+        started.add(database);
+        compareAll(engine, database, false);
+        compareAll(engine, database, true);
+    }
+
+    private void compareAll(Engine engine, DatabaseServer database, boolean usesJpa) throws Exception {
         int programs = Integer.getInteger("programs", TestSeed.tries(20));
         long first = Long.getLong("seed", TestSeed.get());
-        Comparison comparison = new Comparison(engine);
+        Comparison comparison = new Comparison(engine, database, usesJpa);
         Map<Difference, Integer> differences = new EnumMap<>(Difference.class);
         int runs = 0;
         int changed = 0;
         for (long seed = first; seed < first + programs; seed++) {
-            TransactionProgram program = TransactionProgram.generate(seed);
+            TransactionProgram program = TransactionProgram.generate(seed, usesJpa);
             Map<Variant, Result> onBoot = new HashMap<>();
-            for (Variant variant : variants(seed)) {
+            for (Variant variant : variants(seed, usesJpa)) {
                 Verdict verdict = comparison.compare(program, variant, onBoot);
                 if (verdict.fault().isPresent()) {
                     fail("seed " + seed + ", " + variant + ": " + comparison.shrink(program, verdict));
@@ -317,16 +333,28 @@ class ManagerComparisonIT extends SharedCluster {
         }
         System.out.printf(
                 "%s, %d programs from seed %d: %d runs, of which %d changed rows; permitted differences: %s%n",
-                engine, programs, first, runs, changed, differences);
+                engine + (usesJpa ? " with JPA" : ""), programs, first, runs, changed, differences);
         assertThat(differences.getOrDefault(Difference.CACHED_MAPPER, 0))
                 .as("refused runs")
                 .isLessThan(runs / 8);
         assertThat(changed).as("runs that changed rows").isGreaterThan(runs / 8);
     }
 
-    /** The two roots differ only in how the transaction begins, so they take turns. */
-    private static List<Variant> variants(long seed) {
+    /** The auto-configurations of the other tests' libraries, which would only slow the start. */
+    private static String unused(boolean usesJpa) {
+        String used = "aop|context|dao|jdbc|transaction" + (usesJpa ? "|jpa|hibernate" : "");
+        return ImportCandidates.load(AutoConfiguration.class, ManagerComparisonIT.class.getClassLoader())
+                .getCandidates()
+                .stream()
+                .filter(name -> !name.matches(".*(ratiskv|\\.(" + used + ")\\.).*"))
+                .collect(Collectors.joining(","));
+    }
+
+    /** The two roots take turns, as do the two chains. Most programs without JPA have savepoints, so they run locally. */
+    private static List<Variant> variants(long seed, boolean usesJpa) {
         return Stream.of(Form.values())
+                .filter(form -> usesJpa || !form.isGlobal())
+                .filter(form -> form != (seed % 2 == 0 ? Form.FIRST_IN_CHAIN : Form.LAST_IN_CHAIN))
                 .filter(form -> form != (seed % 2 == 0 ? Form.ROOT : Form.ROOT_IN_READ_ONLY_CLASS))
                 .flatMap(form -> Stream.of(new Variant(form, false), new Variant(form, true)))
                 .filter(variant -> variant.form() != Form.WITHOUT_TRANSACTION || !variant.rollsBack())
@@ -341,13 +369,17 @@ class ManagerComparisonIT extends SharedCluster {
         private final ProgramRunner starter;
         private final Filter filter;
         private final Transactions caller;
+        private final Transactions middle;
+        private final Transactions billing;
+        private final JdbcTemplate bills;
+        private final boolean usesJpa;
         private final List<Fact> initial;
 
-        Comparison(Engine engine) throws Exception {
+        Comparison(Engine engine, DatabaseServer database, boolean usesJpa) throws Exception {
             this.engine = engine;
-            DatabaseServer database = engine.start();
-            started.add(database);
-            String url = engine.createDatabase(database, "shop");
+            this.usesJpa = usesJpa;
+            String name = engine.name().toLowerCase(Locale.ROOT) + (usesJpa ? "jpa" : "jdbc");
+            String url = engine.createDatabase(database, name);
             SingleConnectionDataSource connection = new SingleConnectionDataSource(url, true);
             started.add(connection::destroy);
             server = new JdbcTemplate(connection);
@@ -359,18 +391,26 @@ class ManagerComparisonIT extends SharedCluster {
                     "--ratis-kv.transactions.group=test",
                     "--ratis-kv.transactions.jta=true",
                     "--ratis-kv.transactions.join=true",
-                    "--ratis-kv.transactions.databases." + engine.name().toLowerCase(Locale.ROOT) + "=dataSource");
+                    "--ratis-kv.transactions.databases." + name + "=dataSource");
             starter = new ProgramRunner(context, server);
             filter = context.getBean("kvTransactionFilter", Filter.class);
             caller = Transactions.of(cluster.client(), "test");
             started.add(caller);
+            middle = Transactions.of(cluster.client(), "test");
+            started.add(middle);
+            billing = Transactions.of(cluster.client(), "test");
+            started.add(billing);
+            bills = new JdbcTemplate(
+                    JtaTransactions.of(billing).database(name + "-bills", boot.bean(DataSource.class)));
+            server.execute("CREATE TABLE bill (amount int)");
             initial = boot.storedRows();
         }
 
         private ConfigurableApplicationContext start(String url, List<Class<?>> sources, String... more) {
             List<String> arguments = new ArrayList<>(List.of(
                     "--spring.main.banner-mode=off",
-                    "--spring.autoconfigure.exclude=" + UNUSED,
+                    "--spring.autoconfigure.exclude=" + unused(usesJpa),
+                    "--programs.jpa=" + usesJpa,
                     "--spring.datasource.url=" + url,
                     "--spring.datasource.hikari.minimum-idle=1",
                     "--spring.jpa.open-in-view=false",
@@ -428,6 +468,8 @@ class ManagerComparisonIT extends SharedCluster {
                         application.bean(GlobalInReadOnlyClass.class).global(body);
                     case CALLED ->
                         call(() -> application.bean(GlobalMethods.class).global(body), variant.rollsBack());
+                    case FIRST_IN_CHAIN, LAST_IN_CHAIN ->
+                        chain(() -> application.bean(GlobalMethods.class).global(body), variant);
                     case BLOCK -> block(body, variant.rollsBack());
                     case CALLED_WITHOUT_ANNOTATION -> call(body, variant.rollsBack());
                 }
@@ -475,13 +517,49 @@ class ManagerComparisonIT extends SharedCluster {
                     throw e;
                 }
             } finally {
-                assertThat(completed).succeedsWithin(LIMIT);
-                await().pollInSameThread()
-                        .pollDelay(Duration.ZERO)
-                        .pollInterval(Duration.ofMillis(5))
-                        .atMost(LIMIT)
-                        .until(() -> server.queryForList(engine.preparedQuery()).isEmpty());
+                awaitEnd(completed);
             }
+        }
+
+        private void chain(Runnable handler, Variant variant) {
+            CompletableFuture<Object> completed = new CompletableFuture<>();
+            Consumer<GlobalTransaction> program = t -> request(t, handler, completed);
+            Consumer<GlobalTransaction> bill =
+                    t -> t.vote(billing.join(t.header(), joined -> bills.update("INSERT INTO bill VALUES (1)"))
+                            .vote());
+            boolean isFirst = variant.form() == Form.FIRST_IN_CHAIN;
+            Failure declined = new Failure();
+            int commits = 0;
+            try {
+                caller.run(LIMIT, t -> {
+                    (isFirst ? program : bill).accept(t);
+                    t.vote(middle.join(t.header(), joined -> {
+                                (isFirst ? bill : program).accept(joined);
+                                if (variant.rollsBack()) {
+                                    throw declined;
+                                }
+                                return true;
+                            })
+                            .vote());
+                });
+                commits++;
+            } catch (Failure e) {
+                if (!e.equals(declined)) {
+                    throw e;
+                }
+            } finally {
+                awaitEnd(completed);
+                assertThat(server.update("DELETE FROM bill")).as("bills").isEqualTo(commits);
+            }
+        }
+
+        private void awaitEnd(CompletableFuture<Object> completed) {
+            assertThat(completed).succeedsWithin(RELEASE_LIMIT);
+            await().pollInSameThread()
+                    .pollDelay(Duration.ZERO)
+                    .pollInterval(Duration.ofMillis(5))
+                    .atMost(RELEASE_LIMIT)
+                    .until(() -> server.queryForList(engine.preparedQuery()).isEmpty());
         }
 
         private void request(GlobalTransaction t, Runnable handler, CompletableFuture<Object> completed) {

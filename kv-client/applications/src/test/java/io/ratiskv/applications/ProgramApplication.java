@@ -25,6 +25,7 @@ import org.hibernate.annotations.CacheConcurrencyStrategy;
 import org.jspecify.annotations.Nullable;
 import org.mybatis.spring.SqlSessionFactoryBean;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.ComponentScan.Filter;
 import org.springframework.context.annotation.Configuration;
@@ -37,24 +38,31 @@ import org.springframework.data.jpa.repository.QueryHints;
 import org.springframework.data.jpa.repository.config.EnableJpaRepositories;
 import org.springframework.data.repository.NoRepositoryBean;
 import org.springframework.orm.jpa.persistenceunit.PersistenceManagedTypes;
+import org.springframework.transaction.TransactionStatus;
+import org.springframework.transaction.annotation.Isolation;
 import org.springframework.transaction.annotation.Propagation;
 import org.springframework.transaction.annotation.Transactional;
 import org.springframework.transaction.event.TransactionPhase;
 import org.springframework.transaction.event.TransactionalEventListener;
+import org.springframework.transaction.interceptor.TransactionAspectSupport;
 
 /** The application in which a {@link TransactionProgram} runs, on either transaction manager. */
 @Configuration
 @EnableAutoConfiguration
-@EnableJpaRepositories(
-        considerNestedRepositories = true,
-        includeFilters = @Filter(type = FilterType.ASSIGNABLE_TYPE, classes = ProgramApplication.Rows.class))
 @Import({ProgramApplication.Methods.class, ProgramApplication.ReadOnlyClass.class, ProgramApplication.Listeners.class})
 class ProgramApplication {
-    @Bean
-    static PersistenceManagedTypes entities() {
-        return PersistenceManagedTypes.of(Stream.of(Row.class, Account.class, Payment.class, Wallet.class)
-                .map(Class::getName)
-                .toArray(String[]::new));
+    /** Without this, Spring Boot's manager is that for JDBC, which has savepoints. */
+    @EnableJpaRepositories(
+            considerNestedRepositories = true,
+            includeFilters = @Filter(type = FilterType.ASSIGNABLE_TYPE, classes = Rows.class))
+    @ConditionalOnProperty("programs.jpa")
+    static class Jpa {
+        @Bean
+        static PersistenceManagedTypes entities() {
+            return PersistenceManagedTypes.of(Stream.of(Row.class, Account.class, Payment.class, Wallet.class)
+                    .map(Class::getName)
+                    .toArray(String[]::new));
+        }
     }
 
     @Bean
@@ -147,6 +155,28 @@ class ProgramApplication {
     static class Methods {
         @Transactional
         public void transactional(Runnable body) {
+            body.run();
+        }
+
+        @Transactional(propagation = Propagation.NESTED)
+        public void nested(Runnable body) {
+            body.run();
+        }
+
+        @Transactional
+        public void withSavepoint(Runnable body) {
+            TransactionStatus status = TransactionAspectSupport.currentTransactionStatus();
+            Object savepoint = status.createSavepoint();
+            try {
+                body.run();
+            } catch (RuntimeException traced) {
+                status.rollbackToSavepoint(savepoint);
+            }
+            status.releaseSavepoint(savepoint);
+        }
+
+        @Transactional(isolation = Isolation.REPEATABLE_READ)
+        public void repeatableRead(Runnable body) {
             body.run();
         }
 

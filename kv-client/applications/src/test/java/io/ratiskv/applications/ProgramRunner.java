@@ -68,7 +68,7 @@ final class ProgramRunner {
     private final ApplicationContext context;
     private final JdbcTemplate outside;
     private final JdbcTemplate sql;
-    private final SessionFactory hibernate;
+    private final Optional<SessionFactory> hibernate;
     private final SqlSessionTemplate mybatis;
     private final Methods methods;
     private final ReadOnlyClass readOnly;
@@ -108,14 +108,18 @@ final class ProgramRunner {
         this.context = context;
         this.outside = outside;
         this.sql = context.getBean(JdbcTemplate.class);
-        this.hibernate = context.getBean(EntityManagerFactory.class).unwrap(SessionFactory.class);
+        this.hibernate = context.getBeanProvider(EntityManagerFactory.class).stream()
+                .findAny()
+                .map(factory -> factory.unwrap(SessionFactory.class));
         this.mybatis = new SqlSessionTemplate(context.getBean(SqlSessionFactory.class));
         this.methods = context.getBean(Methods.class);
         this.readOnly = context.getBean(ReadOnlyClass.class);
-        this.repositories = Map.of(
-                Table.ACCOUNT, context.getBean(Accounts.class),
-                Table.PAYMENT, context.getBean(Payments.class),
-                Table.WALLET, context.getBean(Wallets.class));
+        this.repositories = hibernate.isEmpty()
+                ? Map.of()
+                : Map.of(
+                        Table.ACCOUNT, context.getBean(Accounts.class),
+                        Table.PAYMENT, context.getBean(Payments.class),
+                        Table.WALLET, context.getBean(Wallets.class));
     }
 
     static void createTables(JdbcTemplate database) {
@@ -171,11 +175,13 @@ final class ProgramRunner {
         List<Fact> facts = new ArrayList<>();
         for (Act row : acts.map(act -> new Act(Action.FIND_BY_ID, act.table(), act.id()))
                 .distinct()
+                .filter(act -> hibernate.isPresent() || act.table() == Table.LEDGER)
                 .toList()) {
             int id = row.id();
             BiConsumer<String, Stream<?>> read = (source, values) ->
                     facts.add(new Fact(source, id, values.toList().toString()));
-            try (EntityManager entities = hibernate.createEntityManager()) {
+            try (EntityManager entities =
+                    hibernate.map(SessionFactory::openSession).orElse(null)) {
                 switch (row.table()) {
                     case ACCOUNT -> {
                         Optional<Account> account = Optional.ofNullable(entities.find(Account.class, id));
@@ -217,7 +223,7 @@ final class ProgramRunner {
                 fill(outside, table);
             }
         }
-        hibernate.getCache().evictAllRegions();
+        hibernate.ifPresent(factory -> factory.getCache().evictAllRegions());
         mybatis.getConfiguration().getCache(LedgerMapper.class.getName()).clear();
     }
 
@@ -294,6 +300,9 @@ final class ProgramRunner {
                 switch (joins ? Kind.TRANSACTIONAL : call.kind()) {
                     case TRANSACTIONAL -> methods.transactional(body);
                     case IN_READ_ONLY_CLASS -> readOnly.query(body);
+                    case NESTED -> methods.nested(body);
+                    case SAVEPOINT -> methods.withSavepoint(body);
+                    case REPEATABLE_READ -> methods.repeatableRead(body);
                     case SUPPORTS -> methods.supports(body);
                     case REQUIRES_NEW -> methods.requiresNew(body);
                     case NOT_SUPPORTED -> methods.notSupported(body);
@@ -367,6 +376,7 @@ final class ProgramRunner {
                 case JDBC_SELECT -> sql.queryForList(select, Integer.class);
                 case JDBC_UPDATE -> sql.update(update + " WHERE id = " + id);
                 case JDBC_UPDATE_VERSION -> sql.update(update + ", version = version + 1 WHERE id = " + id);
+                case JDBC_DUPLICATE_KEY -> sql.update("INSERT INTO " + table + " VALUES (?, 7, ?, 0)", id, FENCE);
                 case MYBATIS_SELECT -> mybatis.getMapper(WalletMapper.class).amount(id);
                 case MYBATIS_UPDATE -> mybatis.getMapper(WalletMapper.class).raise(id);
                 case CACHED_SELECT -> ledger().amount(id);

@@ -48,10 +48,11 @@ record TransactionProgram(boolean isWarm, List<Step> steps) {
         JDBC_SELECT(2),
         JDBC_UPDATE(2, Table.WALLET),
         JDBC_UPDATE_VERSION(1, Table.WALLET),
+        JDBC_DUPLICATE_KEY(1, Table.WALLET),
         MYBATIS_SELECT(2, Table.WALLET),
         MYBATIS_UPDATE(2, Table.WALLET),
         CACHED_SELECT(1, Table.LEDGER),
-        CACHED_UPDATE(1, Table.LEDGER),
+        CACHED_UPDATE(6, Table.LEDGER),
         JDBC_INSERT_AND_CACHED_SELECT(1, Table.LEDGER),
         PUBLISH(2),
         CHANGE_BEFORE_COMMIT(1),
@@ -71,6 +72,10 @@ record TransactionProgram(boolean isWarm, List<Step> steps) {
             this.weight = weight;
             this.tables = tables.length > 0 ? List.of(tables) : List.of(Table.ACCOUNT, Table.PAYMENT, Table.WALLET);
         }
+
+        boolean needsNoJpa() {
+            return name().matches("(JDBC|MYBATIS)_.*|CACHED_(SELECT|UPDATE)|PUBLISH|SET_ROLLBACK_ONLY|THROW");
+        }
     }
 
     /** The annotations of a method that a program calls. */
@@ -79,7 +84,11 @@ record TransactionProgram(boolean isWarm, List<Step> steps) {
         IN_READ_ONLY_CLASS(4),
         SUPPORTS(1),
         REQUIRES_NEW(2),
-        NOT_SUPPORTED(1);
+        NOT_SUPPORTED(1),
+        NESTED(10),
+        /** Sets a savepoint, and continues from there after a failure. */
+        SAVEPOINT(5),
+        REPEATABLE_READ(5);
 
         private final int weight;
 
@@ -109,25 +118,39 @@ record TransactionProgram(boolean isWarm, List<Step> steps) {
         }
     }
 
-    static TransactionProgram generate(long seed) {
+    /** Steps that a global transaction may refuse occur in a fixed share of any range of seeds. */
+    private record Vocabulary(long seed, boolean usesJpa) {
+        boolean has(Action action) {
+            return action == Action.CACHED_UPDATE
+                    ? seed % 10 == 0
+                    : usesJpa ? action != Action.JDBC_DUPLICATE_KEY : action.needsNoJpa();
+        }
+
+        boolean has(Kind kind) {
+            return !usesJpa || kind.compareTo(Kind.NESTED) < 0 || seed % 5 == 0;
+        }
+    }
+
+    static TransactionProgram generate(long seed, boolean usesJpa) {
         SplittableRandom random = new SplittableRandom(seed);
         Act focus = new Act(Action.CHANGE, pick(random, Action.CHANGE.tables), random.nextInt(3) > 0 ? 1 : ABSENT);
-        return new TransactionProgram(random.nextBoolean(), steps(random, focus, 0, 0));
+        return new TransactionProgram(random.nextBoolean(), steps(random, new Vocabulary(seed, usesJpa), focus, 0, 0));
     }
 
     /** Most steps use the row of the focus, because a fault needs several steps on one row. */
-    private static List<Step> steps(SplittableRandom random, Act focus, int depth, int offset) {
+    private static List<Step> steps(SplittableRandom random, Vocabulary vocabulary, Act focus, int depth, int offset) {
         List<Step> steps = new ArrayList<>();
         for (int left = 1 + random.nextInt(depth == 0 ? 5 : 3); left > 0; left--) {
-            if (depth < DEPTH_MAX && random.nextInt(100) < 35 - 20 * depth) {
+            if (depth < DEPTH_MAX && random.nextInt(100) < (vocabulary.usesJpa() ? 35 : 60) - 20 * depth) {
                 Kind kind = pick(
                         random,
                         Stream.of(Kind.values())
+                                .filter(vocabulary::has)
                                 .filter(each -> offset == 0 || !each.suspends())
                                 .flatMap(each -> Stream.generate(() -> each).limit(each.weight))
                                 .toList());
-                List<Step> body = steps(random, focus, depth + 1, kind.suspends() ? INDEPENDENT : offset);
-                boolean isCaught = random.nextInt(4) == 0;
+                List<Step> body = steps(random, vocabulary, focus, depth + 1, kind.suspends() ? INDEPENDENT : offset);
+                boolean isCaught = random.nextInt(vocabulary.usesJpa() ? 4 : 2) == 0;
                 if (isCaught && random.nextBoolean()) {
                     body.add(new Act(Action.THROW, Table.ACCOUNT, 1 + (kind.suspends() ? INDEPENDENT : offset)));
                 }
@@ -137,6 +160,7 @@ record TransactionProgram(boolean isWarm, List<Step> steps) {
             Action action = pick(
                     random,
                     Stream.of(Action.values())
+                            .filter(vocabulary::has)
                             .filter(each -> offset == 0 || each != Action.CACHED_UPDATE)
                             .flatMap(each -> Stream.generate(() -> each).limit(each.weight))
                             .toList());

@@ -294,6 +294,8 @@ public record KvProperties(
      *     set, this is false, and {@code ratis-kv.defaults} decides
      * @param refuseDualWrites whether a write to the store that would survive the rollback of the current transaction
      *     is refused instead of logged, or null for the choice of {@code ratis-kv.defaults}
+     * @param strictStartup whether the startup fails if transactions cannot work as they are set up or a safeguard is
+     *     unavailable, or null for the choice of {@code ratis-kv.defaults}
      */
     public record Transactions(
             @Nullable String group,
@@ -302,12 +304,25 @@ public record KvProperties(
             @DefaultValue(INBOX) String inboxTable,
             @DefaultValue("") String namespace,
             @DefaultValue("false") boolean jta,
-            @Nullable Boolean refuseDualWrites) {
+            @Nullable Boolean refuseDualWrites,
+            @Nullable Boolean strictStartup) {
         private static final String INBOX = "inbox";
 
         /** The constructor that Spring uses to bind the properties. */
         @ConstructorBinding
         public Transactions {}
+
+        /** Leaves the strictness of the startup to {@code ratis-kv.defaults}. */
+        public Transactions(
+                @Nullable String group,
+                Map<String, String> databases,
+                boolean join,
+                String inboxTable,
+                String namespace,
+                boolean jta,
+                @Nullable Boolean refuseDualWrites) {
+            this(group, databases, join, inboxTable, namespace, jta, refuseDualWrites, null);
+        }
 
         /** Leaves the refusal of dual writes to {@code ratis-kv.defaults}. */
         public Transactions(

@@ -48,12 +48,20 @@ final class PackageDependenciesTest {
 
     /** The internal packages that use other internal packages, each with those packages. */
     private static final Map<String, Set<String>> INTERNAL_DEPENDENCIES = Map.of(
-            "monitoring", Set.of("client", "listener"),
-            "config", Set.of("client"),
-            "client", Set.of("support"),
-            "listener", Set.of("support"),
-            "sync", Set.of("support"),
-            "transaction", Set.of("support"));
+            "monitoring",
+            Set.of("client", "listener", "support"),
+            "support",
+            Set.of("frameworks"),
+            "config",
+            Set.of("client"),
+            "client",
+            Set.of("support"),
+            "listener",
+            Set.of("support"),
+            "sync",
+            Set.of("support"),
+            "transaction",
+            Set.of("frameworks", "support"));
 
     private static final DescribedPredicate<JavaClass> ARE_ENTRY_POINTS = describe(
             "are entry points",

@@ -343,7 +343,7 @@ final class BranchRecovery {
     private boolean mayBePresumedAfterGap(TransactionId id, TxnResult known) {
         return known.get(1).isEmpty()
                 && known.get(0)
-                        .filter(entry -> Decisions.decision(entry).getOutcome() == Decision.Outcome.ABORT)
+                        .filter(Decisions::isAbort)
                         .flatMap(abort ->
                                 Gaps.after(history(), id).filter(gap -> abort.modRevision() > gap.lastRevision()))
                         .isPresent();
@@ -444,7 +444,7 @@ final class BranchRecovery {
                 .orElseGet(() -> Decisions.commits(known.get(1).orElseThrow(), branch.toString()));
     }
 
-    /** A process that has lost its lease can never decide again, so its branches need not wait for their deadline. */
+    /** A branch need not wait for its deadline after an abort, or if its root has lost its lease and cannot decide. */
     private Optional<String> reasonToAbort(BranchName branch) {
         if (branch.isOverdue()) {
             return Optional.of(OVERDUE);
@@ -452,7 +452,11 @@ final class BranchRecovery {
         boolean isAlive = liveProcesses.computeIfAbsent(
                 branch.transaction().process(),
                 process -> store.get(keys.process(process)).isPresent());
-        return isAlive ? Optional.empty() : Optional.of(ProcessLease.SILENT);
+        return isAlive
+                ? store.get(keys.decision(branch.transaction()))
+                        .filter(Decisions::isAbort)
+                        .map(abort -> Decisions.decision(abort).getReason())
+                : Optional.of(ProcessLease.SILENT);
     }
 
     private void reportUndecided(BranchName branch, Optional<String> detail) {

@@ -10,6 +10,7 @@ import io.ratiskv.client.TxnResult;
 import io.ratiskv.transactions.BranchFinisher.FinishResult;
 import io.ratiskv.transactions.internal.database.UnpreparableException;
 import io.ratiskv.transactions.internal.jdbc.Participant;
+import io.ratiskv.transactions.internal.jdbc.UnjoinedRequest;
 import io.ratiskv.transactions.internal.records.Decision;
 import java.lang.System.Logger.Level;
 import java.sql.SQLException;
@@ -18,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * Runs the two-phase commit protocol for this process. It prepares the local databases, records the decision for the
@@ -71,6 +73,11 @@ final class Coordinator implements AutoCloseable {
      * @throws TransactionException if it did not commit, or if the outcome is unknown
      */
     void commit(OpenTransaction t) {
+        if (t.hasChangesElsewhere()) {
+            UnjoinedRequest.refuseWrite().ifPresent(reason -> {
+                throw new NotPreparableException("transaction " + t.id() + " is rolled back: " + reason, null);
+            });
+        }
         List<Part> parts = sealed(t);
         boolean isOnePhase =
                 parts.size() <= 1 && t.store().isEmpty() && t.calls().branches().isEmpty();
@@ -130,10 +137,21 @@ final class Coordinator implements AutoCloseable {
     /** Rolls back what is not prepared, and records an abort so that other services need not wait for the timeout. */
     void abort(OpenTransaction t, String reason) {
         t.branches().values().forEach(Participant::release);
+        // A call without a vote may have left branches. A called service leaves them to the root, because a proxy may
+        // still repeat its request with success.
+        boolean lacksVote = t.context().call().isEmpty() && t.calls().isOpen();
         List<BranchName> others = t.calls().branches();
-        if (!others.isEmpty() && !t.isDecided()) {
+        if ((lacksVote || !others.isEmpty()) && !t.isDecided()) {
+            TransactionId id = t.context().id();
+            long now = System.currentTimeMillis();
             store.async()
-                    .txn(decisions.abort(t.context().id(), others, reason, System.currentTimeMillis()))
+                    .txn(decisions.abort(id, others, reason, now))
+                    .thenCompose(result -> result.succeeded()
+                                    || others.isEmpty()
+                                    || isCommit(result.get(0).orElseThrow())
+                            ? CompletableFuture.completedFuture(result)
+                            : store.async()
+                                    .txn(decisions.extendAbort(id, result.get(0).orElseThrow(), others, now)))
                     .exceptionally(e -> {
                         Transactions.LOG.log(
                                 Level.DEBUG,
@@ -308,7 +326,9 @@ final class Coordinator implements AutoCloseable {
         TransactionId id = t.context().id();
         try {
             TxnResult result = store.txn(decisions.abort(id, t.calls().branches(), reason, System.currentTimeMillis()));
-            t.decided();
+            if (result.succeeded()) {
+                t.decided();
+            }
             return result.succeeded() || !isCommit(result.get(0).orElseThrow());
         } catch (OutOfSpaceException noRoomForTheDecision) {
             // A commit must name its branches. This process has not made one and will not pass their names on.

@@ -98,6 +98,16 @@ final class Decisions {
         return new Txn(List.of(Compare.absent(keys.decision(id))), success, List.of(Range.key(keys.decision(id))));
     }
 
+    /** Tells the databases of further branches about an abort that a participant has recorded without knowing them. */
+    Txn extendAbort(TransactionId id, KeyValue abort, Collection<BranchName> branches, long now) {
+        return new Txn(
+                List.of(Compare.modRevision(keys.decision(id)).equalTo(abort.modRevision())),
+                byDatabase(branches).keySet().stream()
+                        .<Op>map(database -> pendingRecord(database, id, List.of(), now))
+                        .toList(),
+                List.of());
+    }
+
     /**
      * Aborts a transaction whose branch will not be decided in time, unless the store has a decision. The database's
      * pending work and its damage record outlive the decision, and count as one.
@@ -216,6 +226,10 @@ final class Decisions {
             case ABORT -> TransactionOutcome.ROLLED_BACK;
             case OUTCOME_UNSPECIFIED, UNRECOGNIZED -> TransactionOutcome.UNDECIDED;
         };
+    }
+
+    static boolean isAbort(KeyValue entry) {
+        return decision(entry).getOutcome() == Decision.Outcome.ABORT;
     }
 
     static Decision decision(KeyValue entry) {

@@ -19,6 +19,8 @@ import org.jspecify.annotations.Nullable;
 /** The states, synchronizations and exceptions of Jakarta Transactions, for a global or a local transaction. */
 abstract sealed class JtaTransaction implements Transaction, Enlistment.Terms, Demarcation
         permits GlobalJtaTransaction, LocalJtaTransaction {
+    static final String MARKED = "it was marked for rollback";
+
     final Synchronizations synchronizations = new Synchronizations();
 
     private final JtaTransactions manager;
@@ -173,7 +175,7 @@ abstract sealed class JtaTransaction implements Transaction, Enlistment.Terms, D
     @Override
     public final void setRollbackOnly() {
         requireOpen();
-        markForRollback("it was marked for rollback");
+        markForRollback(MARKED);
     }
 
     @Override

@@ -2,19 +2,31 @@ package io.ratiskv.transactions;
 
 import io.ratiskv.transactions.internal.jdbc.BranchDataSource;
 import io.ratiskv.transactions.internal.jta.Enlistment;
+import io.ratiskv.transactions.internal.jta.LocalControl;
 import io.ratiskv.transactions.internal.jta.LocalEnlistment;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLTransactionRollbackException;
+import java.sql.Savepoint;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** A JTA transaction in one database. It needs neither the store nor prepared transactions. */
-final class LocalJtaTransaction extends JtaTransaction {
+final class LocalJtaTransaction extends JtaTransaction implements LocalControl {
     private final long deadlineMillis;
     private volatile @Nullable String doom;
     private @Nullable LocalEnlistment enlistment;
+
+    /** What has been asked for before the first connection, when the database is not known yet. */
+    private final List<LazySavepoint> unsetSavepoints = new ArrayList<>();
+
+    private final NavigableMap<Integer, Runnable> preferredLevels = new TreeMap<>();
 
     LocalJtaTransaction(JtaTransactions manager, JtaTransactions.Options options) {
         super(manager, options.isolation(), options.isReadOnly());
@@ -36,14 +48,19 @@ final class LocalJtaTransaction extends JtaTransaction {
             public Connection connect() throws SQLException {
                 LocalEnlistment used = enlistment;
                 if (used == null) {
-                    used = new LocalEnlistment(database.database(), LocalJtaTransaction.this);
+                    used = new LocalEnlistment(
+                            database.database(),
+                            LocalJtaTransaction.this,
+                            preferredLevels.isEmpty() ? Connection.TRANSACTION_NONE : preferredLevels.lastKey());
                     enlistment = used;
                 } else if (!used.database().equals(database.database())) {
                     throw refuse("database '" + database.database() + "' cannot join a transaction that is local to"
                             + " database '" + used.database()
                             + "': begin a global transaction, as @KvTransactional does");
                 }
-                return used.connect();
+                Connection connection = used.connect();
+                applyRequests();
+                return connection;
             }
 
             @Override
@@ -60,6 +77,76 @@ final class LocalJtaTransaction extends JtaTransaction {
     }
 
     @Override
+    public void preferIsolation(int level, Runnable ifIgnored) throws SQLException {
+        preferredLevels.put(level, ifIgnored);
+        applyRequests();
+    }
+
+    @Override
+    public Mark setSavepoint() throws SQLException {
+        LazySavepoint mark = new LazySavepoint();
+        if (enlistment == null) {
+            unsetSavepoints.add(mark);
+        } else {
+            applyRequests();
+            mark.set();
+        }
+        return mark;
+    }
+
+    private void applyRequests() throws SQLException {
+        LocalEnlistment used = enlistment;
+        if (used == null) {
+            return;
+        }
+        while (!unsetSavepoints.isEmpty()) {
+            unsetSavepoints.get(0).set();
+            unsetSavepoints.remove(0);
+        }
+        while (!preferredLevels.isEmpty()) {
+            Map.Entry<Integer, Runnable> preferred = preferredLevels.pollFirstEntry();
+            if (!used.runsAt(preferred.getKey())) {
+                preferred.getValue().run();
+            }
+        }
+    }
+
+    private final class LazySavepoint implements Mark {
+        private @Nullable Savepoint savepoint;
+
+        private Connection handle() throws SQLException {
+            return Objects.requireNonNull(enlistment).handle();
+        }
+
+        void set() throws SQLException {
+            savepoint = handle().setSavepoint();
+        }
+
+        @Override
+        public void rollBack() throws SQLException {
+            try {
+                if (savepoint != null) {
+                    handle().rollback(savepoint);
+                }
+            } catch (SQLException | RuntimeException e) {
+                markForRollback("a rollback to a savepoint has failed: " + e.getMessage());
+                throw e;
+            }
+            if (MARKED.equals(doom)) {
+                doom = null;
+            }
+        }
+
+        @Override
+        public void release() throws SQLException {
+            unsetSavepoints.remove(this);
+            if (savepoint != null) {
+                handle().releaseSavepoint(savepoint);
+            }
+        }
+    }
+
+    @Override
     Collection<Enlistment> enlistments() {
         return enlistment == null ? List.of() : List.of(enlistment);
     }
@@ -71,7 +158,8 @@ final class LocalJtaTransaction extends JtaTransaction {
 
     @Override
     public void markForRollback(String reason) {
-        if (doom == null) {
+        // A rollback to a savepoint undoes only the mark, which must not hide another reason.
+        if (doom == null || MARKED.equals(doom)) {
             doom = reason;
         }
     }

@@ -211,7 +211,9 @@ final class OpenTransaction implements GlobalTransaction, LocalScopes, Transacti
     @Nullable
     String refusal() {
         String known = refusal;
-        return known == null && calls.isOpen() ? "a call to another service returned no vote" : known;
+        return known == null && calls.isOpen()
+                ? "a call to another service returned no vote" + RemoteCalls.MAY_HAVE_COMMITTED
+                : known;
     }
 
     /** Like {@link #refusal}, while calls may still be running. */

@@ -17,11 +17,14 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.SynchronousQueue;
@@ -45,6 +48,9 @@ final class RecoveryWorker implements AutoCloseable {
     private static final int WAITING_MAX = 10_000;
 
     private static final int ASSISTANTS_MAX = 4;
+
+    /** Longer than most branches wait for their decision, so that those cause no read. */
+    private static final long ABORT_CHECK_NANOS = Duration.ofMillis(250).toNanos();
 
     /** How long inbox rows are kept: longer than a branch may wait for the store or for its database. */
     private static final Duration ROWS_RETENTION = Duration.ofDays(7);
@@ -78,6 +84,11 @@ final class RecoveryWorker implements AutoCloseable {
     private volatile Set<String> reported = ConcurrentHashMap.newKeySet();
 
     private volatile Set<String> reportedNow = ConcurrentHashMap.newKeySet();
+
+    /** The transactions in {@link #own} at the last check for aborts, and the reads of decisions that it started. */
+    private Set<TransactionId> waiting = Set.of();
+
+    private final Map<TransactionId, CompletableFuture<Boolean>> abortReads = new HashMap<>();
 
     /** When old rows are deleted next. */
     private long nextCleanupNanos = System.nanoTime();
@@ -184,17 +195,24 @@ final class RecoveryWorker implements AutoCloseable {
     }
 
     private void run() {
-        long next = System.nanoTime();
+        long nextSweep = System.nanoTime();
+        long nextCheck = nextSweep;
         try {
             while (!closed) {
-                long untilSweep = next - System.nanoTime();
-                // A sweep that is due goes first: a steady stream of decisions must not postpone it.
-                KeyValue pendingRecord = untilSweep <= 0 ? null : decided.poll(untilSweep, TimeUnit.NANOSECONDS);
-                if (pendingRecord == null) {
+                long now = System.nanoTime();
+                // What is due goes first: a steady stream of decisions must not postpone it.
+                if (nextSweep - now <= 0) {
                     guarded(this::sweep);
-                    next = System.nanoTime() + sweepNanos;
+                    nextSweep = System.nanoTime() + sweepNanos;
+                } else if (nextCheck - now <= 0) {
+                    guarded(this::checkForAborts);
+                    nextCheck = System.nanoTime() + ABORT_CHECK_NANOS;
                 } else {
-                    guarded(() -> finishOwn(pendingRecord, connection()));
+                    KeyValue pendingRecord =
+                            decided.poll(Math.min(nextSweep - now, nextCheck - now), TimeUnit.NANOSECONDS);
+                    if (pendingRecord != null) {
+                        guarded(() -> finishOwn(pendingRecord, connection()));
+                    }
                 }
             }
         } catch (InterruptedException e) {
@@ -327,6 +345,33 @@ final class RecoveryWorker implements AutoCloseable {
         if (branches != null) {
             newPass(session).finish(pendingRecord, branches);
         }
+    }
+
+    /** An abort has no pending record for a branch whose vote was lost or late, so the watch does not report it. */
+    private void checkForAborts() throws SQLException {
+        Set<TransactionId> before = waiting;
+        waiting = Set.copyOf(own.keySet());
+        abortReads.keySet().retainAll(waiting);
+        for (TransactionId id : waiting) {
+            CompletableFuture<Boolean> read = abortReads.get(id);
+            if (read != null && read.getNow(false)) {
+                for (BranchName branch : Objects.requireNonNullElse(own.remove(id), Set.<BranchName>of())) {
+                    newPass(connection()).followDecision(branch, true);
+                }
+            } else if (before.contains(id) && (read == null || read.isDone())) {
+                abortReads.put(id, isAborted(id));
+            }
+        }
+    }
+
+    private CompletableFuture<Boolean> isAborted(TransactionId id) {
+        return store.async()
+                .get(keys.decision(id))
+                .thenApply(found -> found.filter(Decisions::isAbort).isPresent())
+                .exceptionally(e -> {
+                    Transactions.LOG.log(Level.DEBUG, "cannot read the decision of " + id, e);
+                    return false;
+                });
     }
 
     /** Takes a decision only once it has a connection, so that an exhausted pool delays none. */

@@ -23,6 +23,11 @@ final class RemoteCalls {
     /** The maximum number of databases in one transaction, across all services. */
     static final int BRANCHES_MAX = 20;
 
+    /** Continues a message about a missing vote. */
+    static final String MAY_HAVE_COMMITTED = ": the call has failed, or the called service does not take part. In that"
+            + " case it may have committed its work on its own, and a retry would repeat it; a Spring service needs"
+            + " ratis-kv.transactions.join=true";
+
     private static final String VERSION = "1";
     private static final Pattern HEADER = Pattern.compile(VERSION + ";(" + BranchName.GROUP_PATTERN + ");("
             + TransactionId.PATTERN + ");([0-9]{1,15});([0-9.]{1,100})");
@@ -89,7 +94,7 @@ final class RemoteCalls {
      */
     synchronized @Nullable String end(@Nullable String vote) {
         if (vote == null || vote.isEmpty()) {
-            return "a response came without a vote: the call has failed, or the called service does not take" + " part";
+            return "a response came without a vote" + MAY_HAVE_COMMITTED;
         }
         Matcher fields = VOTE.matcher(vote);
         if (!fields.matches() || !fields.group(1).equals(context.id().toString())) {

@@ -7,6 +7,7 @@ import io.ratiskv.transactions.RemoteCalls.Context;
 import io.ratiskv.transactions.internal.database.Database;
 import io.ratiskv.transactions.internal.deferred.Branch;
 import io.ratiskv.transactions.internal.jdbc.BranchDataSource;
+import io.ratiskv.transactions.internal.jdbc.UnjoinedRequest;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
@@ -419,6 +420,7 @@ public final class Transactions implements AutoCloseable {
      */
     public <T extends @Nullable Object, E extends Exception> Joined<T> join(String header, TransactionWork<T, E> work)
             throws E {
+        UnjoinedRequest.permitWrites();
         Context context = Context.parse(header);
         if (!context.group().equals(group.name())) {
             throw new InvalidArgumentException(

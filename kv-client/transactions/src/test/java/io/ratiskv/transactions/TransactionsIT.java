@@ -309,10 +309,9 @@ class TransactionsIT extends DatabaseFixture {
                     addInOtherService(t.header(), 10);
                 }))
                 .isInstanceOf(RolledBackException.class)
-                .hasMessageContaining("returned no vote");
+                .hasMessageContainingAll("returned no vote", "may have committed");
         assertThat(databases.amounts()).isEqualTo("100 100");
-        // Its branch waits for the deadline. The same again, so that this test need not:
-        admin.finish("stock", databases.branches("stock").get(0), false);
+        await().until(() -> databases.prepared() == 0);
     }
 
     @Test

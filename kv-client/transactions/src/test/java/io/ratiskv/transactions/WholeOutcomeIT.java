@@ -27,6 +27,8 @@ import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
 @OnEachServer
 @SuppressWarnings("deprecation") // Tests the deprecated front end.
 class WholeOutcomeIT extends DatabaseFixture {
+    private static final String READ = "SELECT sum(amount) FROM account";
+    private static final String LOCK = "SELECT amount FROM account FOR UPDATE";
     private static final String TAKE = "UPDATE account SET amount = amount - 10";
 
     /** No sweep finishes what the services should finish themselves. */
@@ -209,21 +211,94 @@ class WholeOutcomeIT extends DatabaseFixture {
     @Test
     void later_work_that_asks_for_a_weaker_isolation_level_commits() throws SQLException {
         tx.run(t -> {
-            takeAt(Connection.TRANSACTION_SERIALIZABLE);
+            workAt(Connection.TRANSACTION_SERIALIZABLE, READ, TAKE);
             try (Connection later = orders.getConnection()) {
                 assertThat(later.getTransactionIsolation()).isEqualTo(Connection.TRANSACTION_SERIALIZABLE);
             }
-            takeAt(Connection.TRANSACTION_READ_COMMITTED);
+            workAt(Connection.TRANSACTION_READ_COMMITTED, READ, TAKE);
         });
 
         assertThat(databases.amounts()).isEqualTo("80 100");
     }
 
-    private void takeAt(int level) throws SQLException {
+    @Test
+    void work_at_read_committed_cannot_write_after_it_has_read_an_older_snapshot() throws SQLException {
+        assertThatThrownBy(() -> tx.run(t -> {
+                    add(stock, 10);
+                    workAt(Connection.TRANSACTION_REPEATABLE_READ, READ);
+                    assertThatThrownBy(() -> workAt(Connection.TRANSACTION_READ_COMMITTED, LOCK, READ, TAKE))
+                            .hasMessageContaining("older snapshot");
+                }))
+                .isInstanceOf(NotPreparableException.class);
+
+        assertThat(databases.amounts()).isEqualTo("100 100");
+    }
+
+    @Test
+    void work_at_read_committed_commits_if_no_write_follows_a_read_of_an_older_snapshot() throws SQLException {
+        tx.run(t -> {
+            workAt(Connection.TRANSACTION_REPEATABLE_READ, TAKE);
+            // On MySQL and MariaDB, a write has taken no snapshot.
+            workAt(
+                    Connection.TRANSACTION_READ_COMMITTED,
+                    LOCK,
+                    target == DatabaseTarget.POSTGRESQL ? LOCK : READ,
+                    TAKE);
+            workAt(Connection.TRANSACTION_READ_COMMITTED, LOCK, READ);
+            workAt(Connection.TRANSACTION_READ_COMMITTED, LOCK, TAKE, READ);
+        });
+
+        assertThat(databases.amounts()).isEqualTo("70 100");
+    }
+
+    @Test
+    void a_rollback_frees_a_branch_whose_vote_was_lost_or_came_after_it() throws SQLException {
+        String[] late = new String[1];
+        assertThatThrownBy(() -> tx.run(Transactions.TIMEOUT_MAX, t -> {
+                    first.execute(t.header(), TAKE);
+                    late[0] = t.header();
+                }))
+                .isInstanceOf(RolledBackException.class);
+        await().until(() -> databases.prepared() == 0);
+
+        second.execute(late[0], TAKE);
+
+        await().until(() -> databases.prepared() == 0);
+        assertThat(databases.amounts()).isEqualTo("100 100");
+    }
+
+    /** Services of earlier releases learn of an abort only from their database's pending record. */
+    @Test
+    void the_root_tells_its_databases_of_an_abort_that_a_called_service_has_recorded() {
+        String[] record = new String[1];
+        assertThatThrownBy(() -> tx.run(t -> {
+                    RemoteCalls.Context call = RemoteCalls.Context.parse(t.header());
+                    record[0] = KEYS.branches("earlier", call.id());
+                    t.vote(RemoteCalls.vote(
+                            call,
+                            List.of(new BranchName(
+                                    call.group(), call.id(), "earlier", call.id(), call.deadlineMillis()))));
+                    assertThatThrownBy(() -> second.tx().join(t.header(), middle -> {
+                                middle.vote(first.execute(middle.header(), TAKE));
+                                throw new IllegalStateException("declined");
+                            }))
+                            .hasMessage("declined");
+                    await().until(() -> tx.outcome(t.id()) == TransactionOutcome.ROLLED_BACK);
+                }))
+                .isInstanceOf(RolledBackException.class);
+
+        await().until(() -> db.get(record[0]).isPresent());
+    }
+
+    private void workAt(int level, String... statements) throws SQLException {
         try (Connection connection = orders.getConnection();
                 Statement statement = connection.createStatement()) {
             connection.setTransactionIsolation(level);
-            statement.execute(TAKE);
+            connection.setAutoCommit(false);
+            for (String sql : statements) {
+                statement.execute(sql);
+            }
+            connection.commit();
         }
     }
 }

@@ -2,6 +2,7 @@ package io.ratiskv.spring.internal.monitoring;
 
 import io.ratiskv.spring.internal.client.Reachability;
 import io.ratiskv.spring.internal.listener.KvListeners;
+import io.ratiskv.spring.internal.support.StartupProblems;
 import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;
@@ -32,6 +33,11 @@ final class ClusterHealth {
         // An outage also stalls the listeners.
         boolean isTolerated = !isRequired && !problems.isEmpty();
         problems.putAll(listeners.problems());
-        return new Result(problems.isEmpty() ? "UP" : isTolerated ? "UNKNOWN" : "DOWN", problems);
+        String status = problems.isEmpty() ? "UP" : isTolerated ? "UNKNOWN" : "DOWN";
+        // These leave the status alone, because all instances have them, and a restart does not help.
+        beans.getBeanProvider(StartupProblems.class).stream()
+                .flatMap(startup -> startup.reported().stream())
+                .forEach(problem -> problems.merge("transactions", problem, (first, next) -> first + " " + next));
+        return new Result(status, problems);
     }
 }

@@ -2,6 +2,7 @@ package io.ratiskv.spring.internal.support;
 
 import io.ratiskv.client.internal.defaults.Defaults;
 import io.ratiskv.spring.KvProperties;
+import io.ratiskv.spring.internal.frameworks.FrameworkName;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
@@ -51,6 +52,7 @@ public final class DualWrites {
 
     /** Called before a method commits on its own. Throws {@link IllegalStateException} to refuse it. */
     public void check(String method) {
+        global.checkWrite(method);
         if (global.get().isEmpty() && !(HAS_SPRING && Local.canRollBack())) {
             return;
         }
@@ -58,7 +60,10 @@ public final class DualWrites {
             throw new IllegalStateException(method + " is refused and has changed nothing, because it would survive"
                     + " the rollback of the current transaction." + REMEDY);
         }
-        warnOnce(method + " at " + innermostFrame(IS_LIBRARY.negate()).orElse("an unknown place")
+        warnOnce(method + " at "
+                + innermostFrame(at -> !IS_LIBRARY.test(describe(at)))
+                        .map(DualWrites::describe)
+                        .orElse("an unknown place")
                 + " commits at once, and survives the rollback of the current transaction." + REMEDY);
     }
 
@@ -75,34 +80,37 @@ public final class DualWrites {
         return Pattern.compile("^(" + regex + ")").asPredicate();
     }
 
-    /** A frame has the form {@code class.method:line}. */
-    private static Optional<String> innermostFrame(Predicate<String> filter) {
-        return StackWalker.getInstance()
-                .walk(all -> all.map(at -> at.getClassName() + "." + at.getMethodName() + ":" + at.getLineNumber())
-                        .filter(filter)
-                        .findFirst());
+    private static Optional<StackWalker.StackFrame> innermostFrame(Predicate<StackWalker.StackFrame> filter) {
+        return StackWalker.getInstance().walk(all -> all.filter(filter).findFirst());
+    }
+
+    private static String describe(StackWalker.StackFrame at) {
+        return at.getClassName() + "." + at.getMethodName() + ":" + at.getLineNumber();
     }
 
     /** A separate class, because {@code spring-tx} is optional. */
     private static final class Local {
         private static final String TEST = "org.springframework.test.context.transaction.TestTransaction";
         private static final boolean HAS_TESTS = ClassUtils.isPresent(TEST, LOADER);
+        private static final Predicate<String> IS_OWN_CALLBACK =
+                startsWith("io\\.ratiskv\\.transactions\\.(Callbacks\\.|Synchronizations\\.complete)");
 
         /** Spring's state is the same before and after a commit; only the stack shows that a callback is running. */
-        private static final Predicate<String> IS_AFTER_END = startsWith(
-                "org\\.springframework\\.transaction\\.support\\.TransactionSynchronizationUtils\\.invokeAfter"
-                        + "|org\\.hibernate\\.internal\\.SessionImpl\\.afterTransactionCompletion"
-                        + "|io\\.ratiskv\\.transactions\\.(Callbacks\\.|Synchronizations\\.complete)");
-
-        private static final Predicate<String> IS_SCOPE =
-                startsWith("org\\.springframework\\.transaction\\.\\w+\\.Transaction(AspectSupport|Template)\\.");
+        private static boolean isAfterEnd(StackWalker.StackFrame frame) {
+            return FrameworkName.AFTER_COMMIT.matches(frame)
+                    || FrameworkName.AFTER_COMPLETION.matches(frame)
+                    || FrameworkName.AFTER_SESSION.matches(frame)
+                    || IS_OWN_CALLBACK.test(describe(frame));
+        }
 
         static boolean canRollBack() {
             return TransactionSynchronizationManager.isActualTransactionActive()
                     && TransactionSynchronizationManager.isSynchronizationActive()
                     && !TransactionSynchronizationManager.isCurrentTransactionReadOnly()
-                    && innermostFrame(IS_AFTER_END.or(IS_SCOPE))
-                            .filter(IS_AFTER_END)
+                    && innermostFrame(at -> isAfterEnd(at)
+                                    || FrameworkName.ANNOTATED_SCOPE.matches(at)
+                                    || FrameworkName.TEMPLATE_SCOPE.matches(at))
+                            .filter(Local::isAfterEnd)
                             .isEmpty()
                     && !isOnlyOfTest();
         }

@@ -9,4 +9,7 @@ public interface EnlistingManager {
 
     /** Whether the connections of this source take part in its transactions. */
     boolean enlists(DataSource source);
+
+    /** Whether the calling thread is in a transaction that can only roll back. */
+    boolean isMarkedForRollback();
 }

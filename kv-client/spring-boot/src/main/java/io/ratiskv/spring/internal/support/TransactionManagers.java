@@ -2,6 +2,7 @@ package io.ratiskv.spring.internal.support;
 
 import static java.util.Objects.requireNonNull;
 
+import io.ratiskv.spring.internal.frameworks.FrameworkName;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -16,20 +17,23 @@ import org.springframework.util.ReflectionUtils;
 
 /** Inspects Spring's transaction managers without a dependency on JPA or Hibernate. */
 public final class TransactionManagers {
-    /** The managers for JDBC, JPA and Hibernate all have this method, but no common type. */
-    private static final String DATA_SOURCE = "getDataSource";
+    /** The package of the listeners, such as {@code FLUSH_EVENT} and {@code PERSIST_EVENT}, and of their dispatch. */
+    private static final String HIBERNATE_EVENTS = "org.hibernate.event.";
 
     private static final String MANUAL = "MANUAL";
 
     private TransactionManagers() {}
 
     public static boolean usesJdbc(AbstractPlatformTransactionManager manager) {
-        return ReflectionUtils.findMethod(manager.getClass(), DATA_SOURCE) != null;
+        return FrameworkName.MANAGER_SOURCE.method(manager).isPresent();
     }
 
     /** A JPA manager has its data source only after its initialization. */
     public static Optional<DataSource> dataSource(AbstractPlatformTransactionManager manager) {
-        return call(manager, DATA_SOURCE).filter(DataSource.class::isInstance).map(DataSource.class::cast);
+        return FrameworkName.MANAGER_SOURCE
+                .call(manager)
+                .filter(DataSource.class::isInstance)
+                .map(DataSource.class::cast);
     }
 
     /** Adds a listener, also if the manager's own collection of listeners is immutable. */
@@ -42,7 +46,7 @@ public final class TransactionManagers {
     /** Whether this thread has a Hibernate session that a commit does not flush. */
     public static boolean flushesManually() {
         return sessions().stream()
-                .flatMap(session -> call(session, "getHibernateFlushMode").stream())
+                .flatMap(session -> FrameworkName.FLUSH_MODE.call(session).stream())
                 .anyMatch(mode -> mode.toString().equals(MANUAL));
     }
 
@@ -51,35 +55,34 @@ public final class TransactionManagers {
         return TransactionSynchronizationManager.isActualTransactionActive()
                 && !TransactionSynchronizationManager.isCurrentTransactionReadOnly()
                 && sessions().stream()
-                        .anyMatch(session ->
-                                isInEntityCallback() || (isTrue(session, "isOpen") && isTrue(session, "isDirty")));
+                        .anyMatch(session -> isInEntityCallback()
+                                || (FrameworkName.IS_OPEN.isTrue(session) && FrameworkName.IS_DIRTY.isTrue(session)));
     }
 
     /** Whether a session of this thread has changed entities, even if it will not write them. */
     public static boolean hasChangedEntities() {
-        return sessions().stream().anyMatch(session -> isTrue(session, "isOpen") && isTrue(session, "isDirty"));
+        return sessions().stream()
+                .anyMatch(session -> FrameworkName.IS_OPEN.isTrue(session) && FrameworkName.IS_DIRTY.isTrue(session));
     }
 
     /** Hibernate is not reentrant: a flush within a flush or a persist repeats or skips statements. */
     public static boolean isInEntityCallback() {
         return StackWalker.getInstance()
-                .walk(frames -> frames.anyMatch(frame -> frame.getClassName().startsWith("org.hibernate.event.")));
-    }
-
-    private static boolean isTrue(Object target, String getter) {
-        return call(target, getter).filter(Boolean.TRUE::equals).isPresent();
+                .walk(frames -> frames.anyMatch(frame -> frame.getClassName().startsWith(HIBERNATE_EVENTS)));
     }
 
     /** Whether this thread has a Hibernate session with a cache, and has flushed work that continues after the commit. */
     public static boolean changesSecondLevelCache() {
         return sessions().stream()
-                .filter(session -> call(session, "getFactory")
-                        .flatMap(factory -> call(factory, "getCache"))
-                        .flatMap(cache -> call(cache, "getCacheRegionNames"))
+                .filter(session -> FrameworkName.SESSION_FACTORY
+                        .call(session)
+                        .flatMap(FrameworkName.CACHE::call)
+                        .flatMap(FrameworkName.CACHE_REGIONS::call)
                         .filter(regions -> !((Collection<?>) regions).isEmpty())
                         .isPresent())
-                .anyMatch(session -> call(session, "getActionQueue")
-                        .flatMap(actions -> call(actions, "hasAfterTransactionActions"))
+                .anyMatch(session -> FrameworkName.ACTIONS
+                        .call(session)
+                        .flatMap(FrameworkName.HAS_LATE_ACTIONS::call)
                         // A version that does not tell may have.
                         .map(Boolean.TRUE::equals)
                         .orElse(true));
@@ -98,9 +101,10 @@ public final class TransactionManagers {
     public static void stopCaching(Object session) {
         bypassCache(session, "CacheStoreMode", "storeMode");
         // Hibernate stores the result of a query after a miss, whatever the store mode is.
-        if (call(session, "getFactory")
-                .flatMap(factory -> call(factory, "getSessionFactoryOptions"))
-                .filter(options -> isTrue(options, "isQueryCacheEnabled"))
+        if (FrameworkName.SESSION_FACTORY
+                .call(session)
+                .flatMap(FrameworkName.FACTORY_OPTIONS::call)
+                .filter(FrameworkName.HAS_QUERY_CACHE::isTrue)
                 .isPresent()) {
             bypassCache(session, "CacheRetrieveMode", "retrieveMode");
         }
@@ -120,14 +124,14 @@ public final class TransactionManagers {
 
     private static List<Object> sessions() {
         return TransactionSynchronizationManager.getResourceMap().values().stream()
-                .flatMap(resource -> call(resource, "getEntityManager").stream())
+                .flatMap(resource -> session(resource).stream())
                 .toList();
     }
 
-    /** Calls a method without parameters; empty if the class has none, or the result is null. */
-    public static Optional<Object> call(Object target, String getter) {
-        return Optional.ofNullable(ReflectionUtils.findMethod(target.getClass(), getter))
-                .filter(Method::trySetAccessible)
-                .map(method -> ReflectionUtils.invokeMethod(method, target));
+    /** Returns the JPA session of a bound resource. Since JPA 4, a holder can have none, and its getter then throws. */
+    public static Optional<Object> session(Object resource) {
+        return FrameworkName.SESSION_HOLDER.isInstance(resource) && FrameworkName.HELD_SESSION.isUnset(resource)
+                ? Optional.empty()
+                : FrameworkName.SESSION_HOLDER.call(resource);
     }
 }

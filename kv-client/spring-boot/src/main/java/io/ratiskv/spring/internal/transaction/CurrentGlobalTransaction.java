@@ -3,6 +3,7 @@ package io.ratiskv.spring.internal.transaction;
 import io.ratiskv.spring.internal.support.CurrentTransaction;
 import io.ratiskv.transactions.GlobalTransaction;
 import io.ratiskv.transactions.Transactions;
+import io.ratiskv.transactions.internal.jdbc.UnjoinedRequest;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -25,5 +26,12 @@ final class CurrentGlobalTransaction implements CurrentTransaction {
             beans = known;
         }
         return known.stream().flatMap(each -> each.current().stream()).findFirst();
+    }
+
+    @Override
+    public void checkWrite(String method) {
+        UnjoinedRequest.refuseWrite().ifPresent(reason -> {
+            throw new IllegalStateException(method + ": " + reason);
+        });
     }
 }

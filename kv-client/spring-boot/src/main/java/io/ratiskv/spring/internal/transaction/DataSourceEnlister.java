@@ -86,6 +86,11 @@ final class DataSourceEnlister
                     ? JtaTransactions.of(transactions).database(database, pool, settings.inboxTable())
                     : transactions.database(database, pool, settings.inboxTable());
         } catch (NotPreparableException unfit) {
+            if (TransactionSettings.usesJta(environment)) {
+                JtaCoverage.refusalOfDynamic(name, pool).ifPresent(refusal -> {
+                    throw refusal;
+                });
+            }
             throw new KvSetupException(
                     property + " cannot take part in transactions: " + unfit.getMessage(),
                     "Correct the configuration of the database, or remove the property.",

@@ -1,7 +1,8 @@
 package io.ratiskv.spring.internal.transaction;
 
-import java.util.stream.Stream;
-import org.springframework.beans.DirectFieldAccessor;
+import io.ratiskv.spring.internal.frameworks.FrameworkName;
+import org.springframework.beans.BeanWrapper;
+import org.springframework.beans.PropertyAccessorFactory;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 
 /**
@@ -9,21 +10,15 @@ import org.springframework.beans.factory.config.BeanPostProcessor;
  * transactions, so a message would be acknowledged on receipt, and lost if its listener fails.
  */
 final class JmsSessions implements BeanPostProcessor {
-    private static final String FACTORY = "org.springframework.jms.config.DefaultJmsListenerContainerFactory";
-    private static final String MANAGER = "transactionManager";
-    private static final String TRANSACTED = "sessionTransacted";
-
     @Override
     public Object postProcessBeforeInitialization(Object bean, String name) {
-        if (Stream.<Class<?>>iterate(bean.getClass(), type -> type != Object.class, Class::getSuperclass)
-                .anyMatch(type -> type.getName().equals(FACTORY))) {
-            DirectFieldAccessor fields = new DirectFieldAccessor(bean);
-            if (fields.getPropertyValue(MANAGER) instanceof KvJtaTransactionManager) {
-                fields.setPropertyValue(MANAGER, null);
-                if (fields.getPropertyValue(TRANSACTED) == null) {
-                    fields.setPropertyValue(TRANSACTED, true);
-                }
-            }
+        if (FrameworkName.JMS_MANAGER.isInstance(bean)
+                && FrameworkName.JMS_MANAGER.read(bean).orElse(null) instanceof KvJtaTransactionManager) {
+            // The factory has public setters, but no getters.
+            BeanWrapper factory = PropertyAccessorFactory.forBeanPropertyAccess(bean);
+            factory.setPropertyValue("transactionManager", null);
+            factory.setPropertyValue(
+                    "sessionTransacted", FrameworkName.JMS_TRANSACTED.read(bean).orElse(true));
         }
         return bean;
     }

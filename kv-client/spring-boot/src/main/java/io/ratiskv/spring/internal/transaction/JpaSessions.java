@@ -1,10 +1,11 @@
 package io.ratiskv.spring.internal.transaction;
 
+import io.ratiskv.spring.internal.frameworks.FrameworkName;
 import io.ratiskv.spring.internal.support.TransactionManagers;
 import java.lang.reflect.Proxy;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.springframework.beans.DirectFieldAccessor;
+import org.springframework.beans.PropertyAccessorFactory;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.core.PriorityOrdered;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
@@ -17,9 +18,6 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
  * detached afterwards. JTA would keep that session until the commit, and store their changes, so it never flushes.
  */
 final class JpaSessions implements BeanPostProcessor, PriorityOrdered {
-    private static final String ORM = "org.springframework.orm.jpa.";
-    private static final String INITIALIZER = "entityManagerInitializer";
-
     private final CurrentGlobalTransaction current;
 
     JpaSessions(CurrentGlobalTransaction current) {
@@ -37,10 +35,13 @@ final class JpaSessions implements BeanPostProcessor, PriorityOrdered {
     @SuppressWarnings("unchecked") // The field is a consumer of EntityManager, an optional class.
     public Object postProcessAfterInitialization(Object bean, String name) {
         Object handler = Proxy.isProxyClass(bean.getClass()) ? Proxy.getInvocationHandler(bean) : null;
-        if (handler != null && handler.getClass().getName().startsWith(ORM + "AbstractEntityManagerFactoryBean")) {
-            DirectFieldAccessor fields = new DirectFieldAccessor(handler);
-            String path = "entityManagerFactoryBean." + INITIALIZER;
-            fields.setPropertyValue(path, new Initializer(current, (Consumer<Object>) fields.getPropertyValue(path)));
+        if (handler != null && FrameworkName.UNIT_OF_PROXY.isInstance(handler)) {
+            Object unit = FrameworkName.UNIT_OF_PROXY.read(handler).orElseThrow();
+            // The hook has a public setter, but no getter.
+            Consumer<Object> own =
+                    (Consumer<Object>) FrameworkName.INITIALIZER.read(unit).orElse(null);
+            PropertyAccessorFactory.forBeanPropertyAccess(unit)
+                    .setPropertyValue("entityManagerInitializer", new Initializer(current, own));
         }
         return bean;
     }
@@ -62,9 +63,7 @@ final class JpaSessions implements BeanPostProcessor, PriorityOrdered {
 
         /** A session that the application opens takes part in the transaction as JPA specifies. */
         private static boolean isOpenedByShared() {
-            return StackWalker.getInstance()
-                    .walk(frames -> frames.anyMatch(
-                            frame -> frame.getClassName().startsWith(ORM + "SharedEntityManagerCreator")));
+            return StackWalker.getInstance().walk(frames -> frames.anyMatch(FrameworkName.SHARED_SESSION::matches));
         }
     }
 }

@@ -1,9 +1,9 @@
 package io.ratiskv.spring.internal.transaction;
 
-import static io.ratiskv.spring.internal.support.TransactionManagers.call;
-
 import io.ratiskv.spring.KvSetupException;
 import io.ratiskv.spring.KvTransactional;
+import io.ratiskv.spring.internal.frameworks.FrameworkName;
+import io.ratiskv.spring.internal.support.StartupProblems;
 import io.ratiskv.transactions.JtaTransactions;
 import io.ratiskv.transactions.Transactions;
 import io.ratiskv.transactions.internal.jdbc.BranchDataSource;
@@ -25,6 +25,8 @@ import org.springframework.beans.factory.BeanFactoryUtils;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.transaction.TransactionManager;
+import org.springframework.transaction.annotation.TransactionManagementConfigurer;
 import org.springframework.transaction.support.TransactionTemplate;
 import org.springframework.util.ClassUtils;
 
@@ -37,7 +39,7 @@ final class JtaCoverage implements BeanPostProcessor, SmartInitializingSingleton
     static final String TRACK_BY_THREAD = "hibernate.jta.track_by_thread";
 
     private static final Logger LOG = LoggerFactory.getLogger(KvTransactional.class);
-    private static final String FACTORY = "org.springframework.orm.jpa.EntityManagerFactoryInfo";
+    private static final String FACTORY = FrameworkName.UNIT_SOURCE.type();
     private static final String PLATFORM = "hibernate.transaction.jta.platform";
 
     /** Those of Spring Boot 3 and 4. */
@@ -50,8 +52,7 @@ final class JtaCoverage implements BeanPostProcessor, SmartInitializingSingleton
 
     JtaCoverage(ConfigurableListableBeanFactory beans) {
         this.beans = beans;
-        this.factoryBeans = type(beans, "org.springframework.orm.jpa.LocalContainerEntityManagerFactoryBean")
-                .toList();
+        this.factoryBeans = type(beans, FrameworkName.UNIT_PROPERTIES.type()).toList();
     }
 
     /** Whether the application has a {@code DataSource}, as a bean or inside one that runs SQL. */
@@ -59,7 +60,44 @@ final class JtaCoverage implements BeanPostProcessor, SmartInitializingSingleton
         return BeanFactoryUtils.beanNamesForTypeIncludingAncestors(beans, DataSource.class).length > 0
                 || Stream.of(FACTORY, "org.springframework.jdbc.support.JdbcAccessor")
                         .flatMap(type -> beansOfType(beans, type).values().stream())
-                        .anyMatch(user -> call(user, "getDataSource").isPresent());
+                        .anyMatch(user -> FrameworkName.UNIT_SOURCE.call(user).isPresent());
+    }
+
+    /** Whether Spring Boot would use its manager for JPA. */
+    static boolean usesJpa(ConfigurableListableBeanFactory beans) {
+        return Stream.of(FACTORY, "jakarta.persistence.EntityManagerFactory")
+                .flatMap(name -> type(beans, name))
+                .anyMatch(type ->
+                        BeanFactoryUtils.beanNamesForTypeIncludingAncestors(beans, type, true, false).length > 0);
+    }
+
+    /** Its pools are not beans, so they cannot be registered, and {@link RouterGuard} does not see its routes. */
+    static Optional<KvSetupException> refusalOfDynamic(String name, DataSource source) {
+        return pools(source)
+                .filter(pool -> FrameworkName.DYNAMIC_ROUTE.method(pool).isPresent())
+                .findAny()
+                .map(pool -> new KvSetupException(
+                        "The DataSource '" + name
+                                + "' is of dynamic-datasource, which cannot work with the JTA manager.",
+                        "Replace it with one DataSource bean for each database, and set " + DataSourceEnlister.DATABASES
+                                + ".NAME=BEAN for each.",
+                        null));
+    }
+
+    /** The manager of a plain {@code @Transactional} would call {@code commit} on a connection of a global transaction. */
+    private void checkDefaultManager(StartupProblems problems) {
+        TransactionManagementConfigurer configurer =
+                beans.getBeanProvider(TransactionManagementConfigurer.class).getIfUnique();
+        TransactionManager chosen = configurer == null
+                ? beans.getBeanProvider(TransactionManager.class).getIfUnique()
+                : configurer.annotationDrivenTransactionManager();
+        if (chosen != null && isOnRegistered(chosen)) {
+            problems.report(
+                    "The primary transaction manager is a " + chosen.getClass().getName()
+                            + " on a registered DataSource, so"
+                            + " @Transactional methods cannot work in global transactions.",
+                    "Remove that bean, because the starter's JTA manager also runs local transactions.");
+        }
     }
 
     /** Spring Boot does this only for the units of its own builder, and only with {@code jta(true)}. */
@@ -75,7 +113,9 @@ final class JtaCoverage implements BeanPostProcessor, SmartInitializingSingleton
                     .flatMap(platform -> type(beans, platform))
                     .map(BeanUtils::getResolvableConstructor)
                     .forEach(platform -> properties.put(PLATFORM, BeanUtils.instantiateClass(platform, manager())));
-            call(bean, "getJpaPropertyMap").ifPresent(own -> properties.keySet().removeAll(((Map<?, ?>) own).keySet()));
+            FrameworkName.UNIT_PROPERTIES
+                    .call(bean)
+                    .ifPresent(own -> properties.keySet().removeAll(((Map<?, ?>) own).keySet()));
             unit.setPropertyValue("jpaPropertyMap", properties);
         }
         return bean;
@@ -83,9 +123,13 @@ final class JtaCoverage implements BeanPostProcessor, SmartInitializingSingleton
 
     @Override
     public void afterSingletonsInstantiated() {
+        StartupProblems problems = beans.getBean(StartupProblems.class);
+        checkDefaultManager(problems);
         DataSource primary = beans.getBeanProvider(DataSource.class).getIfUnique();
         beans.getBeansOfType(DataSource.class, false, false).forEach((name, source) -> {
+            Optional<KvSetupException> dynamic = refusalOfDynamic(name, source);
             if (pools(source).allMatch(JtaCoverage::takesPart)) {
+                dynamic.ifPresent(e -> problems.report(String.valueOf(e.getMessage()), e.remedy()));
                 return;
             }
             String problem =
@@ -94,7 +138,8 @@ final class JtaCoverage implements BeanPostProcessor, SmartInitializingSingleton
             String remedy =
                     "Set " + DataSourceEnlister.DATABASES + ".NAME=" + name + ", or register each of its targets";
             if (source.equals(primary)) {
-                throw new KvSetupException(problem, remedy + ", or set " + TransactionSettings.JTA + "=false.", null);
+                throw dynamic.orElseGet(() -> new KvSetupException(
+                        problem, remedy + ", or set " + TransactionSettings.JTA + "=false.", null));
             }
             LOG.warn("{} {}, unless it has a transaction manager of its own.", problem, remedy);
         });
@@ -106,13 +151,15 @@ final class JtaCoverage implements BeanPostProcessor, SmartInitializingSingleton
                     probe.setRollbackOnly();
                     requireJoining(name, unit);
                 });
-                call(unit, "getNativeEntityManagerFactory")
-                        .flatMap(factory -> call(factory, "getCache"))
-                        .filter(cache -> call(cache, "getCacheRegionNames")
+                FrameworkName.NATIVE_FACTORY
+                        .call(unit)
+                        .flatMap(FrameworkName.CACHE::call)
+                        .filter(cache -> FrameworkName.CACHE_REGIONS
+                                .call(cache)
                                 .filter(regions -> !((Collection<?>) regions).isEmpty())
                                 .isPresent())
                         .ifPresent(cache -> JtaTransactions.of(beans.getBean(Transactions.class))
-                                .afterEarlierBranches(() -> call(cache, "evictAllRegions")));
+                                .afterEarlierBranches(() -> FrameworkName.EVICT_REGIONS.call(cache)));
             }
         });
     }
@@ -121,16 +168,17 @@ final class JtaCoverage implements BeanPostProcessor, SmartInitializingSingleton
     private static void requireJoining(String name, Object unit) {
         Object entities;
         try {
-            entities = call(unit, "getNativeEntityManagerFactory")
-                    .flatMap(factory -> call(factory, "createEntityManager"))
+            entities = FrameworkName.NATIVE_FACTORY
+                    .call(unit)
+                    .flatMap(FrameworkName.OPEN_SESSION::call)
                     .orElseThrow();
         } catch (RuntimeException e) {
             // For example, a unit with several tenants may need a request.
             LOG.warn("Cannot verify that the persistence unit of the bean '{}' takes part in transactions.", name, e);
             return;
         }
-        boolean joins = call(entities, "isJoinedToTransaction").equals(Optional.of(true));
-        call(entities, "close");
+        boolean joins = FrameworkName.IS_JOINED.isTrue(entities);
+        FrameworkName.CLOSE_SESSION.call(entities);
         if (!joins) {
             throw new KvSetupException(
                     "The persistence unit of the bean '" + name + "' does not join JTA transactions, although its"
@@ -159,19 +207,22 @@ final class JtaCoverage implements BeanPostProcessor, SmartInitializingSingleton
     }
 
     private static boolean isOnRegistered(Object unit) {
-        return call(unit, "getDataSource").stream().flatMap(JtaCoverage::pools).anyMatch(JtaCoverage::takesPart);
+        return FrameworkName.UNIT_SOURCE.call(unit).stream()
+                .flatMap(JtaCoverage::pools)
+                .anyMatch(JtaCoverage::takesPart);
     }
 
     /** Looks through the wrappers and routers of Spring. */
     private static Stream<DataSource> pools(Object source) {
-        Optional<Object> routes = call(source, "getResolvedDataSources");
+        Optional<Object> routes = FrameworkName.ROUTES.call(source);
         if (routes.isPresent()) {
             return Stream.<Object>concat(
                             ((Map<?, ?>) routes.get()).values().stream(),
-                            call(source, "getResolvedDefaultDataSource").stream())
+                            FrameworkName.DEFAULT_ROUTE.call(source).stream())
                     .flatMap(JtaCoverage::pools);
         }
-        return call(source, "getTargetDataSource")
+        return FrameworkName.DELEGATE
+                .call(source)
                 .map(JtaCoverage::pools)
                 .orElseGet(() -> Stream.of((DataSource) source));
     }

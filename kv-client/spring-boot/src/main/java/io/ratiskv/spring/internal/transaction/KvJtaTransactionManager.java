@@ -1,5 +1,6 @@
 package io.ratiskv.spring.internal.transaction;
 
+import io.ratiskv.spring.internal.frameworks.FrameworkName;
 import io.ratiskv.spring.internal.support.DualWrites;
 import io.ratiskv.spring.internal.support.EnlistingManager;
 import io.ratiskv.spring.internal.support.TransactionManagers;
@@ -8,23 +9,23 @@ import io.ratiskv.transactions.JtaTransactions;
 import io.ratiskv.transactions.NotPreparableException;
 import io.ratiskv.transactions.Transactions;
 import io.ratiskv.transactions.internal.jdbc.BranchDataSource;
+import io.ratiskv.transactions.internal.jta.LocalControl;
 import io.ratiskv.transactions.internal.jta.TransactionParts;
 import jakarta.transaction.InvalidTransactionException;
 import jakarta.transaction.NotSupportedException;
 import jakarta.transaction.Status;
 import jakarta.transaction.SystemException;
+import jakarta.transaction.UserTransaction;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.springframework.transaction.CannotCreateTransactionException;
 import org.springframework.transaction.IllegalTransactionStateException;
 import org.springframework.transaction.InvalidIsolationLevelException;
-import org.springframework.transaction.NestedTransactionNotSupportedException;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.UnexpectedRollbackException;
 import org.springframework.transaction.jta.JtaTransactionManager;
@@ -50,6 +51,7 @@ final class KvJtaTransactionManager extends JtaTransactionManager implements Enl
     private final transient JtaTransactions jta;
     private final transient CommitFailures failures;
     private final transient DualWrites dualWrites;
+    private final boolean usesJpa;
 
     /** Whether the transaction that this thread has just suspended is global. */
     @SuppressWarnings("ThreadLocalUsage") // Each manager tracks its own transactions.
@@ -67,7 +69,9 @@ final class KvJtaTransactionManager extends JtaTransactionManager implements Enl
         }
     }
 
-    KvJtaTransactionManager(Transactions transactions, CommitFailures failures, DualWrites dualWrites) {
+    KvJtaTransactionManager(
+            Transactions transactions, CommitFailures failures, DualWrites dualWrites, boolean usesJpa) {
+        this.usesJpa = usesJpa;
         this.dualWrites = dualWrites;
         this.failures = failures;
         this.transactions = transactions;
@@ -83,6 +87,11 @@ final class KvJtaTransactionManager extends JtaTransactionManager implements Enl
     }
 
     @Override
+    public boolean isMarkedForRollback() {
+        return jta.getStatus() == Status.STATUS_MARKED_ROLLBACK;
+    }
+
+    @Override
     public boolean enlists(DataSource source) {
         try {
             return source.isWrapperFor(BranchDataSource.class);
@@ -92,12 +101,18 @@ final class KvJtaTransactionManager extends JtaTransactionManager implements Enl
     }
 
     @Override
+    protected JtaTransactionObject doGetJtaTransaction(UserTransaction same) {
+        return new SavepointTransaction(jta, usesJpa);
+    }
+
+    @Override
+    protected boolean useSavepointForNestedTransaction() {
+        return true;
+    }
+
+    @Override
     protected void doJtaBegin(JtaTransactionObject transaction, TransactionDefinition definition)
             throws NotSupportedException, SystemException {
-        if (hasTransaction()) {
-            throw new NestedTransactionNotSupportedException("JTA has no NESTED transactions: use REQUIRED to join the"
-                    + " running one, or REQUIRES_NEW to commit independently");
-        }
         checkOtherManagers(definition);
         Duration timeout = definition instanceof Global global && !global.duration.isZero()
                 ? global.duration
@@ -110,14 +125,13 @@ final class KvJtaTransactionManager extends JtaTransactionManager implements Enl
                 isolation(definition),
                 definition.isReadOnly(),
                 timeout));
+        ((SavepointTransaction) transaction).begun(jta.getTransaction());
     }
 
     /** {@code JdbcTemplate} would keep using the other manager's connection, and JPA would use that of this one. */
     private void checkOtherManagers(TransactionDefinition definition) {
         TransactionSynchronizationManager.getResourceMap().forEach((key, holder) -> {
-            if (key instanceof DataSource source
-                    && TransactionManagers.call(holder, "isTransactionActive").equals(Optional.of(true))
-                    && enlists(source)) {
+            if (key instanceof DataSource source && FrameworkName.HOLDS_TRANSACTION.isTrue(holder) && enlists(source)) {
                 String problem = "The transaction " + Objects.toString(definition.getName(), "of the JTA manager")
                         + " begins inside one of another manager on a registered DataSource, so that only a part of"
                         + " its work rolls back with either. Remove the other manager, and use the JTA manager.";
@@ -171,9 +185,18 @@ final class KvJtaTransactionManager extends JtaTransactionManager implements Enl
                     + " SUPPORTS, NOT_SUPPORTED or NEVER, whose connections and callbacks would not take part in it: begin"
                     + " it with @KvTransactional");
         }
+        int level = isolation(definition);
+        if (level == Connection.TRANSACTION_NONE) {
+            return;
+        }
         try {
-            if (isolation(definition) != Connection.TRANSACTION_NONE) {
-                jta.requireIsolation(isolation(definition), status.isNewSynchronization());
+            if (!status.isNewSynchronization() && jta.getTransaction() instanceof LocalControl local) {
+                // After a failure, PostgreSQL would refuse the query for the level.
+                if (!jta.getRollbackOnly()) {
+                    local.preferIsolation(level, () -> dualWrites.warnOnce(ignoredIsolation(definition)));
+                }
+            } else {
+                jta.requireIsolation(level, status.isNewSynchronization());
             }
         } catch (NotPreparableException e) {
             throw (InvalidIsolationLevelException)
@@ -181,6 +204,12 @@ final class KvJtaTransactionManager extends JtaTransactionManager implements Enl
         } catch (SQLException e) {
             throw new CannotCreateTransactionException("Cannot read the isolation level of the transaction", e);
         }
+    }
+
+    private static String ignoredIsolation(TransactionDefinition definition) {
+        return "The isolation level of " + Objects.toString(definition.getName(), "an inner scope")
+                + " is ignored, because it"
+                + " joins a transaction with another level. Ask for the level where the transaction begins.";
     }
 
     private boolean isGuest(DefaultTransactionStatus status) {
@@ -201,6 +230,12 @@ final class KvJtaTransactionManager extends JtaTransactionManager implements Enl
      */
     @Override
     protected void prepareForCommit(DefaultTransactionStatus status) {
+        if (status.hasSavepoint() && status.isGlobalRollbackOnly()) {
+            // For JTA, Spring would release the savepoint, and the caller could not continue.
+            status.rollbackToHeldSavepoint();
+            throw new UnexpectedRollbackException(
+                    "The nested transaction is rolled back, as it was marked for rollback");
+        }
         if (!status.hasTransaction() || !status.isNewSynchronization()) {
             return;
         }

@@ -1,5 +1,6 @@
 package io.ratiskv.spring.internal.transaction;
 
+import io.ratiskv.spring.internal.frameworks.FrameworkName;
 import io.ratiskv.spring.internal.support.TransactionManagers;
 import io.ratiskv.transactions.GlobalTransaction;
 import io.ratiskv.transactions.internal.jta.TransactionParts;
@@ -8,7 +9,6 @@ import java.util.List;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.framework.ProxyFactory;
-import org.springframework.beans.DirectFieldAccessor;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
@@ -17,7 +17,6 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
  * run, so that they can load lazy associations, as they can with Spring Boot's own manager.
  */
 final class LateClose implements TransactionSynchronization {
-    private static final String SESSION = "entityManager";
 
     private final List<Object> closed = new ArrayList<>();
     private final List<Runnable> restores = new ArrayList<>();
@@ -30,7 +29,7 @@ final class LateClose implements TransactionSynchronization {
     @Override
     public void beforeCommit(boolean readOnly) {
         for (Object holder : TransactionSynchronizationManager.getResourceMap().values()) {
-            TransactionManagers.call(holder, "getEntityManager").ifPresent(session -> {
+            TransactionManagers.session(holder).ifPresent(session -> {
                 ProxyFactory proxy = new ProxyFactory(session);
                 proxy.addAdvice((MethodInterceptor) call -> {
                     if (!call.getMethod().getName().equals("close")) {
@@ -39,10 +38,9 @@ final class LateClose implements TransactionSynchronization {
                     closed.add(session);
                     return null;
                 });
-                DirectFieldAccessor fields = new DirectFieldAccessor(holder);
-                fields.setPropertyValue(
-                        SESSION, proxy.getProxy(session.getClass().getClassLoader()));
-                restores.add(() -> fields.setPropertyValue(SESSION, session));
+                FrameworkName.HELD_SESSION.write(
+                        holder, proxy.getProxy(session.getClass().getClassLoader()));
+                restores.add(() -> FrameworkName.HELD_SESSION.write(holder, session));
             });
         }
         TransactionSynchronizationManager.registerSynchronization(new BeforeCallbacks());
@@ -77,6 +75,6 @@ final class LateClose implements TransactionSynchronization {
     }
 
     private void close() {
-        closed.forEach(session -> TransactionManagers.call(session, "close"));
+        closed.forEach(FrameworkName.CLOSE_SESSION::call);
     }
 }

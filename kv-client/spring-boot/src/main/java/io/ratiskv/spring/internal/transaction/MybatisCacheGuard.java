@@ -1,11 +1,15 @@
 package io.ratiskv.spring.internal.transaction;
 
+import io.ratiskv.spring.internal.frameworks.FrameworkName;
+import io.ratiskv.spring.internal.support.EnlistingManager;
 import io.ratiskv.transactions.GlobalTransaction;
 import io.ratiskv.transactions.internal.jdbc.BranchDataSource;
 import java.lang.reflect.Proxy;
 import java.sql.SQLException;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.apache.ibatis.cache.Cache;
 import org.apache.ibatis.executor.CachingExecutor;
 import org.apache.ibatis.executor.Executor;
@@ -15,11 +19,12 @@ import org.apache.ibatis.plugin.Intercepts;
 import org.apache.ibatis.plugin.Invocation;
 import org.apache.ibatis.plugin.Plugin;
 import org.apache.ibatis.plugin.Signature;
-import org.apache.ibatis.reflection.SystemMetaObject;
 import org.apache.ibatis.session.SqlSessionFactory;
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.util.function.SingletonSupplier;
 
 /**
  * MyBatis updates its caches when a session ends, before a global transaction is decided. So a session in one fills no
@@ -28,6 +33,7 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 final class MybatisCacheGuard implements BeanPostProcessor {
     private final CurrentGlobalTransaction current;
     private final boolean usesJta;
+    private final Supplier<List<EnlistingManager>> managers;
 
     /** Under JTA, MyBatis updates its cache even if the transaction is already marked for rollback. */
     private record ClearUnlessCommitted(Cache cache) implements TransactionSynchronization {
@@ -39,7 +45,8 @@ final class MybatisCacheGuard implements BeanPostProcessor {
         }
     }
 
-    MybatisCacheGuard(CurrentGlobalTransaction current, boolean usesJta) {
+    MybatisCacheGuard(CurrentGlobalTransaction current, boolean usesJta, ObjectProvider<EnlistingManager> managers) {
+        this.managers = SingletonSupplier.of(() -> managers.stream().toList());
         this.usesJta = usesJta;
         this.current = current;
     }
@@ -83,6 +90,8 @@ final class MybatisCacheGuard implements BeanPostProcessor {
                         && takesPart(session)) {
                     call.getArgs()[0] = false;
                 }
+            } else if (isMarkedForRollback()) {
+                forgetResults(session);
             }
             return call.proceed();
         }
@@ -107,6 +116,12 @@ final class MybatisCacheGuard implements BeanPostProcessor {
         }
     }
 
+    private boolean isMarkedForRollback() {
+        return usesJta
+                && TransactionSynchronizationManager.isActualTransactionActive()
+                && managers.get().stream().anyMatch(EnlistingManager::isMarkedForRollback);
+    }
+
     private static boolean takesPart(Executor session) throws SQLException {
         return BranchDataSource.takesPart(session.getTransaction().getConnection());
     }
@@ -114,11 +129,14 @@ final class MybatisCacheGuard implements BeanPostProcessor {
     /** MyBatis has no API for this. */
     private static void forgetResults(Object session) {
         if (Proxy.isProxyClass(session.getClass()) && Proxy.getInvocationHandler(session) instanceof Plugin other) {
-            forgetResults(SystemMetaObject.forObject(other).getValue("target"));
+            forgetResults(FrameworkName.PLUGIN_TARGET.read(other).orElseThrow());
         } else if (session instanceof CachingExecutor) {
-            Map<?, ?> caches = (Map<?, ?>) SystemMetaObject.forObject(session).getValue("tcm.transactionalCaches");
+            Map<?, ?> caches = (Map<?, ?>) FrameworkName.MAPPER_CACHE_MANAGER
+                    .read(session)
+                    .flatMap(FrameworkName.MAPPER_CACHES::read)
+                    .orElseThrow();
             for (Object cache : caches.values()) {
-                ((Map<?, ?>) SystemMetaObject.forObject(cache).getValue("entriesToAddOnCommit")).clear();
+                ((Map<?, ?>) FrameworkName.MAPPER_RESULTS.read(cache).orElseThrow()).clear();
             }
         }
     }

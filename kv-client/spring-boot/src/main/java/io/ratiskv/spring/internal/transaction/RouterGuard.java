@@ -1,6 +1,6 @@
 package io.ratiskv.spring.internal.transaction;
 
-import io.ratiskv.spring.internal.support.TransactionManagers;
+import io.ratiskv.spring.internal.frameworks.FrameworkName;
 import io.ratiskv.transactions.GlobalTransaction;
 import io.ratiskv.transactions.NotPreparableException;
 import java.lang.reflect.Method;
@@ -30,14 +30,12 @@ final class RouterGuard implements BeanPostProcessor {
 
     @Override
     public Object postProcessAfterInitialization(Object bean, String name) {
-        Method route = bean instanceof DataSource
-                ? ReflectionUtils.findMethod(bean.getClass(), "determineTargetDataSource")
-                : null;
+        Method route =
+                bean instanceof DataSource ? FrameworkName.ROUTE.method(bean).orElse(null) : null;
         if (route == null) {
             guardTarget(bean, name);
             return bean;
         }
-        ReflectionUtils.makeAccessible(route);
         ProxyFactory proxy = new ProxyFactory(bean);
         proxy.setProxyTargetClass(!Modifier.isFinal(bean.getClass().getModifiers()));
         proxy.addAdvice((MethodInterceptor) call -> {
@@ -52,11 +50,11 @@ final class RouterGuard implements BeanPostProcessor {
     /** A router that is wrapped, as in a {@code LazyConnectionDataSourceProxy}, need not be a bean. */
     private void guardTarget(Object wrapper, String name) {
         Method setter = wrapper instanceof DataSource
-                ? ReflectionUtils.findMethod(wrapper.getClass(), "setTargetDataSource", DataSource.class)
+                ? FrameworkName.SET_DELEGATE.method(wrapper, DataSource.class).orElse(null)
                 : null;
         if (setter != null) {
-            ReflectionUtils.makeAccessible(setter);
-            TransactionManagers.call(wrapper, "getTargetDataSource")
+            FrameworkName.DELEGATE
+                    .call(wrapper)
                     .filter(target -> !AopUtils.isAopProxy(target))
                     .ifPresent(target -> ReflectionUtils.invokeMethod(
                             setter, wrapper, postProcessAfterInitialization(target, name)));

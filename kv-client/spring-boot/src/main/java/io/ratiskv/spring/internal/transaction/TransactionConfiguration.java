@@ -8,9 +8,13 @@ import io.ratiskv.spring.KvProperties;
 import io.ratiskv.spring.KvSetupException;
 import io.ratiskv.spring.KvTransactionInterceptor;
 import io.ratiskv.spring.KvWebClientTransactions;
+import io.ratiskv.spring.internal.frameworks.FrameworkName;
+import io.ratiskv.spring.internal.frameworks.FrameworkName.Scope;
 import io.ratiskv.spring.internal.support.DualWrites;
+import io.ratiskv.spring.internal.support.EnlistingManager;
 import io.ratiskv.spring.internal.support.ManagedResources;
 import io.ratiskv.spring.internal.support.StartupOutage;
+import io.ratiskv.spring.internal.support.StartupProblems;
 import io.ratiskv.telemetry.SagaMeters;
 import io.ratiskv.telemetry.TransactionMeters;
 import io.ratiskv.transactions.JtaTransactions;
@@ -21,12 +25,16 @@ import io.ratiskv.transactions.saga.SagaMetrics;
 import io.ratiskv.transactions.saga.Sagas;
 import jakarta.servlet.Filter;
 import java.time.temporal.ChronoUnit;
+import java.util.EnumSet;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import org.apache.ibatis.session.SqlSessionFactory;
 import org.springframework.aop.config.AopConfigUtils;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.support.BeanDefinitionRegistry;
@@ -65,6 +73,27 @@ public class TransactionConfiguration {
     @Bean
     static TransactionalChecks kvTransactionalChecks(ConfigurableListableBeanFactory beans) {
         return new TransactionalChecks(beans);
+    }
+
+    @Bean
+    static StartupProblems kvStartupProblems(Environment environment, ObjectProvider<Defaults> defaults) {
+        return new StartupProblems(environment, defaults);
+    }
+
+    @Bean
+    static SmartInitializingSingleton kvFrameworkCheck(
+            ConfigurableListableBeanFactory beans, StartupProblems problems) {
+        return () -> {
+            Set<Scope> scopes = EnumSet.of(Scope.ALL);
+            if (TransactionalChecks.hasTransactions(beans)) {
+                scopes.add(Scope.GLOBAL);
+                scopes.add(beans.containsBean(TransactionalAdvisor.JTA_METHODS) ? Scope.JTA : Scope.DEPRECATED);
+            }
+            List<String> missing = FrameworkName.problems(scopes, beans.getBeanClassLoader());
+            if (!missing.isEmpty()) {
+                problems.report(String.join(" ", missing), FrameworkName.REMEDY);
+            }
+        };
     }
 
     /** Not conditional on the group, because an application may have a {@link Transactions} bean of its own. */
@@ -117,9 +146,11 @@ public class TransactionConfiguration {
     static class Mybatis {
         @Bean
         static MybatisCacheGuard kvMybatisCacheGuard(
-                ObjectProvider<Transactions> transactions, Environment environment) {
+                ObjectProvider<Transactions> transactions,
+                ObjectProvider<EnlistingManager> managers,
+                Environment environment) {
             return new MybatisCacheGuard(
-                    new CurrentGlobalTransaction(transactions), TransactionSettings.usesJta(environment));
+                    new CurrentGlobalTransaction(transactions), TransactionSettings.usesJta(environment), managers);
         }
     }
 
@@ -175,6 +206,7 @@ public class TransactionConfiguration {
         @Bean
         KvJtaTransactionManager transactionManager(
                 Transactions transactions,
+                ConfigurableListableBeanFactory beans,
                 Environment environment,
                 ObjectProvider<TransactionExecutionListener> listeners,
                 ObjectProvider<PersistenceExceptionTranslator> translators,
@@ -183,7 +215,8 @@ public class TransactionConfiguration {
             KvJtaTransactionManager manager = new KvJtaTransactionManager(
                     transactions,
                     new CommitFailures(translators),
-                    new DualWrites(properties, defaults, transactions::current));
+                    new DualWrites(properties, defaults, transactions::current),
+                    JtaCoverage.usesJpa(beans));
             listeners.orderedStream().forEach(manager::addListener);
             Binder.get(environment)
                     .bind("spring.transaction.default-timeout", String.class)
@@ -241,9 +274,16 @@ public class TransactionConfiguration {
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnClass({Transactions.class, OncePerRequestFilter.class, Filter.class})
     @ConditionalOnWebApplication(type = ConditionalOnWebApplication.Type.SERVLET)
-    @ConditionalOnProperty({GROUP, JOIN})
+    @ConditionalOnProperty(GROUP)
     static class Requests {
         @Bean
+        @ConditionalOnProperty(name = JOIN, havingValue = "false", matchIfMissing = true)
+        UnjoinedRequestFilter kvUnjoinedRequestFilter(CurrentGlobalTransaction current) {
+            return new UnjoinedRequestFilter(current);
+        }
+
+        @Bean
+        @ConditionalOnProperty(JOIN)
         TransactionFilter kvTransactionFilter(Transactions transactions) {
             return new TransactionFilter(transactions);
         }

@@ -101,7 +101,7 @@ final class TransactionalChecks implements BeanPostProcessor, PriorityOrdered, S
         requireInterceptable(transactional, type);
         requireSynchronous(transactional, type);
         requireSameRollbackRules(transactional);
-        if (!beans.containsBean(TransactionalAdvisor.BEAN_NAME) || !hasTransactions()) {
+        if (!hasTransactions(beans)) {
             throw transactional.refusal(
                     "needs global transactions, which are not set up.",
                     "Add the dependency io.ratiskv:kv-transactions, and set ratis-kv.transactions.group.");
@@ -147,8 +147,10 @@ final class TransactionalChecks implements BeanPostProcessor, PriorityOrdered, S
                 });
     }
 
-    private boolean hasTransactions() {
-        return BeanFactoryUtils.beanNamesForTypeIncludingAncestors(beans, Transactions.class, true, false).length > 0;
+    static boolean hasTransactions(ConfigurableListableBeanFactory beans) {
+        return beans.containsBean(TransactionalAdvisor.BEAN_NAME)
+                && BeanFactoryUtils.beanNamesForTypeIncludingAncestors(beans, Transactions.class, true, false).length
+                        > 0;
     }
 
     private static void requireInterceptable(TransactionalMethod transactional, Class<?> type) {

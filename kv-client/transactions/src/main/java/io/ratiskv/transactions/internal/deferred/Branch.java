@@ -7,6 +7,7 @@ import io.ratiskv.transactions.internal.database.SharedSession;
 import io.ratiskv.transactions.internal.deferred.LocalTransaction.Work;
 import io.ratiskv.transactions.internal.jdbc.IdGenerators;
 import io.ratiskv.transactions.internal.jdbc.Participant;
+import io.ratiskv.transactions.internal.sql.RowAccess;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLTimeoutException;
@@ -37,6 +38,14 @@ public final class Branch implements Participant {
         }
     }
 
+    /** The snapshot of the server's transaction, compared with what READ COMMITTED would show. */
+    private enum Snapshot {
+        NONE,
+        /** The open local transaction has taken it, and has waited for no lock since. */
+        CURRENT,
+        OLD
+    }
+
     private final Database database;
     private final LocalScopes scopes;
     private final Name name;
@@ -62,6 +71,11 @@ public final class Branch implements Participant {
     private int isolation = Connection.TRANSACTION_NONE;
     /** {@link Connection#TRANSACTION_NONE} until it is needed. */
     private int defaultIsolation = Connection.TRANSACTION_NONE;
+
+    private Snapshot snapshot = Snapshot.NONE;
+
+    /** Whether the latest local transaction has asked for less than REPEATABLE READ, but runs at that level. */
+    private boolean expectsCurrentRows;
 
     private volatile @Nullable String refusal;
     /** Why the content of the server's transaction is unknown. */
@@ -193,13 +207,37 @@ public final class Branch implements Participant {
                             + " commit it or roll it back first",
                     ACTIVE_TRANSACTION);
         }
+        expectsCurrentRows = false;
         if (work != Work.NONE) {
             checkIsolation(wantedIsolation);
+            // PostgreSQL takes the snapshot at the first statement, and MySQL at the first read without a lock.
+            if (snapshot == Snapshot.CURRENT || !isMysql()) {
+                snapshot = Snapshot.OLD;
+            }
             return true;
         }
+        snapshot = Snapshot.NONE;
         isolation = wantedIsolation;
         session().sql().begin(isolation, false);
         return false;
+    }
+
+    private boolean isMysql() {
+        return !session().sql().hasTransactionalSettings();
+    }
+
+    /** Notes a statement. Returns what it does, where only a read of an unexpectedly old snapshot counts as one. */
+    RowAccess access(List<String> sql) {
+        if (!expectsCurrentRows && (snapshot != Snapshot.NONE || !isMysql())) {
+            return RowAccess.NONE;
+        }
+        RowAccess access = RowAccess.of(sql, isMysql());
+        if (snapshot == Snapshot.NONE && access.readsSnapshot()) {
+            snapshot = Snapshot.CURRENT;
+        } else if (snapshot == Snapshot.CURRENT && (access.locks() || access.writes())) {
+            snapshot = Snapshot.OLD;
+        }
+        return new RowAccess(access.writes(), access.locks(), access.readsSnapshot() && snapshot == Snapshot.OLD);
     }
 
     /** The first work fixes the level. Later work may run at a stricter level than it asks for, as SQL permits. */
@@ -209,6 +247,9 @@ public final class Branch implements Participant {
         }
         int needed = wanted == Connection.TRANSACTION_NONE ? defaultIsolation() : wanted;
         int present = session().sql().isolation();
+        expectsCurrentRows = wanted != Connection.TRANSACTION_NONE
+                && wanted < present
+                && present == Connection.TRANSACTION_REPEATABLE_READ;
         if (needed > present) {
             throw new SQLException(
                     "isolation level " + SharedSession.isolationName(needed) + " is not possible, because the"

@@ -83,6 +83,9 @@ public final class JdbcProxy implements InvocationHandler {
         @Nullable
         Object execute(@Nullable Statement statement, Supplier<List<SqlCommand>> commands, Call call) throws Throwable;
 
+        /** Called within {@link #execute}, directly before the driver gets this SQL. Throws to refuse it. */
+        default void check(List<String> sql) throws SQLException {}
+
         /** Any other call has failed. It may have involved the server, as fetching rows does. */
         void failed();
 
@@ -199,7 +202,7 @@ public final class JdbcProxy implements InvocationHandler {
         String name = method.getName();
         if (target instanceof Statement executing && name.startsWith("execute")) {
             try {
-                Object result = owner.execute(executing, () -> commands(name, args), call);
+                Object result = owner.execute(executing, () -> commands(name, args), checked(texts(args), call));
                 return result == null ? nothing(method.getReturnType()) : result;
             } finally {
                 if (name.endsWith("Batch")) {
@@ -208,7 +211,7 @@ public final class JdbcProxy implements InvocationHandler {
             }
         }
         if (writes(name, args)) {
-            return owner.execute(null, () -> List.of(SqlCommand.WRITE), call);
+            return owner.execute(null, () -> List.of(SqlCommand.WRITE), checked(List.of("UPDATE"), call));
         }
         if (readsCatalog(method)) {
             return owner.execute(null, List::of, call);
@@ -224,6 +227,19 @@ public final class JdbcProxy implements InvocationHandler {
             recordInput(name, args);
         }
         return result;
+    }
+
+    private Call checked(List<String> texts, Call call) {
+        return () -> {
+            UnjoinedRequest.check(texts);
+            owner.check(texts);
+            return call.call();
+        };
+    }
+
+    private List<String> texts(Object[] args) {
+        String text = args.length > 0 && args[0] instanceof String given ? given : sql;
+        return text == null ? batch : List.of(text);
     }
 
     /** The result of a statement that has returned no rows and changed none. */

@@ -79,7 +79,13 @@ public abstract sealed class Enlistment implements BranchDataSource.Source permi
     @Override
     public final Connection connect() throws SQLException {
         checkUsable();
-        return IdGenerators.isCaller() ? database.pool().getConnection() : new Handle(this, physical()).proxy();
+        return IdGenerators.isCaller() ? database.pool().getConnection() : handle();
+    }
+
+    /** Returns a connection that takes part, whoever the caller is. It need not be closed. */
+    public final Connection handle() throws SQLException {
+        checkUsable();
+        return new Handle(this, physical()).proxy();
     }
 
     @Override

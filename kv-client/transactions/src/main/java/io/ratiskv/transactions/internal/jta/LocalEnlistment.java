@@ -40,12 +40,15 @@ public final class LocalEnlistment extends Enlistment {
     /** Its completion cancels the timer. */
     private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
 
+    private final int isolationMin;
     private volatile boolean isExpired;
     private @Nullable Connection connection;
     private boolean isFinished;
 
-    public LocalEnlistment(Database database, Terms terms) {
+    /** @param isolationMin applies if the terms have no level, and that of the pool is weaker */
+    public LocalEnlistment(Database database, Terms terms, int isolationMin) {
         super(database, terms);
+        this.isolationMin = isolationMin;
     }
 
     public Database database() {
@@ -119,10 +122,12 @@ public final class LocalEnlistment extends Enlistment {
             borrowed.setReadOnly(true);
             restores.push(() -> borrowed.setReadOnly(false));
         }
-        if (terms.isolation() != Connection.TRANSACTION_NONE) {
+        boolean hasLevel = terms.isolation() != Connection.TRANSACTION_NONE;
+        if (hasLevel || isolationMin != Connection.TRANSACTION_NONE) {
             int before = borrowed.getTransactionIsolation();
-            if (before != terms.isolation()) {
-                borrowed.setTransactionIsolation(terms.isolation());
+            int level = hasLevel ? terms.isolation() : Math.max(before, isolationMin);
+            if (before != level) {
+                borrowed.setTransactionIsolation(level);
                 restores.push(() -> borrowed.setTransactionIsolation(before));
             }
         }

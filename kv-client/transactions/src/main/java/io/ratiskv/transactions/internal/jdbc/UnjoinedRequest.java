@@ -1,0 +1,62 @@
+package io.ratiskv.transactions.internal.jdbc;
+
+import io.ratiskv.transactions.internal.sql.RowAccess;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps a thread from writing while it handles a request of a transaction that it has not joined. The caller gets no
+ * vote and rolls back, so the write would be all that remains.
+ */
+public final class UnjoinedRequest implements AutoCloseable {
+    private static final ThreadLocal<@Nullable UnjoinedRequest> CURRENT = new ThreadLocal<>();
+
+    private final String reason;
+    private boolean isRefused;
+
+    private UnjoinedRequest(String reason) {
+        this.reason = reason;
+    }
+
+    /** @param reason the message with which a write fails */
+    public static UnjoinedRequest enter(String reason) {
+        UnjoinedRequest request = new UnjoinedRequest(reason);
+        CURRENT.set(request);
+        return request;
+    }
+
+    /** Call this when the application handles the transaction's header itself. */
+    public static void permitWrites() {
+        CURRENT.remove();
+    }
+
+    /** Call this before a write. Returns the reason if it must fail. */
+    public static Optional<String> refuseWrite() {
+        UnjoinedRequest request = CURRENT.get();
+        if (request == null) {
+            return Optional.empty();
+        }
+        request.isRefused = true;
+        return Optional.of(request.reason);
+    }
+
+    static void check(List<String> sql) throws SQLException {
+        // The kind of server is not known outside a global transaction, so both dialects must agree.
+        if (CURRENT.get() != null
+                && RowAccess.of(sql, true).writes()
+                && RowAccess.of(sql, false).writes()) {
+            throw new SQLException(refuseWrite().orElseThrow(), "25000");
+        }
+    }
+
+    public boolean isRefused() {
+        return isRefused;
+    }
+
+    @Override
+    public void close() {
+        CURRENT.remove();
+    }
+}
