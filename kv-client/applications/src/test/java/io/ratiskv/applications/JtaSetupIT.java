@@ -479,7 +479,8 @@ class JtaSetupIT extends SharedCluster {
                     FailureAnalyzer analyzer = BeanUtils.instantiateClass(
                             Class.forName("io.ratiskv.spring.internal.diagnostics.SecondManagerAnalyzer"),
                             FailureAnalyzer.class);
-                    assertThat(analyzer.analyze(context.getStartupFailure()).getAction())
+                    assertThat(requireNonNull(analyzer.analyze(requireNonNull(context.getStartupFailure())))
+                                    .getAction())
                             .contains("Remove that bean");
                 });
     }

@@ -184,7 +184,8 @@ final class ProgramRunner {
                     hibernate.map(SessionFactory::openSession).orElse(null)) {
                 switch (row.table()) {
                     case ACCOUNT -> {
-                        Optional<Account> account = Optional.ofNullable(entities.find(Account.class, id));
+                        Optional<Account> account =
+                                Optional.ofNullable(requireNonNull(entities).find(Account.class, id));
                         read.accept(
                                 "entity account",
                                 account.stream()
@@ -199,7 +200,7 @@ final class ProgramRunner {
                     case PAYMENT -> {
                         read.accept(
                                 "entity payment",
-                                Stream.ofNullable(entities.find(Payment.class, id))
+                                Stream.ofNullable(requireNonNull(entities).find(Payment.class, id))
                                         .map(it -> it.amount));
                         read.accept(
                                 "query of payment",

@@ -52,7 +52,7 @@ record TransactionProgram(boolean isWarm, List<Step> steps) {
         MYBATIS_SELECT(2, Table.WALLET),
         MYBATIS_UPDATE(2, Table.WALLET),
         CACHED_SELECT(1, Table.LEDGER),
-        CACHED_UPDATE(6, Table.LEDGER),
+        CACHED_UPDATE(20, Table.LEDGER),
         JDBC_INSERT_AND_CACHED_SELECT(1, Table.LEDGER),
         PUBLISH(2),
         CHANGE_BEFORE_COMMIT(1),
@@ -122,7 +122,7 @@ record TransactionProgram(boolean isWarm, List<Step> steps) {
     private record Vocabulary(long seed, boolean usesJpa) {
         boolean has(Action action) {
             return action == Action.CACHED_UPDATE
-                    ? seed % 10 == 0
+                    ? Math.floorMod(seed, 10) == 1
                     : usesJpa ? action != Action.JDBC_DUPLICATE_KEY : action.needsNoJpa();
         }
 
