@@ -38,6 +38,9 @@ public final class FailingLeader {
     /** More than {@link #FAILED_CHECKS}, because nothing shows that another member would be faster. */
     static final int STALLED_CHECKS = 7;
 
+    /** A follower that receives no entries may not learn that the last few were committed. */
+    private static final int UNANNOUNCED_COMMITS = 4;
+
     /** Each attempt blocks writes, and a fault that affects every leader must not cause constant elections. */
     static final ExponentialBackoff BACKOFF = new ExponentialBackoff(Duration.ofSeconds(2), Duration.ofMinutes(1));
 
@@ -81,6 +84,7 @@ public final class FailingLeader {
 
     private int checksBehind;
     private int checksDisconnected;
+    private long appliedBeforeStall;
     private final Map<Object, Integer> checksByWork = new HashMap<>();
     /** By reason, so that a period of overload does not delay the reaction to a hung disk. */
     private final Map<String, Attempt> lastAttempts = new HashMap<>();
@@ -133,7 +137,7 @@ public final class FailingLeader {
         boolean disconnected =
                 voters.isMajority(followers) && !isMajorityWithLeader(voters, select(followers, reports::isConnected));
         checksDisconnected = disconnected ? checksDisconnected + 1 : 0;
-        boolean stalled = isStalled();
+        boolean stalled = isStalled(log.appliedIndex());
         Set<String> withSpace = select(raft.membersWithSpace(), followers::contains);
 
         if (hasLostMajority(voters, followers)) {
@@ -160,16 +164,21 @@ public final class FailingLeader {
                 log.appliedIndex());
     }
 
-    private boolean isStalled() {
+    private boolean isStalled(long applied) {
         Set<Object> work = raft.ownWork();
         checksByWork.keySet().retainAll(work);
+        if (checksByWork.isEmpty()) {
+            appliedBeforeStall = applied;
+        }
         work.forEach(piece -> checksByWork.merge(piece, 1, Integer::sum));
         if (checksByWork.containsValue(2)) {
             raft.requestEntry(); // A healthy leader that rejects every write would show no progress otherwise.
         }
         // An operator who has raised the election timeout expects longer delays.
         long limit = Math.max(STALLED_CHECKS, 3 * electionTimeout.toSeconds());
-        return checksByWork.values().stream().anyMatch(checks -> checks >= limit);
+        // Followers with a backlog stop reading entries. If all have one, the stall is theirs.
+        return checksByWork.values().stream().anyMatch(checks -> checks >= limit)
+                && reports.appliedMax() + UNANNOUNCED_COMMITS >= appliedBeforeStall;
     }
 
     /** One check is not enough: after a pause of this process, the responses have not been read yet. */

@@ -192,6 +192,17 @@ class FailingLeaderTest {
     }
 
     @Test
+    void a_stalled_leader_stays_while_all_followers_have_a_backlog() {
+        applied = 100;
+        work = Set.of(applied);
+        check(CHECKS_PER_MINUTE);
+        assertThat(resignations).isEmpty();
+        reported.put("n2", 99L);
+        check(2);
+        assertThat(resignations).hasSize(1);
+    }
+
+    @Test
     void a_stalled_leader_stays_if_the_others_are_no_majority() {
         work = Set.of("hung read");
         silences = Map.of("n2", 0L, "n3", 9_000L);
