@@ -2,10 +2,17 @@ package io.ratiskv.client;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.ratiskv.client.internal.kv.DeletedKeys;
+import io.ratiskv.client.internal.kv.ManyReads;
+import io.ratiskv.client.internal.kv.SnapshotReads;
+import io.ratiskv.client.internal.kv.SnapshotReads.Fetch;
+import io.ratiskv.client.internal.kv.StartedReads;
 import java.math.BigInteger;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -15,24 +22,88 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Implements the reads and writes of a {@link Transaction}: it combines the calls on each key into one operation, and
  * merges those into what it reads. A subclass reads the store, and commits {@link #bufferedWrites} if nothing that was
- * passed to {@link #dependOn} has changed. Applications do not need this class. Not thread-safe.
+ * passed to {@link #dependOn} has changed. Applications do not need this class.
+ *
+ * <p>Thread-safe. {@link #dependOn} and {@link #beforeWrite} are called {@linkplain #underTransactionLock under a lock}.
+ * The store is read by one thread at a time, which need not hold that lock and must not take it.
  */
 public abstract class AbstractTransaction implements Transaction {
     /** A {@link Put}, {@link Delete} or {@link Add} for each key. */
     private final NavigableMap<Bytes, Op> writes = new TreeMap<>();
 
-    private long snapshot;
+    /** Older than the {@link #writes} to their keys. */
+    private final DeletedKeys deleted = new DeletedKeys();
+
+    private final ReentrantLock lock = new ReentrantLock();
+
+    @SuppressWarnings("this-escape") // it is first called by a read
+    private final SnapshotReads snapshot = new SnapshotReads(this::readStoreTogether);
+
+    private final StartedReads started = new StartedReads(snapshot);
+
+    /** A read that has captured the earlier writes. Its result waits for the fetches, and records the dependencies. */
+    private record Read<T>(List<Fetch> fetches, Supplier<T> result) {}
 
     /** Creates a transaction that has neither read nor written. */
     protected AbstractTransaction() {}
 
     /** Reads the store. The first request has revision 0, and the later ones have the revision of its result. */
     protected abstract RangeResult readStore(Range range);
+
+    /** Like {@link #readStore} for one or more ranges, at one revision. By default, it reads them in turn. */
+    protected List<RangeResult> readStoreTogether(List<Range> ranges) {
+        List<RangeResult> results = new ArrayList<>();
+        for (Range range : ranges) {
+            results.add(readStore(
+                    results.isEmpty() ? range : range.atRevision(results.get(0).revision())));
+        }
+        return results;
+    }
+
+    /**
+     * Returns whether started reads may complete later, on any thread; the subclass then calls
+     * {@link #awaitStartedReads} before it commits. By default, they complete at once.
+     */
+    protected boolean defersStartedReads() {
+        return false;
+    }
+
+    /** Returns whether {@link #bufferedWrites} may delete ranges. By default, their keys are read and deleted. */
+    protected boolean commitsRangeDeletes() {
+        return false;
+    }
+
+    /** Waits for the started reads and their callbacks, and returns false on a timeout or an interrupt. */
+    protected final boolean awaitStartedReads(Duration timeout) {
+        return started.finish(timeout);
+    }
+
+    /** Runs an action while no other thread records a read or a write. */
+    protected final void underTransactionLock(Runnable action) {
+        lock.lock();
+        try {
+            action.run();
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private <T> T locked(Supplier<T> action) {
+        lock.lock();
+        try {
+            return action.get();
+        } finally {
+            lock.unlock();
+        }
+    }
 
     /** Records that the transaction may commit only while these keys consist of exactly the {@code stored} entries. */
     protected abstract void dependOn(KeyRange keys, List<KeyValue> stored);
@@ -44,34 +115,62 @@ public abstract class AbstractTransaction implements Transaction {
      */
     protected abstract void beforeWrite(boolean isNewKey);
 
-    /** Returns one operation for each written key, in ascending key order. */
+    /** Returns one operation for each written key, in ascending key order, and then the deletes of ranges. */
     protected final List<Op> bufferedWrites() {
-        return List.copyOf(writes.values());
+        return locked(() -> {
+            List<Op> all = new ArrayList<>(writes.values());
+            deleted.except(keys -> within(writes, keys).keySet()).forEach(keys -> all.add(Delete.of(keys)));
+            return List.copyOf(all);
+        });
     }
 
     @Override
     public final OptionalLong snapshotRevision() {
-        return snapshot == 0 ? OptionalLong.empty() : OptionalLong.of(snapshot);
+        long revision = snapshot.revision();
+        return revision == 0 ? OptionalLong.empty() : OptionalLong.of(revision);
     }
 
     @Override
     public final Optional<KeyValue> get(Bytes key) {
-        Op own = writes.get(key);
-        if (own instanceof Delete) {
-            return Optional.empty();
-        }
-        Optional<KeyValue> stored = own instanceof Put put && !needsKey(put) ? Optional.empty() : stored(key);
-        return exists(own, stored.isPresent()) ? Optional.of(entry(key, stored, false)) : Optional.empty();
+        return locked(() -> readKey(key)).result().get();
+    }
+
+    @Override
+    public Map<Bytes, KeyValue> getAll(Bytes... keys) {
+        List<Read<Optional<KeyValue>>> reads =
+                locked(() -> Arrays.stream(keys).map(this::readKey).toList());
+        return ManyReads.byKey(reads.stream().flatMap(read -> read.result().get().stream()));
     }
 
     @Override
     public final RangeResult range(Range range) {
-        return merged(range, true);
+        return locked(() -> readRange(range, true)).result().get();
     }
 
     @Override
     public final RangeResult peek(Range range) {
-        return merged(range, false);
+        return locked(() -> readRange(range, false)).result().get();
+    }
+
+    @Override
+    public CompletableFuture<Optional<KeyValue>> getAsync(Bytes key) {
+        return start(locked(() -> readKey(key)));
+    }
+
+    @Override
+    public CompletableFuture<RangeResult> rangeAsync(Range range) {
+        return start(locked(() -> readRange(range, true)));
+    }
+
+    @Override
+    public CompletableFuture<RangeResult> peekAsync(Range range) {
+        return start(locked(() -> readRange(range, false)));
+    }
+
+    private <T> CompletableFuture<T> start(Read<T> read) {
+        return defersStartedReads()
+                ? started.start(read.fetches(), read.result())
+                : CompletableFuture.supplyAsync(read.result(), Runnable::run);
     }
 
     @Override
@@ -86,11 +185,15 @@ public abstract class AbstractTransaction implements Transaction {
 
     @Override
     public final void put(Put put) {
+        underTransactionLock(() -> bufferPut(put));
+    }
+
+    private void bufferPut(Put put) {
         if (put.wantsPrevious()) {
             throw new InvalidArgumentException("put", "returns no previous state in a transaction; call get before it");
         }
         Bytes key = put.key();
-        Op own = writes.get(key);
+        Op own = lastWrite(key);
         Op earlier = own instanceof Add add ? asPut(add, stored(key)) : own;
         if (earlier instanceof Delete && needsKey(put)) {
             throw notFound(key);
@@ -110,17 +213,56 @@ public abstract class AbstractTransaction implements Transaction {
 
     @Override
     public final void delete(Bytes key) {
+        underTransactionLock(() -> {
+            checkReplacedAdd(key);
+            write(key, Delete.key(key));
+        });
+    }
+
+    @Override
+    public void deleteRange(KeyRange keys) {
+        if (!keys.contains(keys.start())) {
+            throw new InvalidArgumentException(
+                    "range.end", "the end " + keys.end() + " is not after the start " + keys.start());
+        }
+        underTransactionLock(() -> {
+            if (keys.isSingleKey()) {
+                delete(keys.start());
+            } else if (commitsRangeDeletes()) {
+                bufferDelete(keys);
+            } else {
+                Transaction.super.deleteRange(keys);
+            }
+        });
+    }
+
+    private void bufferDelete(KeyRange keys) {
+        Map<Bytes, Op> replaced = within(writes, keys);
+        replaced.keySet().forEach(this::checkReplacedAdd);
+        List<KeyRange> parts = deleted.remainderOf(keys);
+        if (parts.isEmpty()) {
+            beforeWrite(false);
+        }
+        parts.forEach(part -> beforeWrite(true));
+        parts.forEach(deleted::add);
+        replaced.clear();
+    }
+
+    private void checkReplacedAdd(Bytes key) {
         if (writes.get(key) instanceof Add add) {
             // The add is replaced, but must still be within its bounds.
             sum(add, stored(key).map(KeyValue::value));
         }
-        write(key, Delete.key(key));
     }
 
     @Override
     public final void add(Add add) {
+        underTransactionLock(() -> bufferAdd(add));
+    }
+
+    private void bufferAdd(Add add) {
         Bytes key = add.key();
-        Op earlier = writes.get(key);
+        Op earlier = lastWrite(key);
         if (earlier instanceof Add first) {
             write(key, combined(first, add).orElseGet(() -> addedTo(asPut(first, stored(key)), add)));
         } else if (earlier instanceof Put first) {
@@ -131,20 +273,37 @@ public abstract class AbstractTransaction implements Transaction {
     }
 
     private void write(Bytes key, Op write) {
-        beforeWrite(!writes.containsKey(key));
+        boolean isNewKey = !writes.containsKey(key);
+        if (isNewKey && deleted.contains(key)) {
+            beforeWrite(true); // The key splits a deleted range.
+        }
+        beforeWrite(isNewKey);
         writes.put(key, write);
     }
 
-    private RangeResult read(Range range) {
-        RangeResult found = readStore(range.atRevision(snapshot));
-        snapshot = found.revision();
-        return found;
+    private @Nullable Op lastWrite(Bytes key) {
+        Op own = writes.get(key);
+        return own == null && deleted.contains(key) ? Delete.key(key) : own;
+    }
+
+    private Read<Optional<KeyValue>> readKey(Bytes key) {
+        Op own = lastWrite(key);
+        boolean isReplaced = own instanceof Delete || (own instanceof Put put && !needsKey(put));
+        List<Fetch> fetches = isReplaced ? List.of() : List.of(snapshot.request(Range.key(key)));
+        return new Read<>(fetches, () -> {
+            Optional<KeyValue> stored = isReplaced ? Optional.empty() : stored(key, fetches.get(0));
+            return exists(own, stored.isPresent()) ? Optional.of(entry(key, own, stored, false)) : Optional.empty();
+        });
     }
 
     private Optional<KeyValue> stored(Bytes key) {
-        List<KeyValue> found = read(Range.key(key)).entries();
-        dependOn(KeyRange.key(key), found);
-        return found.stream().findFirst();
+        return stored(key, snapshot.request(Range.key(key)));
+    }
+
+    private Optional<KeyValue> stored(Bytes key, Fetch fetch) {
+        List<KeyValue> found = fetch.await().entries();
+        underTransactionLock(() -> dependOn(KeyRange.key(key), found));
+        return found.isEmpty() ? Optional.empty() : Optional.of(found.get(0));
     }
 
     private KeyValue requireStored(Bytes key) {
@@ -155,17 +314,59 @@ public abstract class AbstractTransaction implements Transaction {
         return put.keepsValue() || put.keepsLease();
     }
 
-    private RangeResult merged(Range range, boolean conflicts) {
+    private Read<RangeResult> readRange(Range range, boolean conflicts) {
         requireSupported(range);
-        NavigableMap<Bytes, Op> own = writesIn(range.keys());
+        NavigableMap<Bytes, Op> own = new TreeMap<>(within(writes, range.keys()));
         // Each buffered delete may hide one of the entries, so read that many more.
         long limit = range.limit() + Math.min(own.size(), Long.MAX_VALUE - range.limit());
-        RangeResult found = read(range.limit() == 0 ? range : range.limit(limit));
+        Range request = range.atRevision(0).limit(range.limit() == 0 ? 0 : limit);
+        List<KeyRange> parts = new ArrayList<>(deleted.remainderOf(range.keys()));
+        if (range.order().descending()) {
+            Collections.reverse(parts);
+        }
+        List<Fetch> fetches =
+                parts.stream().map(part -> snapshot.request(request.over(part))).toList();
+        return new Read<>(fetches, () -> {
+            RangeResult found = concatenated(fetches);
+            RangeResult result = merged(range, own, found);
+            if (conflicts) {
+                KeyRange returned = covered(range, result);
+                underTransactionLock(() -> parts.forEach(part -> dependOnOverlap(part, returned, found)));
+            }
+            return result;
+        });
+    }
+
+    /** Joins the parts of a range, up to the first one that its limit has truncated. */
+    private RangeResult concatenated(List<Fetch> parts) {
+        List<KeyValue> entries = new ArrayList<>();
+        RangeResult last = new RangeResult(
+                snapshot.revision(), List.of(), false, Optional.empty(), OptionalLong.empty(), Duration.ZERO);
+        for (int i = 0; i < parts.size() && !last.more(); i++) {
+            last = parts.get(i).await();
+            entries.addAll(last.entries());
+        }
+        return new RangeResult(last.revision(), entries, last.more(), last.nextKey(), last.count(), last.age());
+    }
+
+    private void dependOnOverlap(KeyRange part, KeyRange returned, RangeResult found) {
+        if (part.contains(returned.start()) || returned.contains(part.start())) {
+            KeyRange upper = part.atOrAbove(returned.start());
+            KeyRange both = returned.isSingleKey() || returned.isOpenEnded() ? upper : upper.below(returned.end());
+            dependOn(
+                    both,
+                    found.entries().stream()
+                            .filter(entry -> both.contains(entry.key()))
+                            .toList());
+        }
+    }
+
+    private static RangeResult merged(Range range, NavigableMap<Bytes, Op> own, RangeResult found) {
         Map<Bytes, KeyValue> stored = new HashMap<>();
         found.entries().forEach(entry -> stored.put(entry.key(), entry));
 
         NavigableSet<Bytes> keys = new TreeSet<>(stored.keySet());
-        keys.addAll(writesIn(covered(range, found)).keySet());
+        keys.addAll(within(own, covered(range, found)).keySet());
         keys.removeIf(key -> !exists(own.get(key), stored.containsKey(key)));
         List<KeyValue> entries = new ArrayList<>();
         boolean more = found.more();
@@ -176,26 +377,16 @@ public abstract class AbstractTransaction implements Transaction {
                 next = range.order().descending() ? Optional.empty() : Optional.of(key);
                 break;
             }
-            entries.add(entry(key, Optional.ofNullable(stored.get(key)), range.keysOnly()));
+            entries.add(entry(key, own.get(key), Optional.ofNullable(stored.get(key)), range.keysOnly()));
         }
-        RangeResult result =
-                new RangeResult(snapshot, List.copyOf(entries), more, next, OptionalLong.empty(), found.age());
-        if (conflicts) {
-            KeyRange returned = covered(range, result);
-            dependOn(
-                    returned,
-                    found.entries().stream()
-                            .filter(entry -> returned.contains(entry.key()))
-                            .toList());
-        }
-        return result;
+        return new RangeResult(found.revision(), List.copyOf(entries), more, next, OptionalLong.empty(), found.age());
     }
 
     private void requireSupported(Range range) {
         Range plain = Range.of(range.keys())
                 .limit(range.limit())
                 .order(new Range.Order(Range.SortBy.KEY, range.order().descending()))
-                .atRevision(range.revision() == 0 ? 0 : snapshot);
+                .atRevision(range.revision() == 0 ? 0 : snapshot.revision());
         if (!(range.keysOnly() ? plain.withKeysOnly() : plain).equals(range)) {
             throw new InvalidArgumentException(
                     "range", "in a transaction only keys, limit, keysOnly and descending may be set, got " + range);
@@ -211,7 +402,7 @@ public abstract class AbstractTransaction implements Transaction {
                 .orElse(range.keys());
     }
 
-    private NavigableMap<Bytes, Op> writesIn(KeyRange keys) {
+    private static NavigableMap<Bytes, Op> within(NavigableMap<Bytes, Op> writes, KeyRange keys) {
         if (keys.isSingleKey()) {
             return writes.subMap(keys.start(), true, keys.start(), true);
         }
@@ -226,8 +417,7 @@ public abstract class AbstractTransaction implements Transaction {
     }
 
     /** Returns what the transaction sees of a key that {@link #exists}. */
-    private KeyValue entry(Bytes key, Optional<KeyValue> stored, boolean keyOnly) {
-        Op own = writes.get(key);
+    private static KeyValue entry(Bytes key, @Nullable Op own, Optional<KeyValue> stored, boolean keyOnly) {
         if (own == null) {
             return stored.orElseThrow();
         }

@@ -1,9 +1,16 @@
 package io.ratiskv.client;
 
 import io.ratiskv.client.internal.kv.CompareAndSet;
+import io.ratiskv.client.internal.kv.LabeledBody;
+import io.ratiskv.client.internal.kv.ManyReads;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 
 /**
  * The asynchronous form of {@link Kv}. Futures fail with a {@link KvException}; a method throws one directly only if
@@ -65,6 +72,28 @@ public interface AsyncKv {
     /** See {@link Kv#get(Bytes)}. */
     default CompletableFuture<Optional<KeyValue>> get(byte[] key) {
         return get(Bytes.of(key));
+    }
+
+    /** See {@link Kv#getAll(Bytes...)}. */
+    default CompletableFuture<Map<Bytes, KeyValue>> getAll(Bytes... keys) {
+        return ranges(ManyReads.ranges(keys)).thenApply(ManyReads::entries);
+    }
+
+    /** See {@link Kv#getAll(Bytes...)}. */
+    default CompletableFuture<Map<String, KeyValue>> getAll(Collection<String> keys) {
+        return getAll(ManyReads.encoded(keys)).thenApply(ManyReads::byText);
+    }
+
+    /** See {@link Kv#ranges}. */
+    default CompletableFuture<List<RangeResult>> ranges(List<Range> ranges) {
+        ManyReads.requireOneSnapshot(ranges);
+        List<RangeResult> results = new ArrayList<>();
+        CompletableFuture<?> last = CompletableFuture.completedFuture(results);
+        for (Range range : ranges) {
+            last = last.thenCompose(done -> range(ManyReads.following(results, range)))
+                    .thenAccept(results::add);
+        }
+        return last.thenApply(done -> List.copyOf(results));
     }
 
     /** See {@link Kv#range}. */
@@ -155,4 +184,13 @@ public interface AsyncKv {
 
     /** See {@link Kv#transact}. The body runs on the client's executor and may block. */
     <T> CompletableFuture<T> transact(TransactionBody<T> body);
+
+    /** Like {@link #transact}, for a body that returns nothing. */
+    default CompletableFuture<Void> transactWithoutResult(Consumer<Transaction> body) {
+        CompletableFuture<Boolean> running = transact(LabeledBody.withoutResult(body));
+        CompletableFuture<Void> result = running.thenAccept(done -> {});
+        // A body whose future is cancelled while it is queued does not run.
+        result.handle((none, failure) -> running.isDone() || running.cancel(false));
+        return result;
+    }
 }

@@ -1,11 +1,18 @@
 package io.ratiskv.client;
 
 import io.ratiskv.client.internal.kv.CompareAndSet;
+import io.ratiskv.client.internal.kv.LabeledBody;
+import io.ratiskv.client.internal.kv.ManyReads;
 import io.ratiskv.client.internal.kv.PageIterator;
+import io.ratiskv.client.internal.kv.ViewMapping;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
@@ -39,7 +46,7 @@ public interface Kv {
 
     /** Returns a view that converts keys and values to and from the application's types. */
     default <K, V> TypedKv<K, V> view(Codec<K> keys, Codec<V> values) {
-        return new TypedKv<>(this, keys, values);
+        return new TypedKv<>(this, new ViewMapping<>(keys, values));
     }
 
     /** Writes a key. Unless the request says otherwise, this detaches the key from its lease or expiry. */
@@ -95,6 +102,35 @@ public interface Kv {
     /** Reads a key, and returns empty if it does not exist. */
     default Optional<KeyValue> get(byte[] key) {
         return get(Bytes.of(key));
+    }
+
+    /**
+     * Reads many keys at one revision, as {@link #ranges} does. The result is unmodifiable, has the order of the keys,
+     * and omits those that do not exist.
+     */
+    default Map<Bytes, KeyValue> getAll(Bytes... keys) {
+        return ManyReads.entries(ranges(ManyReads.ranges(keys)));
+    }
+
+    /** Like {@link #getAll(Bytes...)}. Strings are encoded as UTF-8. */
+    default Map<String, KeyValue> getAll(Collection<String> keys) {
+        return ManyReads.byText(getAll(ManyReads.encoded(keys)));
+    }
+
+    /**
+     * Reads several ranges at one revision, and returns a result for each. That takes one request for about 1 MiB of
+     * results, and the deadline covers all requests. The call fails if {@link #range} would fail for any of them.
+     *
+     * @throws InvalidArgumentException if the ranges differ in revision, minimum revision or consistency
+     * @throws CompactedException if the revision is compacted between two requests
+     */
+    default List<RangeResult> ranges(List<Range> ranges) {
+        ManyReads.requireOneSnapshot(ranges);
+        List<RangeResult> results = new ArrayList<>();
+        for (Range range : ranges) {
+            results.add(range(ManyReads.following(results, range)));
+        }
+        return List.copyOf(results);
     }
 
     /**
@@ -225,6 +261,11 @@ public interface Kv {
      */
     default <T> T transact(TransactionBody<T> body) {
         return transactReporting(body).value();
+    }
+
+    /** Like {@link #transact}, for a body that returns nothing. */
+    default void transactWithoutResult(Consumer<Transaction> body) {
+        transact(LabeledBody.withoutResult(body));
     }
 
     /** Like {@link #transact}, but also returns the revision of the commit and the number of attempts. */

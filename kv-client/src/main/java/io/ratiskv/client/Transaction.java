@@ -1,16 +1,25 @@
 package io.ratiskv.client;
 
+import io.ratiskv.client.internal.kv.ManyReads;
 import io.ratiskv.client.internal.kv.PageIterator;
 import io.ratiskv.client.internal.kv.PeekingTransaction;
 import io.ratiskv.client.internal.kv.TransactionPages;
+import io.ratiskv.client.internal.kv.ViewMapping;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
 /**
  * One attempt of a {@link Kv#transact} body. The first read fixes the revision that all reads see. Writes are buffered
- * until the body returns, and are visible to the transaction's own reads. A transaction is not thread-safe, and cannot
- * be used after the body has returned.
+ * until the body returns, and are visible to the transaction's own reads.
+ *
+ * <p>A transaction is thread-safe: each call takes effect atomically. Its threads are not isolated from each other, and
+ * the body must wait for them, because the transaction cannot be used after the body has returned.
  */
 public interface Transaction {
     /**
@@ -27,6 +36,50 @@ public interface Transaction {
     /** See {@link #get(Bytes)}. */
     default Optional<KeyValue> get(byte[] key) {
         return get(Bytes.of(key));
+    }
+
+    /**
+     * Like {@link #get(Bytes)} for many keys, which are fetched together. The result is unmodifiable, has the order of
+     * the keys, and omits those that do not exist.
+     */
+    default Map<Bytes, KeyValue> getAll(Bytes... keys) {
+        List<CompletableFuture<Optional<KeyValue>>> reads =
+                Arrays.stream(keys).map(this::getAsync).toList();
+        return ManyReads.byKey(reads.stream().flatMap(read -> ManyReads.await(read).stream()));
+    }
+
+    /** See {@link #getAll(Bytes...)}. */
+    default Map<String, KeyValue> getAll(Collection<String> keys) {
+        return ManyReads.byText(getAll(ManyReads.encoded(keys)));
+    }
+
+    /**
+     * Starts a {@link #get(Bytes)} without waiting. It sees exactly the writes that precede this call. Started reads
+     * are sent together when a thread joins one of them or has to wait for another read, and otherwise after about a
+     * millisecond.
+     *
+     * <p>Callbacks run on a thread that waits for a read or on a background thread, and may block or use the
+     * transaction. The commit waits for all started reads, which can conflict like any other. Join the last stage of
+     * each chain in the body, or an exception in a callback goes unnoticed. Unless an implementation overrides this
+     * method, it reads before it returns.
+     */
+    default CompletableFuture<Optional<KeyValue>> getAsync(Bytes key) {
+        return CompletableFuture.supplyAsync(() -> get(key), Runnable::run);
+    }
+
+    /** See {@link #getAsync(Bytes)}. */
+    default CompletableFuture<Optional<KeyValue>> getAsync(String key) {
+        return getAsync(Bytes.of(key));
+    }
+
+    /** Starts a {@link #range} without waiting; see {@link #getAsync(Bytes)}. */
+    default CompletableFuture<RangeResult> rangeAsync(Range range) {
+        return CompletableFuture.supplyAsync(() -> range(range), Runnable::run);
+    }
+
+    /** Starts a {@link #peek(Range)} without waiting; see {@link #getAsync(Bytes)}. */
+    default CompletableFuture<RangeResult> peekAsync(Range range) {
+        return CompletableFuture.supplyAsync(() -> peek(range), Runnable::run);
     }
 
     /**
@@ -72,7 +125,7 @@ public interface Transaction {
 
     /** Returns a view of this transaction that converts keys and values to and from the application's types. */
     default <K, V> TypedTransaction<K, V> view(Codec<K> keys, Codec<V> values) {
-        return new TypedTransaction<>(this, keys, values);
+        return new TypedTransaction<>(this, new ViewMapping<>(keys, values));
     }
 
     /**
@@ -142,6 +195,15 @@ public interface Transaction {
     /** Deletes a key when the transaction commits. */
     default void delete(byte[] key) {
         delete(Bytes.of(key));
+    }
+
+    /**
+     * Deletes all keys that are in a range when the transaction commits, except those that it writes after this call.
+     * The range is not read, and so causes no conflict. Unless an implementation overrides this method, it reads the
+     * keys and deletes each.
+     */
+    default void deleteRange(KeyRange keys) {
+        range(Range.of(keys).withKeysOnly()).entries().forEach(entry -> delete(entry.key()));
     }
 
     /**

@@ -1,8 +1,13 @@
 package io.ratiskv.client;
 
+import io.ratiskv.client.internal.kv.LabeledBody;
+import io.ratiskv.client.internal.kv.ViewMapping;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collection;
+import java.util.Map;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
@@ -16,13 +21,11 @@ import java.util.stream.Stream;
  */
 public final class TypedKv<K, V> {
     private final Kv kv;
-    private final Codec<K> keys;
-    private final Codec<V> values;
+    private final ViewMapping<K, V> mapping;
 
-    TypedKv(Kv kv, Codec<K> keys, Codec<V> values) {
+    TypedKv(Kv kv, ViewMapping<K, V> mapping) {
         this.kv = kv;
-        this.keys = keys;
-        this.values = values;
+        this.mapping = mapping;
     }
 
     /**
@@ -36,51 +39,73 @@ public final class TypedKv<K, V> {
         public Entry(K key, V value, long modRevision) {
             this(key, value, modRevision, Optional.empty());
         }
-
-        static <K, V> Entry<K, V> decode(KeyValue found, Codec<K> keys, Codec<V> values) {
-            try {
-                K key = keys.decode(found.key().toArray());
-                V value = values.decode(found.value().toArray());
-                return new Entry<>(key, value, found.modRevision(), found.expiresAt());
-            } catch (RuntimeException e) {
-                // Callers catch the codec's exception by its type, so it must remain the one that is thrown.
-                e.addSuppressed(new IllegalArgumentException("cannot decode the entry of key " + found.key()));
-                throw e;
-            }
-        }
     }
 
-    /** Returns a view with the same codecs whose calls are part of a transaction. */
+    /**
+     * Returns a view that stores its keys under a prefix, which follows that of this view. Its keys, ranges and cursors
+     * omit the prefix, so {@link Range#all} selects the whole view. End the prefix with a separator.
+     */
+    public TypedKv<K, V> withPrefix(String prefix) {
+        return new TypedKv<>(kv, mapping.withPrefix(Bytes.of(prefix)));
+    }
+
+    /**
+     * Returns a view whose writes have this {@linkplain Put#withTtl time to live} unless they specify another. An
+     * {@code update} applies it only when it creates the key.
+     */
+    public TypedKv<K, V> withTtl(Duration ttl) {
+        Put.checkTtl("put.ttl", Optional.of(ttl));
+        return new TypedKv<>(kv, mapping.withTtl(ttl));
+    }
+
+    /** Returns a view with the same codecs, prefix and time to live whose calls are part of a transaction. */
     public TypedTransaction<K, V> in(Transaction tx) {
-        return tx.view(keys, values);
+        return new TypedTransaction<>(tx, mapping);
+    }
+
+    /** Reads many keys at one revision; see {@link Kv#getAll(Bytes...)}. */
+    public Map<K, V> getAll(Collection<? extends K> keys) {
+        return mapping.getAll(keys, kv::getAll);
+    }
+
+    /**
+     * Atomically replaces a key's value, in a {@linkplain Kv#transact transaction}. The key keeps its lease or expiry.
+     *
+     * @param change runs again after a conflict, and must not return null
+     * @return the new value; empty if the key does not exist, in which case nothing is written
+     */
+    public Optional<V> update(K key, UnaryOperator<V> change) {
+        return kv.transact(new LabeledBody<>(change.getClass(), tx -> in(tx).update(key, change)));
+    }
+
+    /** Like {@link #update(Object, UnaryOperator)}, but creates an absent key as if it had held {@code initial}. */
+    public V update(K key, V initial, UnaryOperator<V> change) {
+        return kv.transact(new LabeledBody<>(change.getClass(), tx -> in(tx).update(key, initial, change)));
     }
 
     /** Returns the key's value; empty if it does not exist. */
     public Optional<V> get(K key) {
-        return kv.get(keys.encode(key)).map(found -> values.decode(found.value().toArray()));
+        return kv.get(mapping.key(key)).map(mapping::value);
     }
 
     /** Returns the key's value together with the revision that {@link #compareAndSet} takes. */
     public Optional<Entry<K, V>> entry(K key) {
-        return kv.get(keys.encode(key)).map(this::entry);
+        return kv.get(mapping.key(key)).map(mapping::entry);
     }
 
     /** Writes a key, and returns the revision that the write created. */
     public long put(K key, V value) {
-        return kv.put(keys.encode(key), values.encode(value)).revision();
+        return kv.put(mapping.put(key, value)).revision();
     }
 
     /** Writes a key with a {@linkplain Put#withTtl time to live}, and returns the revision that the write created. */
     public long put(K key, V value, Duration ttl) {
-        return kv.put(Put.of(keys.encode(key), values.encode(value)).withTtl(ttl))
-                .revision();
+        return kv.put(mapping.put(key, value).withTtl(ttl)).revision();
     }
 
     /** Writes {@code value} with a time to live if the key does not exist, and returns whether it did so. */
     public boolean putIfAbsent(K key, V value, Duration ttl) {
-        Put put = Put.of(keys.encode(key), values.encode(value)).withTtl(ttl);
-        Compare absent = Compare.modRevision(KeyRange.key(put.key())).equalTo(0);
-        return kv.txn(Txn.when(absent).then(put)).succeeded();
+        return withTtl(ttl).putIfAbsent(key, value);
     }
 
     /** Writes {@code value} if the key does not exist, and returns whether it did so. */
@@ -92,26 +117,26 @@ public final class TypedKv<K, V> {
      * Writes {@code value} if the key's modification revision is {@code modRevision}, and returns whether it did so.
      */
     public boolean compareAndSet(K key, long modRevision, V value) {
-        return kv.compareAndSet(keys.encode(key), modRevision, values.encode(value))
-                .succeeded();
+        Put put = mapping.put(key, value);
+        if (put.ttl().isEmpty()) {
+            return kv.compareAndSet(put.key(), modRevision, put.value()).succeeded();
+        }
+        Compare unchanged = Compare.modRevision(KeyRange.key(put.key())).equalTo(modRevision);
+        return kv.txn(Txn.when(unchanged).then(put)).succeeded();
     }
 
     /** Deletes a key, and returns whether it existed. */
     public boolean delete(K key) {
-        return kv.delete(keys.encode(key)).deleted() > 0;
+        return kv.delete(mapping.key(key)).deleted() > 0;
     }
 
     /** Returns the entries of a range as a stream, which fetches pages on demand. */
     public Stream<Entry<K, V>> scan(Range range) {
-        return kv.scan(range).map(this::entry);
+        return kv.scan(mapping.stored(range)).map(mapping::entry);
     }
 
     /** Reads one page, whose size is the limit of the range. See {@link Range#afterCursor}. */
     public Page<Entry<K, V>> page(Range range) {
-        return Page.of(range, kv.range(range)).map(this::entry);
-    }
-
-    private Entry<K, V> entry(KeyValue found) {
-        return Entry.decode(found, keys, values);
+        return mapping.page(range, kv.range(mapping.stored(range)));
     }
 }

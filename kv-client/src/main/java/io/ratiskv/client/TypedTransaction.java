@@ -1,8 +1,17 @@
 package io.ratiskv.client;
 
+import static java.util.Objects.requireNonNull;
+
 import io.ratiskv.client.TypedKv.Entry;
+import io.ratiskv.client.internal.kv.UpdateLock;
+import io.ratiskv.client.internal.kv.ViewMapping;
 import java.time.Duration;
+import java.util.Collection;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
@@ -14,75 +23,133 @@ import java.util.stream.Stream;
  */
 public final class TypedTransaction<K, V> {
     private final Transaction tx;
-    private final Codec<K> keys;
-    private final Codec<V> values;
+    private final ViewMapping<K, V> mapping;
 
-    TypedTransaction(Transaction tx, Codec<K> keys, Codec<V> values) {
+    TypedTransaction(Transaction tx, ViewMapping<K, V> mapping) {
         this.tx = tx;
-        this.keys = keys;
-        this.values = values;
+        this.mapping = mapping;
     }
 
     /** Returns the key's value; empty if it does not exist. */
     public Optional<V> get(K key) {
-        return tx.get(keys.encode(key)).map(found -> values.decode(found.value().toArray()));
+        return tx.get(mapping.key(key)).map(mapping::value);
     }
 
     /** Returns the key's value with its modification revision, which is 0 if this transaction has written it. */
     public Optional<Entry<K, V>> entry(K key) {
-        return tx.get(keys.encode(key)).map(this::decode);
+        return tx.get(mapping.key(key)).map(mapping::entry);
     }
 
-    /** Writes a key, and removes its lease or expiry. */
+    /** Reads many keys together; see {@link Transaction#getAll(Bytes...)}. */
+    public Map<K, V> getAll(Collection<? extends K> keys) {
+        return mapping.getAll(keys, tx::getAll);
+    }
+
+    /** Starts a {@link #get} without waiting; see {@link Transaction#getAsync(Bytes)}. */
+    public CompletableFuture<Optional<V>> getAsync(K key) {
+        return tx.getAsync(mapping.key(key)).thenApply(found -> found.map(mapping::value));
+    }
+
+    /**
+     * Replaces a key's value, and keeps its lease or expiry.
+     *
+     * @param change must not return null, or wait for an update by another thread of the transaction
+     * @return the new value; empty if the key does not exist, in which case nothing is written
+     */
+    public Optional<V> update(K key, UnaryOperator<V> change) {
+        return modify(key, found -> found.map(entry -> replace(key, entry, change)));
+    }
+
+    /** Like {@link #update(Object, UnaryOperator)}, but creates an absent key as if it had held {@code initial}. */
+    public V update(K key, V initial, UnaryOperator<V> change) {
+        return modify(key, found -> {
+            if (found.isPresent()) {
+                return replace(key, found.get(), change);
+            }
+            // The function gets a copy, because it may modify its argument and run again.
+            V value = changed(
+                    mapping.values().decode(mapping.values().encode(initial).clone()), change);
+            put(key, value);
+            return value;
+        });
+    }
+
+    private V replace(K key, KeyValue found, UnaryOperator<V> change) {
+        V value = changed(mapping.value(found), change);
+        putKeepingLease(key, value);
+        return value;
+    }
+
+    private V changed(V value, UnaryOperator<V> change) {
+        return requireNonNull(change.apply(value), "the function of an update returned null; the key is unchanged");
+    }
+
+    /** Excludes the transaction's other threads between a read and the write that follows from it. */
+    private <T> T modify(K key, Function<Optional<KeyValue>, T> write) {
+        Bytes stored = mapping.key(key);
+        // Fills the cache, so that the other threads do not wait for a fetch.
+        tx.get(stored);
+        return UpdateLock.run(tx, () -> write.apply(tx.get(stored)));
+    }
+
+    /** Writes a key, and replaces its lease or expiry with the view's time to live, or with none. */
     public void put(K key, V value) {
-        tx.put(keys.encode(key), values.encode(value));
+        Put put = mapping.put(key, value);
+        if (put.ttl().isPresent()) {
+            tx.put(put);
+        } else {
+            tx.put(put.key(), put.value());
+        }
     }
 
     /** Writes a key with a {@linkplain Put#withTtl time to live}, which starts at the commit. */
     public void put(K key, V value, Duration ttl) {
-        tx.put(Put.of(keys.encode(key), values.encode(value)).withTtl(ttl));
+        tx.put(mapping.put(key, value).withTtl(ttl));
     }
 
     /** Writes an existing key, which keeps its lease or expiry. */
     public void putKeepingLease(K key, V value) {
-        tx.putKeepingLease(Bytes.of(keys.encode(key)), Bytes.of(values.encode(value)));
+        tx.putKeepingLease(mapping.key(key), Bytes.of(mapping.values().encode(value)));
     }
 
     /** Reads the key, writes {@code value} if it does not exist, and returns whether it did so. */
     public boolean putIfAbsent(K key, V value) {
-        boolean absent = tx.get(keys.encode(key)).isEmpty();
-        if (absent) {
-            put(key, value);
-        }
-        return absent;
+        return modify(key, found -> {
+            if (found.isEmpty()) {
+                put(key, value);
+            }
+            return found.isEmpty();
+        });
     }
 
     /** Like {@link #putIfAbsent(Object, Object)}, with a time to live that starts at the commit. */
     public boolean putIfAbsent(K key, V value, Duration ttl) {
-        Put put = Put.of(keys.encode(key), values.encode(value)).withTtl(ttl);
-        boolean absent = tx.get(put.key()).isEmpty();
-        if (absent) {
-            tx.put(put);
-        }
-        return absent;
+        Put.checkTtl("put.ttl", Optional.of(ttl));
+        return new TypedTransaction<>(tx, mapping.withTtl(ttl)).putIfAbsent(key, value);
     }
 
     /** Deletes a key, without reading it. */
     public void delete(K key) {
-        tx.delete(keys.encode(key));
+        tx.delete(mapping.key(key));
+    }
+
+    /** Deletes a range, without reading it; see {@link Transaction#deleteRange}. */
+    public void deleteRange(KeyRange keys) {
+        tx.deleteRange(mapping.stored(keys));
     }
 
     /** Returns the entries of a range; see {@link Transaction#scan}. */
     public Stream<Entry<K, V>> scan(Range range) {
-        return tx.scan(range).map(this::decode);
+        return tx.scan(mapping.stored(range)).map(mapping::entry);
     }
 
     /** Reads one page, whose size is the limit of the range. See {@link Range#afterCursor}. */
     public Page<Entry<K, V>> page(Range range) {
-        return Page.of(range, tx.range(range)).map(this::decode);
+        return mapping.page(range, tx.range(mapping.stored(range)));
     }
 
-    private Entry<K, V> decode(KeyValue found) {
-        return Entry.decode(found, keys, values);
+    /** Starts a {@link #page} without waiting; see {@link Transaction#getAsync(Bytes)}. */
+    public CompletableFuture<Page<Entry<K, V>>> pageAsync(Range range) {
+        return tx.rangeAsync(mapping.stored(range)).thenApply(found -> mapping.page(range, found));
     }
 }

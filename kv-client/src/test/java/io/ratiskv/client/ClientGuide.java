@@ -2,6 +2,8 @@ package io.ratiskv.client;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
@@ -52,6 +54,14 @@ final class ClientGuide {
             return stock - 1;
         });
         System.out.println(left);
+        Map<String, KeyValue> fruit = db.getAll(List.of("stock/pears", "stock/plums"));
+        db.transactWithoutResult(tx -> {
+            CompletableFuture<Optional<KeyValue>> pears = tx.getAsync("stock/pears");
+            CompletableFuture<RangeResult> orders = tx.rangeAsync(Range.prefix("orders/"));
+            int open = orders.join().entries().size();
+            tx.put("report", open + " orders, " + pears.join().orElseThrow().valueText() + " pears");
+        });
+        System.out.println(fruit);
     }
 
     static void outcomes(KvClient db) {
@@ -78,21 +88,21 @@ final class ClientGuide {
 
     static long counters(KvClient db) {
         long visits = db.add("visits/today", 1).value();
-        db.transact(tx -> {
+        db.transactWithoutResult(tx -> {
             tx.add(Add.of("stock/plums", -1).atLeast(0));
             tx.put("orders/10", "one plum");
-            return true;
         });
         return visits;
     }
 
     static long types(KvClient db) {
-        TypedKv<String, Long> prices = db.view(Codec.TEXT, Codec.DECIMAL);
-        prices.put("prices/pears", 40L);
-        long raised = db.transact(tx -> {
-            long price = prices.in(tx).get("prices/pears").orElseThrow() * 2;
-            prices.in(tx).put("prices/pears", price);
-            return price;
+        TypedKv<String, Long> prices = db.view(Codec.TEXT, Codec.DECIMAL).withPrefix("prices/");
+        prices.put("pears", 40L);
+        long raised = prices.update("pears", price -> price * 2).orElseThrow();
+        TypedKv<String, Long> offers = prices.withPrefix("offers/").withTtl(Duration.ofDays(1));
+        db.transactWithoutResult(tx -> {
+            offers.in(tx).deleteRange(KeyRange.all());
+            offers.in(tx).put("pears", prices.in(tx).get("pears").orElseThrow() / 2);
         });
         return raised;
     }

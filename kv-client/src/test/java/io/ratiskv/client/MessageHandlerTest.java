@@ -12,6 +12,7 @@ import io.ratiskv.protocol.SettleRequest;
 import io.ratiskv.protocol.SettleRequest.Kind;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
@@ -57,6 +58,22 @@ class MessageHandlerTest extends QueueFixture {
                         .anyMatch(write -> write.hasPut())
                         .anyMatch(write -> write.hasSend()));
         assertThat(commits().get(1).getWritesList()).anyMatch(write -> write.hasSettle());
+    }
+
+    @Test
+    void the_commit_waits_for_the_reads_that_a_handler_has_started() {
+        db.put("old/1", "1");
+        send("a");
+        List<CompletableFuture<?>> started = new CopyOnWriteArrayList<>();
+        queues.consume(Consume.from("jobs"), (message, tx) -> {
+            started.add(tx.getAsync("old/1")
+                    .thenAccept(found -> tx.put("new/1", found.orElseThrow().valueText())));
+            tx.deleteRange(KeyRange.prefix("old/"));
+        });
+        awaitEmpty();
+
+        assertThat(started).hasSize(1);
+        assertThat(db.getAll(List.of("old/1", "new/1"))).containsOnlyKeys("new/1");
     }
 
     @Test

@@ -189,6 +189,8 @@ class TransactTest {
     @Test
     void peeks_and_adds_do_not_conflict_but_reading_a_sum_does() {
         assertThat(attempts(tx -> tx.peek("n"), "n")).isEqualTo(1);
+        assertThat(attempts(tx -> tx.peeking().getAll(List.of("n")), "n")).isEqualTo(1);
+        assertThat(attempts(tx -> tx.deleteRange(KeyRange.prefix("n")), "n")).isEqualTo(1);
         assertThat(attempts(tx -> tx.peeking().scan(Range.prefix("n")).forEach(item -> {}), "n"))
                 .isEqualTo(1);
         Consumer<Transaction> twoAdds = tx -> {
@@ -272,7 +274,7 @@ class TransactTest {
     @Test
     void a_time_to_live_survives_later_adds_and_writes_that_keep_it() {
         Duration ttl = Duration.ofMinutes(1);
-        BufferedTransaction tx = new BufferedTransaction(db::range);
+        BufferedTransaction tx = new BufferedTransaction((wanted, optional) -> db.ranges(wanted), List.of());
         tx.view(Codec.TEXT, Codec.DECIMAL).put("a", 1L, ttl);
         tx.add("a", 1);
         tx.add(Add.of("b", 1).withTtl(ttl));
@@ -294,7 +296,7 @@ class TransactTest {
     void a_write_that_keeps_the_lease_follows_the_earlier_writes_of_its_key() {
         Bytes deleted = Bytes.of("b");
         Bytes missing = Bytes.of("c");
-        BufferedTransaction tx = new BufferedTransaction(db::range);
+        BufferedTransaction tx = new BufferedTransaction((wanted, optional) -> db.ranges(wanted), List.of());
         tx.put("a", "1");
         tx.putKeepingLease(Bytes.of("a"), Bytes.of("2"));
         assertThat(tx.writes()).containsExactly(Put.of("a", "2"));
@@ -312,13 +314,15 @@ class TransactTest {
         Bytes key = Bytes.of("n");
         Optional<Instant> expiry = Optional.of(Instant.EPOCH);
         List<KeyValue> stored = List.of(new KeyValue(key, Bytes.of("1"), 2, 2, 1, 0, expiry));
-        BufferedTransaction tx = new BufferedTransaction(range -> new RangeResult(
-                2,
-                range.keys().contains(key) ? stored : List.of(),
-                false,
-                Optional.empty(),
-                OptionalLong.empty(),
-                Duration.ZERO));
+        BufferedTransaction tx = new BufferedTransaction(
+                (wanted, optional) -> List.of(new RangeResult(
+                        2,
+                        wanted.get(0).keys().contains(key) ? stored : List.of(),
+                        false,
+                        Optional.empty(),
+                        OptionalLong.empty(),
+                        Duration.ZERO)),
+                List.of());
 
         tx.add(Add.of(key, 1).withTtl(Duration.ofHours(1)));
         assertThat(tx.get(key).orElseThrow().expiresAt()).isEqualTo(expiry);

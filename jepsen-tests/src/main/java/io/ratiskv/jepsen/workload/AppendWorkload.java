@@ -50,9 +50,11 @@ final class AppendWorkload extends RecordedWorkload<List<Mop>, List<Mop>> {
         Ended<List<Mop>> ended = session.call(
                 "txn",
                 steps,
-                () -> (anywhere ? session.anyPinned() : session.client())
-                        .transact(
-                                tx -> steps.stream().map(step -> take(tx, step)).toList()));
+                () -> (anywhere ? session.anyPinned() : session.client()).transact(tx -> {
+                    // The other steps read on demand, or from what a retry has prefetched.
+                    tx.getAll(steps.stream().limit(2).map(Mop::key).toList());
+                    return steps.stream().map(step -> take(tx, step)).toList();
+                }));
         if (ended.unknown()) {
             steps.forEach(step -> keys.unknown(step.key()));
         }

@@ -1,5 +1,6 @@
 package io.ratiskv.jepsen.workload;
 
+import io.ratiskv.client.Codec;
 import io.ratiskv.client.Compare;
 import io.ratiskv.client.KeyValue;
 import io.ratiskv.client.KvClient;
@@ -18,7 +19,9 @@ import io.ratiskv.jepsen.history.EdnForm;
 import io.ratiskv.jepsen.history.EdnForms;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -82,13 +85,11 @@ final class BankWorkload extends RecordedWorkload<BankRequest, Map<String, Long>
         session.call(
                 "read-txn",
                 new ReadAll(),
-                () -> session.client()
-                        .transact(tx -> accounts.stream()
-                                .collect(Collectors.toMap(
-                                        Function.identity(),
-                                        account -> tx.get(account)
-                                                .map(BankWorkload::balance)
-                                                .orElse(0L)))));
+                () -> session.client().transact(tx -> {
+                    Map<String, Long> found = tx.view(Codec.TEXT, Codec.DECIMAL).getAll(accounts);
+                    return accounts.stream()
+                            .collect(Collectors.toMap(Function.identity(), account -> found.getOrDefault(account, 0L)));
+                }));
     }
 
     private void transfer(Session session) {
@@ -98,8 +99,9 @@ final class BankWorkload extends RecordedWorkload<BankRequest, Map<String, Long>
         Transfer transfer = new Transfer(accounts.get(from), accounts.get(to), amount);
         session.call("transfer", transfer, () -> {
             boolean moved = session.client().transact(tx -> {
+                CompletableFuture<Optional<KeyValue>> receiver = tx.getAsync(transfer.to());
                 long rich = tx.get(transfer.from()).map(BankWorkload::balance).orElse(0L);
-                long poor = tx.get(transfer.to()).map(BankWorkload::balance).orElse(0L);
+                long poor = receiver.join().map(BankWorkload::balance).orElse(0L);
                 if (rich < amount) {
                     return false;
                 }

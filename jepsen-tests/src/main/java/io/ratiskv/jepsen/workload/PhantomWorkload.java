@@ -45,8 +45,9 @@ final class PhantomWorkload extends RecordedWorkload<PhantomRequest, PhantomResp
                 "claim",
                 new PhantomRequest.Claim(range, key),
                 () -> session.client().transact(tx -> {
-                    List<String> found =
-                            keys(tx.range(Range.prefix(range).withKeysOnly()).entries());
+                    List<String> found = keys(tx.rangeAsync(Range.prefix(range).withKeysOnly())
+                            .join()
+                            .entries());
                     boolean hasSpace = found.size() < PLACES;
                     if (hasSpace) {
                         tx.put(key, "");

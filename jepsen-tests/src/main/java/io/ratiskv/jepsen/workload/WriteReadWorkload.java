@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLong;
@@ -83,18 +84,21 @@ final class WriteReadWorkload extends RecordedWorkload<List<Mop>, List<Mop>> {
     }
 
     private List<Mop> optimistic(KvClient client, List<Mop> steps) {
-        Committed<List<Mop>> committed = client.transactReporting(
-                tx -> steps.stream().map(step -> take(tx, step)).toList());
+        Committed<List<Mop>> committed = client.transactReporting(tx -> {
+            List<CompletableFuture<Mop>> started =
+                    steps.stream().map(step -> start(tx, step)).toList();
+            return started.stream().map(CompletableFuture::join).toList();
+        });
         written(steps, committed.revision());
         return committed.value();
     }
 
-    private Mop take(Transaction tx, Mop step) {
+    private CompletableFuture<Mop> start(Transaction tx, Mop step) {
         if (step instanceof Mop.Write write) {
             tx.put(write.key(), Long.toString(write.value()));
-            return write;
+            return CompletableFuture.completedFuture(write);
         }
-        return read(step.key(), tx.get(step.key()));
+        return tx.getAsync(step.key()).thenApply(found -> read(step.key(), found));
     }
 
     private Mop.Read read(String key, Optional<KeyValue> found) {

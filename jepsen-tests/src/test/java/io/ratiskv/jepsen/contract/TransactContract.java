@@ -5,18 +5,26 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.ratiskv.client.Bytes;
+import io.ratiskv.client.Codec;
 import io.ratiskv.client.Committed;
 import io.ratiskv.client.ConflictException;
+import io.ratiskv.client.InvalidArgumentException;
+import io.ratiskv.client.KeyRange;
+import io.ratiskv.client.KvClient;
 import io.ratiskv.client.KvException;
 import io.ratiskv.client.Outcome;
 import io.ratiskv.client.OutcomeUnknownException;
 import io.ratiskv.client.Range;
 import io.ratiskv.client.RangeResult;
+import io.ratiskv.client.TooLargeException;
 import io.ratiskv.client.Transaction;
+import io.ratiskv.client.TypedKv;
 import io.ratiskv.client.UnavailableException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -283,5 +291,78 @@ interface TransactContract extends ContractFixture {
         assertThat(conflict.revision())
                 .isEqualTo(db().get(contested).orElseThrow().modRevision());
         assertThat(db().get(key("result"))).isEmpty();
+    }
+
+    @Test
+    default void many_keys_take_one_request_for_each_frame_of_results() {
+        fill(15, 100_000);
+        List<String> keys = IntStream.range(0, 20).mapToObj(this::numbered).toList();
+        AtomicInteger requests = new AtomicInteger();
+        try (KvClient counted = client().observer(operation -> {
+                    requests.incrementAndGet();
+                    return (attempts, failure) -> {};
+                })
+                .build()) {
+            assertThat(counted.getAll(keys).keySet()).containsExactlyElementsOf(keys.subList(0, 15));
+            // A busy member may use up its time slice before the frame is full.
+            assertThat(requests).hasValueBetween(2, 19);
+        }
+        Range all = Range.prefix(prefix());
+        List<Range> ranges = List.of(all.limit(1), all.descending().limit(2), all, all.withKeysOnly());
+        assertThat(db().ranges(ranges).stream().map(this::names).toList())
+                .isEqualTo(ranges.stream().map(db()::range).map(this::names).toList());
+        refused(InvalidArgumentException.class, () -> db().getAll(List.of(numbered(0), "")));
+    }
+
+    @Test
+    default void a_transaction_beyond_4096_reads_or_writes_is_refused_with_that_limit() {
+        List<String> keys = IntStream.range(0, 4_097).mapToObj(this::numbered).toList();
+        assertThat(refused(
+                        TooLargeException.class,
+                        () -> db().transactWithoutResult(tx ->
+                                tx.put(key("size"), "" + tx.getAll(keys).size()))))
+                .hasMessageContaining("4096");
+        assertThat(refused(
+                        TooLargeException.class,
+                        () -> db().transactWithoutResult(tx -> keys.forEach(key -> tx.put(key, "")))))
+                .hasMessageContaining("4096");
+        assertThat(db().range(Range.prefix(prefix())).entries()).isEmpty();
+    }
+
+    @Test
+    default void a_view_reads_pages_and_deletes_only_within_its_prefix() {
+        TypedKv<String, Long> outer = db().view(Codec.TEXT, Codec.DECIMAL).withPrefix(prefix());
+        TypedKv<String, Long> view = outer.withPrefix("m/");
+        List.of("a", "m/1", "m/2", "m/3", "z").forEach(key -> outer.put(key, 1L));
+        for (Range one : List.of(Range.all().limit(1), Range.all().descending().limit(1))) {
+            assertThat(view.page(one.afterCursor(view.page(one).nextCursor().orElseThrow()))
+                            .items())
+                    .extracting(TypedKv.Entry::key)
+                    .containsExactly("2");
+        }
+        db().transactWithoutResult(tx -> {
+            view.in(tx).deleteRange(KeyRange.all());
+            view.in(tx).put("2", 2L);
+        });
+        assertThat(outer.scan(Range.all()).map(TypedKv.Entry::key)).containsExactly("a", "m/2", "z");
+    }
+
+    @Test
+    default void every_write_of_a_view_has_its_time_to_live_and_an_update_keeps_the_expiry() {
+        TypedKv<String, Long> plain = db().view(Codec.TEXT, Codec.DECIMAL).withPrefix(prefix());
+        TypedKv<String, Long> expiring = plain.withTtl(Duration.ofHours(1));
+        expiring.put("a", 1L);
+        expiring.putIfAbsent("b", 1L);
+        assertThat(expiring.update("c", 5L, n -> n + 1)).isEqualTo(6);
+        db().transact(tx -> expiring.in(tx).putIfAbsent("d", 1L));
+        Optional<Instant> expiry = plain.entry("a").orElseThrow().expiresAt();
+
+        assertThat(plain.update("a", n -> n + 1)).contains(2L);
+        assertThat(plain.update("none", n -> n + 1)).isEmpty();
+
+        assertThat(plain.entry("a").orElseThrow().expiresAt()).isEqualTo(expiry);
+        assertThat(plain.scan(Range.all()))
+                .hasSize(4)
+                .allMatch(entry -> entry.expiresAt().isPresent());
     }
 }

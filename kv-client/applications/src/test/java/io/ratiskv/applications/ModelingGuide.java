@@ -1,7 +1,5 @@
 package io.ratiskv.applications;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import com.fasterxml.jackson.annotation.JsonAnyGetter;
 import com.fasterxml.jackson.annotation.JsonAnySetter;
 import io.ratiskv.client.Add;
@@ -10,6 +8,7 @@ import io.ratiskv.client.Codec;
 import io.ratiskv.client.KeyValue;
 import io.ratiskv.client.KvClient;
 import io.ratiskv.client.Message;
+import io.ratiskv.client.OrderedKeys;
 import io.ratiskv.client.OutOfBoundsException;
 import io.ratiskv.client.Page;
 import io.ratiskv.client.Put;
@@ -18,12 +17,10 @@ import io.ratiskv.client.Range;
 import io.ratiskv.client.Transaction;
 import io.ratiskv.client.TypedKv;
 import io.ratiskv.spring.KvJson;
-import java.net.URLEncoder;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
@@ -52,7 +49,7 @@ final class ModelingGuide {
     ModelingGuide(KvClient db, KvJson mapper) {
         this.db = db;
         this.mapper = mapper;
-        customers = db.view(Codec.TEXT, json(Customer.class));
+        customers = db.view(Codec.TEXT, json(Customer.class)).withPrefix("customers/");
         ids = db.view(Codec.TEXT, Codec.TEXT);
         orders = db.view(Codec.TEXT, json(Order.class));
     }
@@ -62,23 +59,21 @@ final class ModelingGuide {
     }
 
     void register(Customer customer) {
-        db.transact(tx -> {
-            if (!customers.in(tx).putIfAbsent("customers/" + customer.id(), customer)) {
+        db.transactWithoutResult(tx -> {
+            if (!customers.in(tx).putIfAbsent(customer.id(), customer)) {
                 throw new IllegalArgumentException("the ID is taken");
             }
             index(tx, customer, Optional.empty());
-            return customer;
         });
     }
 
     Customer update(String id, UnaryOperator<Customer> change) {
         return db.transact(tx -> {
-            String key = "customers/" + id;
-            TypedKv.Entry<String, Customer> before = customers.in(tx).entry(key).orElseThrow();
+            TypedKv.Entry<String, Customer> before = customers.in(tx).entry(id).orElseThrow();
             Customer after = change.apply(before.value());
             unindex(tx, before.value());
             index(tx, after, before.expiresAt());
-            customers.in(tx).putKeepingLease(key, after);
+            customers.in(tx).putKeepingLease(id, after);
             return after;
         });
     }
@@ -88,7 +83,7 @@ final class ModelingGuide {
         if (tx.get(byEmail).isPresent()) {
             throw new IllegalArgumentException("the email address is taken");
         }
-        for (String key : List.of(byEmail, cityPrefix(customer.city()) + customer.id())) {
+        for (String key : List.of(byEmail, cityKey(customer))) {
             Put put = Put.of(key, customer.id());
             tx.put(expiry.map(end -> put.withTtl(timeUntil(end))).orElse(put));
         }
@@ -100,32 +95,33 @@ final class ModelingGuide {
 
     private void unindex(Transaction tx, Customer customer) {
         tx.delete("by-email/" + customer.email());
-        tx.delete(cityPrefix(customer.city()) + customer.id());
+        tx.delete(cityKey(customer));
     }
 
-    private static String cityPrefix(String city) {
-        return "by-city/" + URLEncoder.encode(city, UTF_8) + "/";
+    private static String cityKey(Customer customer) {
+        return OrderedKeys.of("by-city", customer.city(), customer.id());
     }
 
     Optional<Customer> withEmail(String email) {
-        return db.transact(tx -> ids.in(tx)
-                .get("by-email/" + email)
-                .flatMap(id -> customers.in(tx).get("customers/" + id)));
+        return db.transact(tx -> ids.in(tx).get("by-email/" + email).flatMap(customers.in(tx)::get));
     }
 
     Page<Customer> inCity(String city, @Nullable String cursor) {
-        Range range = Range.prefix(cityPrefix(city)).limit(20).afterCursor(cursor);
-        return db.transact(tx -> ids.in(tx)
-                .page(range)
-                .map(id -> customers.in(tx).get("customers/" + id.value()).orElseThrow()));
+        Range range = Range.prefix(OrderedKeys.prefix("by-city", city)).limit(20);
+        return db.transact(tx -> {
+            Page<String> page = ids.in(tx).page(range.afterCursor(cursor)).map(TypedKv.Entry::value);
+            Map<String, Customer> found = customers.in(tx).getAll(page.items());
+            return new Page<>(List.copyOf(found.values()), page.nextCursor());
+        });
     }
 
     static String orderKey(String customerId, long number) {
-        return String.format(Locale.ROOT, "orders/%s/%019d", customerId, number);
+        return OrderedKeys.of("orders", customerId, number);
     }
 
     Page<Order> newestOrders(String customerId, @Nullable String cursor) {
-        Range newest = Range.prefix("orders/" + customerId + "/").descending().limit(10);
+        String prefix = OrderedKeys.prefix("orders", customerId);
+        Range newest = Range.prefix(prefix).descending().limit(10);
         return orders.page(newest.afterCursor(cursor)).map(TypedKv.Entry::value);
     }
 

@@ -115,7 +115,7 @@ class ModelingIT extends SharedCluster {
         withGuide(db, shop -> shop.update("6", customer -> customer.movedTo("Bergen")));
 
         assertThat(expiry(db, "customers/6")).isEqualTo(end);
-        for (String key : List.of("by-email/g@example.com", "by-city/Bergen/6")) {
+        for (String key : List.of("by-email/g@example.com", "by-city#Bergen#6")) {
             assertThat(expiry(db, key)).isBetween(end.minusSeconds(60), end.plusSeconds(60));
         }
     }

@@ -26,6 +26,7 @@ import io.ratiskv.spring.KvTemplate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
@@ -185,11 +186,17 @@ class TypedMessagesIT extends SharedCluster {
                         assertThat(kv.in(tx).page(newest, Long.class).items())
                                 .extracting(TypedKv.Entry::key)
                                 .containsExactly("sold/3", "sold/1");
+                        kv.in(tx).update("sold/1", Long.class, n -> n * 2);
+                        assertThat(kv.in(tx).getAll(List.of("sold/1", "sold/2"), Long.class))
+                                .isEqualTo(Map.of("sold/1", 22L));
                         throw new IllegalStateException("changed my mind");
                     }))
                     .hasMessage("changed my mind");
 
             assertThat(kv.page(newest.limit(1), Long.class).nextCursor()).isPresent();
+            assertThat(kv.update("sold/1", Long.class, n -> n + 4)).contains(5L);
+            assertThat(kv.getAll(List.of("sold/1", "sold/2"), Long.class).values())
+                    .containsExactly(5L, 2L);
             kv.delete("sold/1");
             assertThat(kv.scan(newest, Long.class).map(TypedKv.Entry::value)).containsExactly(2L);
         });

@@ -14,6 +14,8 @@ import io.ratiskv.spring.internal.support.CurrentTransaction;
 import io.ratiskv.spring.internal.support.Payloads;
 import java.lang.reflect.Type;
 import java.time.Duration;
+import java.util.Collection;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -95,6 +97,29 @@ public class KvTemplate {
         return read(key, type.getType());
     }
 
+    /** Reads many keys at one revision. The result has the order of the keys, and omits those that do not exist. */
+    public <T> Map<String, T> getAll(Collection<String> keys, Class<T> type) {
+        return readAll(keys, type);
+    }
+
+    /** Like {@link #getAll(Collection, Class)}, for values of a generic type. */
+    public <T> Map<String, T> getAll(Collection<String> keys, ParameterizedTypeReference<T> type) {
+        return readAll(keys, type.getType());
+    }
+
+    /**
+     * Atomically replaces the value of a key, which keeps its lease or expiry.
+     *
+     * @param change may run again after a conflict, and must not return null
+     * @return the new value; empty if the key does not exist, in which case nothing is written
+     */
+    public <T> Optional<T> update(String key, Class<T> type, UnaryOperator<T> change) {
+        Codec<T> codec = Payloads.codec(type, json);
+        return writing("update")
+                .map(tx -> tx.view(Codec.TEXT, codec).update(key, change))
+                .orElseGet(() -> client.view(Codec.TEXT, codec).update(key, change));
+    }
+
     /** Writes the value of a key. */
     public void put(String key, Object value) {
         Bytes bytes = encode(value);
@@ -144,6 +169,14 @@ public class KvTemplate {
                 .get()
                 .map(tx -> tx.view(Codec.TEXT, codec).page(range))
                 .orElseGet(() -> client.view(Codec.TEXT, codec).page(range));
+    }
+
+    private <T> Map<String, T> readAll(Collection<String> keys, Type type) {
+        Codec<T> codec = Payloads.codec(type, json);
+        return transaction
+                .get()
+                .map(tx -> tx.view(Codec.TEXT, codec).getAll(keys))
+                .orElseGet(() -> client.view(Codec.TEXT, codec).getAll(keys));
     }
 
     private <T> Optional<T> read(String key, Type type) {

@@ -40,6 +40,7 @@ import io.ratiskv.client.internal.cluster.CallOptions;
 import io.ratiskv.client.internal.cluster.CallbackKind;
 import io.ratiskv.client.internal.cluster.Cluster;
 import io.ratiskv.client.internal.cluster.LeaseRef;
+import io.ratiskv.client.internal.kv.BatchRead;
 import io.ratiskv.client.internal.kv.PageSize;
 import io.ratiskv.client.internal.kv.TransactionRunner;
 import io.ratiskv.client.internal.lease.ClientLeases;
@@ -114,6 +115,11 @@ final class AsyncClient implements AsyncKvClient {
             });
         }
         return result;
+    }
+
+    @Override
+    public CompletableFuture<List<RangeResult>> ranges(List<Range> ranges) {
+        return new BatchRead(cluster, options.inCallersTrace(), ranges, List.of()).start();
     }
 
     @Override

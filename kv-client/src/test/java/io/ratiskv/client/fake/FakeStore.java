@@ -49,6 +49,7 @@ public final class FakeStore {
     private final FakeLeases leases = new FakeLeases();
     private final FakeQueues queues = new FakeQueues();
     private long revision = 1;
+    private volatile int furtherMax = Integer.MAX_VALUE;
     private long compacted;
     private int applied;
 
@@ -207,7 +208,7 @@ public final class FakeStore {
             case DELETE_RANGE -> response.setDeleteRange(delete(request.getDeleteRange(), next));
             case TXN -> response.setTxn(txn(request.getTxn(), next));
             case COMMIT -> response.setCommit(commit(request.getCommit(), next));
-            case RANGE -> response.setRange(range(request.getRange()));
+            case RANGE -> response.setRange(withFurther(request.getRange()));
             case COMPACT -> {
                 compacted = request.getCompact().getRevision();
                 response.setCompact(
@@ -330,6 +331,20 @@ public final class FakeStore {
             return state.subMap(start, true, start, true);
         }
         return end.equals(TO_THE_LAST) ? state.tailMap(start, true) : state.subMap(start, true, end, false);
+    }
+
+    /** Sets how many further ranges of a request are served; 0 for a member of release 0.5. */
+    public void serveFurther(int rangesMax) {
+        furtherMax = rangesMax;
+    }
+
+    private RangeResponse withFurther(RangeRequest request) {
+        RangeResponse.Builder response = range(request).toBuilder();
+        request.getFurtherList().stream()
+                .limit(furtherMax)
+                .forEach(further -> response.addFurther(range(
+                        further.toBuilder().setRevision(response.getRevision()).build())));
+        return response.build();
     }
 
     private RangeResponse range(RangeRequest range) {

@@ -258,7 +258,8 @@ public final class MemoryStore {
 
     /** Runs the body under the store's lock, so it never conflicts. */
     synchronized <T> Committed<T> transact(TransactionBody<T> body, List<Fence> fences) {
-        BufferedTransaction tx = new BufferedTransaction(this::range);
+        BufferedTransaction tx = new BufferedTransaction(
+                (wanted, optional) -> wanted.stream().map(this::range).toList(), List.of());
         T value = body.run(tx);
         tx.close();
         return new Committed<>(

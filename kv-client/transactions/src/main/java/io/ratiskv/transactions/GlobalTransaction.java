@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
  * and settled, through this object take effect in the same revision as the decision to commit, or not at all. If a key
  * that was read through this object changes before that decision, the whole transaction is rolled back.
  *
- * <p>This object is bound to the thread that runs the block, and must not be used after the block has ended. In a
+ * <p>The methods of {@link Transaction} are thread-safe.
+ * The others are bound to the thread that runs the block. None may be used after the block has ended. In a
  * called service (see {@link Transactions#join}), the methods that write to the store throw
  * {@link IllegalStateException}: only the service that started the transaction can write to the store in it.
  */

@@ -2,6 +2,7 @@ package io.ratiskv.transactions;
 
 import io.ratiskv.client.Add;
 import io.ratiskv.client.Bytes;
+import io.ratiskv.client.KeyRange;
 import io.ratiskv.client.KeyValue;
 import io.ratiskv.client.KvException;
 import io.ratiskv.client.Message;
@@ -294,6 +295,31 @@ final class OpenTransaction implements GlobalTransaction, LocalScopes, Transacti
     @Override
     public RangeResult peek(Range range) {
         return store().peek(range);
+    }
+
+    @Override
+    public Map<Bytes, KeyValue> getAll(Bytes... keys) {
+        return store().getAll(keys);
+    }
+
+    @Override
+    public CompletableFuture<Optional<KeyValue>> getAsync(Bytes key) {
+        return store().getAsync(key);
+    }
+
+    @Override
+    public CompletableFuture<RangeResult> rangeAsync(Range range) {
+        return store().rangeAsync(range);
+    }
+
+    @Override
+    public CompletableFuture<RangeResult> peekAsync(Range range) {
+        return store().peekAsync(range);
+    }
+
+    @Override
+    public void deleteRange(KeyRange keys) {
+        store().deleteRange(keys);
     }
 
     @Override

@@ -13,12 +13,14 @@ import io.ratiskv.client.Op;
 import io.ratiskv.client.Range;
 import io.ratiskv.client.RangeResult;
 import io.ratiskv.client.Settlement;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Records what a transaction reads from the store, and buffers the writes that are applied with its decision. All reads
@@ -37,10 +39,18 @@ final class StoreWork extends AbstractTransaction {
 
     private final List<Op> messages = new ArrayList<>();
     private int writtenKeys;
-    private long changes;
+    private final AtomicLong changes = new AtomicLong();
+    private boolean ended;
 
     StoreWork(Kv store) {
         this.store = store;
+    }
+
+    /** Waits for started reads, and then fixes what is committed. Returns false on a timeout or an interrupt. */
+    boolean end(Duration timeout) {
+        boolean isComplete = awaitStartedReads(timeout);
+        underTransactionLock(() -> ended = true);
+        return isComplete;
     }
 
     boolean isEmpty() {
@@ -49,7 +59,7 @@ final class StoreWork extends AbstractTransaction {
 
     /** Counts all writes, messages and settlements, including those that a later one has replaced. */
     long changes() {
-        return changes + messages.size();
+        return changes.get();
     }
 
     /** Returns the comparisons that must hold when the transaction commits. */
@@ -100,7 +110,25 @@ final class StoreWork extends AbstractTransaction {
     }
 
     @Override
+    protected List<RangeResult> readStoreTogether(List<Range> wanted) {
+        return wanted.size() == 1 ? super.readStoreTogether(wanted) : store.ranges(wanted);
+    }
+
+    @Override
+    protected boolean defersStartedReads() {
+        return true;
+    }
+
+    @Override
+    protected boolean commitsRangeDeletes() {
+        return true;
+    }
+
+    @Override
     protected void dependOn(KeyRange keys, List<KeyValue> stored) {
+        if (ended) {
+            return; // No write can follow from this read.
+        }
         Map<Bytes, Long> found = new LinkedHashMap<>();
         if (keys.isSingleKey()) {
             found.put(keys.start(), 0L);
@@ -117,22 +145,31 @@ final class StoreWork extends AbstractTransaction {
 
     @Override
     protected void beforeWrite(boolean isNewKey) {
+        if (ended) {
+            throw new IllegalStateException("the transaction has ended; nothing more is committed");
+        }
         if (isNewKey) {
             requireRoomFor(1);
             writtenKeys++;
         }
-        changes++;
+        changes.incrementAndGet();
     }
 
     @Override
     public void send(Message message) {
-        requireRoomFor(1);
-        messages.add(requireNonNull(message, "message"));
+        addMessage(requireNonNull(message, "message"));
     }
 
     @Override
     public void settle(Settlement settlement) {
-        requireRoomFor(1);
-        messages.add(requireNonNull(settlement, "settlement"));
+        addMessage(requireNonNull(settlement, "settlement"));
+    }
+
+    private void addMessage(Op message) {
+        underTransactionLock(() -> {
+            requireRoomFor(1);
+            beforeWrite(false);
+            messages.add(message);
+        });
     }
 }

@@ -7,6 +7,8 @@ import com.zaxxer.hikari.HikariDataSource;
 import io.ratiskv.client.Add;
 import io.ratiskv.client.Consume;
 import io.ratiskv.client.Deliveries;
+import io.ratiskv.client.KeyRange;
+import io.ratiskv.client.KeyValue;
 import io.ratiskv.client.KvClient;
 import io.ratiskv.client.Message;
 import io.ratiskv.client.NoBindingException;
@@ -26,6 +28,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -509,6 +512,24 @@ class TransactionsIT extends DatabaseFixture {
         });
         tx.run(t -> t.scan(rows).forEach(row -> t.delete(row.key())));
         assertThat(db.range(rows).entries()).isEmpty();
+    }
+
+    @Test
+    void the_decision_includes_started_reads_and_range_deletes_and_a_later_write_is_refused() throws Exception {
+        String prefix = "started-" + target + "/";
+        db.put(prefix + 1, "");
+        List<CompletableFuture<?>> started = new ArrayList<>();
+        GlobalTransaction ended = tx.call(t -> {
+            started.add(t.rangeAsync(Range.prefix(prefix))
+                    .thenAccept(found -> t.put(prefix + 2, "" + found.entries().size())));
+            t.deleteRange(KeyRange.between(prefix, prefix + 2));
+            t.deleteRange(KeyRange.prefix(prefix + 3));
+            t.put(prefix + 33, "new");
+            return t;
+        });
+        assertThat(started.get(0)).isCompleted();
+        assertThat(db.scan(Range.prefix(prefix)).map(KeyValue::valueText)).containsExactly("1", "new");
+        assertThatThrownBy(() -> ended.put(prefix, "")).isInstanceOf(IllegalStateException.class);
     }
 
     @Test

@@ -267,6 +267,7 @@ public final class LiveStateReader implements StateReader {
         @Override
         public Pages range(RangeRequest request, int pageBytes) {
             return answer(() -> {
+                closeCursor();
                 RangeCursor opened = view.range(RangeMessages.query(request));
                 cursor = opened;
                 return new LivePages(view, opened, pageBytes);
@@ -276,12 +277,16 @@ public final class LiveStateReader implements StateReader {
         @Override
         public void close() {
             // A range that its client abandoned still has an open cursor.
+            closeCursor();
+            view.close();
+        }
+
+        private void closeCursor() {
             RangeCursor open = cursor;
             cursor = null;
             if (open != null) {
                 open.close();
             }
-            view.close();
         }
     }
 

@@ -1,5 +1,8 @@
 package io.ratiskv.server.read;
 
+import static java.util.Objects.requireNonNull;
+
+import com.google.protobuf.CodedOutputStream;
 import io.ratiskv.protocol.Consistency;
 import io.ratiskv.protocol.ErrorCode;
 import io.ratiskv.protocol.RangeRequest;
@@ -28,6 +31,9 @@ final class RangeTask implements Runnable {
 
     // Well below the default attempt timeout of clients that do not ask for an interval.
     private static final long PROGRESS_MILLIS_DEFAULT = 200;
+
+    // A request's further ranges do not yield the thread, so none of them begins after this time.
+    private static final long FURTHER_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(50);
 
     private final ReadService reads;
     private final RangeRequest request;
@@ -69,7 +75,7 @@ final class RangeTask implements Runnable {
     }
 
     private boolean servedFromMemory(long nowNanos) {
-        if (deadlineNanos - nowNanos <= 0) {
+        if (deadlineNanos - nowNanos <= 0 || request.getFurtherCount() > 0) {
             return false;
         }
         ageMs = reads.ageMs(request);
@@ -164,8 +170,9 @@ final class RangeTask implements Runnable {
         for (int i = 0; i < PAGES_PER_TURN; i++) {
             RangeResponse page = from.next();
             if (from.isDone()) {
+                RangeResponse last = request.getFurtherCount() == 0 ? page : withFurther(page);
                 close();
-                reply.part(aged(page), false);
+                reply.part(aged(last), false);
                 return;
             }
             long now = reads.nanoTime();
@@ -183,6 +190,26 @@ final class RangeTask implements Runnable {
             }
         }
         enqueue();
+    }
+
+    /** Fills the last page with the results of further ranges. The client requests those that are missing. */
+    private RangeResponse withFurther(RangeResponse page) {
+        RangeResponse.Builder filled = page.toBuilder();
+        int roomBytes = pageBytes - page.getSerializedSize();
+        long endNanos = reads.nanoTime() + FURTHER_NANOS_MAX;
+        for (RangeRequest further : request.getFurtherList()) {
+            if (roomBytes <= 0 || endNanos - reads.nanoTime() <= 0 || !reply.mayInclude(further)) {
+                break;
+            }
+            StateReader.Pages of = requireNonNull(view).range(further, roomBytes);
+            RangeResponse result = aged(of.next());
+            roomBytes -= CodedOutputStream.computeMessageSize(RangeResponse.FURTHER_FIELD_NUMBER, result);
+            if (!of.isDone() || roomBytes < 0) {
+                break;
+            }
+            filled.addFurther(result);
+        }
+        return filled.build();
     }
 
     private long progressNanos() {

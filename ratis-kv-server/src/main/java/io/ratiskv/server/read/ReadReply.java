@@ -1,5 +1,6 @@
 package io.ratiskv.server.read;
 
+import io.ratiskv.protocol.RangeRequest;
 import io.ratiskv.server.consensus.Refusal;
 import org.jspecify.annotations.Nullable;
 
@@ -27,6 +28,11 @@ public interface ReadReply<T> {
      */
     default @Nullable Refusal forbidden() { // not every reply belongs to a user
         return null;
+    }
+
+    /** Whether one of a request's further ranges is valid and permitted. Call it like {@link #forbidden}. */
+    default boolean mayInclude(@SuppressWarnings("unused") RangeRequest further) { // only ranges have any
+        return false;
     }
 
     /** Sends one part of the response; {@code continues} is true if more follow. */

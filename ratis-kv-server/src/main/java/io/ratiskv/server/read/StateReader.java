@@ -93,7 +93,7 @@ public interface StateReader {
         }
 
         /**
-         * Starts one range. The request's freshness has been dealt with before.
+         * Starts a range, and ends the previous one. The request's freshness has been dealt with before.
          *
          * @throws ReadRefusedException if the request asks for what cannot be
          */

@@ -7,11 +7,14 @@ import io.ratiskv.protocol.AccessQueryResponse;
 import io.ratiskv.protocol.Error;
 import io.ratiskv.protocol.ErrorCode;
 import io.ratiskv.protocol.Hello;
+import io.ratiskv.protocol.RangeRequest;
+import io.ratiskv.protocol.RangeResponse;
 import io.ratiskv.protocol.Request;
 import io.ratiskv.protocol.Response;
 import io.ratiskv.protocol.TakeRequest;
 import io.ratiskv.protocol.WatchControlResponse;
 import io.ratiskv.server.access.Caller;
+import io.ratiskv.server.access.Permissions;
 import io.ratiskv.server.command.Command;
 import io.ratiskv.server.consensus.LogStatus;
 import io.ratiskv.server.consensus.Refusal;
@@ -316,12 +319,21 @@ final class RequestDispatcher implements Dispatcher {
             if (!request.getRange().getRangeEnd().isEmpty()) {
                 reply.allowCancellation();
             }
+            StreamedReply<RangeResponse> parts = streamed(request, reply, Response.Builder::setRange);
             services.reads()
                     .range(
                             request.getRange(),
                             deadlineNanos(request, reply),
-                            streamed(request, reply, Response.Builder::setRange));
+                            parts.including(further -> mayRead(further, reply)));
         }
+    }
+
+    /** A range that fails this is neither reported nor audited, until the client requests it by itself. */
+    private boolean mayRead(RangeRequest range, PendingReply reply) {
+        Permissions permissions = services.admin().access().permissions();
+        return services.validator().check(range).isEmpty()
+                && (permissions.allowAll(reply.caller())
+                        || permissions.grantRead(reply.caller(), range.getKey(), range.getRangeEnd()));
     }
 
     private Request withWaiters(Request request, PendingReply reply) {

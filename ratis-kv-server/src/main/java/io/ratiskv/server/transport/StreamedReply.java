@@ -1,9 +1,11 @@
 package io.ratiskv.server.transport;
 
+import io.ratiskv.protocol.RangeRequest;
 import io.ratiskv.protocol.Response;
 import io.ratiskv.server.consensus.Refusal;
 import io.ratiskv.server.read.ReadReply;
 import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -12,15 +14,35 @@ final class StreamedReply<T> implements ReadReply<T> {
     private final PendingReply reply;
     private final BiConsumer<Response.Builder, T> put;
     private final Supplier<@Nullable Refusal> forbidden;
+    private final Predicate<RangeRequest> mayInclude;
 
     /**
      * @param put sets the response's body
      * @param forbidden see {@link ReadReply#forbidden}
      */
     StreamedReply(PendingReply reply, BiConsumer<Response.Builder, T> put, Supplier<@Nullable Refusal> forbidden) {
+        this(reply, put, forbidden, further -> false);
+    }
+
+    private StreamedReply(
+            PendingReply reply,
+            BiConsumer<Response.Builder, T> put,
+            Supplier<@Nullable Refusal> forbidden,
+            Predicate<RangeRequest> mayInclude) {
         this.reply = reply;
         this.put = put;
         this.forbidden = forbidden;
+        this.mayInclude = mayInclude;
+    }
+
+    /** Returns a reply that may include these further ranges. */
+    StreamedReply<T> including(Predicate<RangeRequest> further) {
+        return new StreamedReply<>(reply, put, forbidden, further);
+    }
+
+    @Override
+    public boolean mayInclude(RangeRequest further) {
+        return mayInclude.test(further);
     }
 
     @Override

@@ -79,6 +79,12 @@ public interface Cluster {
     /** Reads a range, and assembles the whole result. */
     Call<RangeResult> range(Range range, CallOptions options);
 
+    /**
+     * Reads the first range, and as many of the following ones as the member includes, with one request. The revision
+     * and consistency of the first apply to all.
+     */
+    Call<List<RangeResult>> ranges(List<Range> ranges, CallOptions options);
+
     Call<CompactResult> compact(long revision, CallOptions options);
 
     Call<MemberStatus> status(String endpoint, CallOptions options);

@@ -33,7 +33,6 @@ import java.util.Locale;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** Starts calls. It validates and builds a request on the caller's thread, and passes it to the network thread. */
@@ -143,21 +142,20 @@ final class Calls {
     /**
      * Like {@link #ask} for a range, and throttled while members reject reads.
      *
-     * @param first receives the result before the caller does
+     * @param convert receives the result of the range, followed by those of further ranges
      */
-    Call<RangeResult> range(
-            Consumer<Request.Builder> body, Route route, Consumer<RangeResult> first, CallOptions options) {
+    <T> Call<T> range(
+            Consumer<Request.Builder> body, Route route, Function<List<RangeResult>, T> convert, CallOptions options) {
         TransactionThread.called();
-        Begin<RangeResult> reading = (call, deadlineNanos) -> {
-            UnaryOperator<RangeResult> noted = result -> {
+        Begin<T> reading = (call, deadlineNanos) -> {
+            Function<List<RangeResult>, T> noted = results -> {
                 call.answeredAfter(network.members().history().changes());
-                first.accept(result);
-                return result;
+                return convert.apply(results);
             };
-            Answering<RangeResult> answering = new Answering<>(frames -> noted.apply(Responses.range(frames)), call) {
+            Answering<T> answering = new Answering<>(frames -> noted.apply(Responses.ranges(frames)), call) {
                 @Override
                 public void found(DecodedRange answer) {
-                    call.complete(noted.apply(answer.result()));
+                    call.complete(noted.apply(answer.results()));
                 }
             };
             return asking(body, route, answering, call, deadlineNanos, options);

@@ -306,21 +306,24 @@ public final class ConnectedCluster implements Cluster {
 
     @Override
     public Call<RangeResult> range(Range range, CallOptions options) {
-        boolean linearizable = Requests.consistencyOf(range, options).equals(Consistency.LINEARIZABLE);
-        if (settings.nearest().isPresent()) {
-            return rangeAtNearest(range, linearizable, options);
-        }
-        return calls.range(
-                builder -> builder.setRange(withProgress(Requests.range(range, options))),
-                linearizable ? Route.LEADER : Route.ANY,
-                result -> {},
-                options);
+        return read(range, Requests.range(range, options), results -> results.get(0), options);
     }
 
-    private Call<RangeResult> rangeAtNearest(Range range, boolean linearizable, CallOptions options) {
+    @Override
+    public Call<List<RangeResult>> ranges(List<Range> ranges, CallOptions options) {
+        return read(ranges.get(0), Requests.ranges(ranges, options), results -> results, options);
+    }
+
+    private <T> Call<T> read(
+            Range range, RangeRequest encoded, Function<List<RangeResult>, T> answer, CallOptions options) {
+        boolean linearizable = Requests.consistencyOf(range, options).equals(Consistency.LINEARIZABLE);
+        RangeRequest plain = withProgress(encoded);
+        if (settings.nearest().isEmpty()) {
+            return calls.range(
+                    builder -> builder.setRange(plain), linearizable ? Route.LEADER : Route.ANY, answer, options);
+        }
         long changes = options.historyChanges().orElseGet(this::historyChanges);
         long before = floor.revision(changes);
-        RangeRequest plain = withProgress(Requests.range(range, options));
         RangeRequest request = linearizable
                 ? plain
                 : plain.toBuilder()
@@ -330,7 +333,10 @@ public final class ConnectedCluster implements Cluster {
         return calls.range(
                 builder -> builder.setRange(request),
                 Route.NEAREST,
-                result -> floor.read(historyChanges(), result.revision(), readsNewest ? before : 0),
+                results -> {
+                    floor.read(historyChanges(), results.get(0).revision(), readsNewest ? before : 0);
+                    return answer.apply(results);
+                },
                 options.withHistoryChanges(changes));
     }
 

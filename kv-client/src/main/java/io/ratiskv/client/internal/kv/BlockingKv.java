@@ -66,6 +66,11 @@ public class BlockingKv implements Kv {
     }
 
     @Override
+    public List<RangeResult> ranges(List<Range> ranges) {
+        return new BatchRead(cluster, options, ranges, List.of()).await();
+    }
+
+    @Override
     public Iterator<RangeResult> pages(Range range) {
         return new PageIterator(cluster, options, range);
     }

@@ -12,43 +12,120 @@ import io.ratiskv.client.Op;
 import io.ratiskv.client.Range;
 import io.ratiskv.client.RangeResult;
 import io.ratiskv.client.Settlement;
+import io.ratiskv.client.UnavailableException;
 import io.ratiskv.client.internal.cluster.Commit;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.locks.ReentrantLock;
 
 /** Buffers one attempt of a transaction: the ranges that it read, their revision, and its writes by key. */
 public final class BufferedTransaction extends AbstractTransaction {
-    private final Function<Range, RangeResult> reader;
+    /** Reads the store, as {@link BatchRead} does. It is called by one thread at a time, and not after the end. */
+    public interface Store {
+        List<RangeResult> read(List<Range> wanted, List<Range> optional);
+    }
+
+    private final Store store;
     private final Set<KeyRange> reads = new LinkedHashSet<>();
 
     private final List<Message> messages = new ArrayList<>();
     private final List<Settlement> settlements = new ArrayList<>();
 
-    private boolean closed;
-    private @Nullable KvException failure;
+    private final List<KvException> failures = new CopyOnWriteArrayList<>();
+    private volatile boolean closed;
 
-    public BufferedTransaction(Function<Range, RangeResult> reader) {
-        this.reader = reader;
+    /** Guards the following fields. */
+    private final ReentrantLock reading = new ReentrantLock();
+
+    /** What the previous attempt has fetched. It causes no conflict unless this attempt reads it too. */
+    private final Set<Range> expected;
+
+    /** At most one frame of a response. */
+    private final Map<Range, RangeResult> prefetched = new HashMap<>();
+
+    private final List<Range> fetched = new ArrayList<>();
+
+    /** @param expected the result of the previous attempt's {@link #end}, to be fetched with the first read */
+    public BufferedTransaction(Store store, List<Range> expected) {
+        this.store = store;
+        this.expected = new LinkedHashSet<>(expected);
     }
 
     @Override
     protected RangeResult readStore(Range range) {
-        checkOpen();
+        return readStoreTogether(List.of(range)).get(0);
+    }
+
+    @Override
+    protected List<RangeResult> readStoreTogether(List<Range> ranges) {
+        reading.lock();
         try {
-            return reader.apply(range);
+            checkOpen();
+            for (int i = 0; i < ranges.size() && fetched.size() < BatchRead.REQUEST_RANGES_MAX; i++) {
+                fetched.add(ranges.get(i).atRevision(0));
+            }
+            if (!expected.isEmpty()) {
+                return readAndPrefetch(ranges);
+            }
+            return prefetched.isEmpty() ? store.read(ranges, List.of()) : readUnlessPrefetched(ranges);
         } catch (KvException e) {
-            failure = e;
+            failures.add(e);
             throw e;
+        } finally {
+            reading.unlock();
         }
+    }
+
+    private List<RangeResult> readAndPrefetch(List<Range> ranges) {
+        ranges.forEach(expected::remove);
+        List<Range> optional = List.copyOf(expected);
+        expected.clear();
+        List<RangeResult> results = store.read(ranges, optional);
+        for (int i = ranges.size(); i < results.size(); i++) {
+            RangeResult result = results.get(i);
+            prefetched.put(optional.get(i - ranges.size()).atRevision(result.revision()), result);
+        }
+        return results.subList(0, ranges.size());
+    }
+
+    private List<RangeResult> readUnlessPrefetched(List<Range> ranges) {
+        List<Range> missing =
+                ranges.stream().filter(range -> !prefetched.containsKey(range)).toList();
+        Iterator<RangeResult> read = missing.isEmpty()
+                ? Collections.emptyIterator()
+                : store.read(missing, List.of()).iterator();
+        List<RangeResult> results = new ArrayList<>();
+        for (Range range : ranges) {
+            RangeResult known = prefetched.get(range);
+            results.add(known == null ? read.next() : known);
+        }
+        return results;
+    }
+
+    @Override
+    protected boolean defersStartedReads() {
+        return true;
+    }
+
+    @Override
+    protected boolean commitsRangeDeletes() {
+        return true;
     }
 
     @Override
     protected void dependOn(KeyRange keys, List<KeyValue> stored) {
+        checkOpen();
         reads.add(keys);
     }
 
@@ -59,14 +136,18 @@ public final class BufferedTransaction extends AbstractTransaction {
 
     @Override
     public void send(Message message) {
-        checkOpen();
-        messages.add(requireNonNull(message, "message"));
+        underTransactionLock(() -> {
+            checkOpen();
+            messages.add(requireNonNull(message, "message"));
+        });
     }
 
     @Override
     public void settle(Settlement settlement) {
-        checkOpen();
-        settlements.add(requireNonNull(settlement, "settlement"));
+        underTransactionLock(() -> {
+            checkOpen();
+            settlements.add(requireNonNull(settlement, "settlement"));
+        });
     }
 
     public List<Settlement> settlements() {
@@ -94,21 +175,61 @@ public final class BufferedTransaction extends AbstractTransaction {
         return operations;
     }
 
+    /** Completes the reads that the body has not awaited, so that the commit has all writes of their callbacks. */
+    public void finishReads(Duration timeout) {
+        if (!awaitStartedReads(timeout)) {
+            throw new UnavailableException(
+                    "the transaction was not committed: it was interrupted, or its deadline has passed, while it waited"
+                            + " for a started read or its callback",
+                    List.of(),
+                    null);
+        }
+    }
+
+    /** Ends the body's access, waits for a fetch in progress, and returns what the attempt has fetched. */
+    public List<Range> end() {
+        underTransactionLock(() -> closed = true);
+        reading.lock();
+        try {
+            return List.copyOf(fetched);
+        } finally {
+            reading.unlock();
+        }
+    }
+
     /** Ends the body's access. A failed read fails the transaction, even if the body caught its exception. */
     public void close() {
-        closed = true;
-        if (failure != null) {
-            throw failure;
+        end();
+        if (!failures.isEmpty()) {
+            throw failures.get(failures.size() - 1);
         }
+    }
+
+    /**
+     * Returns the failure of a read that {@code join} has wrapped, or else the argument. A lost snapshot is also found
+     * within the exception that the body has made of an {@link ExecutionException}.
+     */
+    RuntimeException unwrapped(RuntimeException thrown) {
+        if (thrown instanceof CompletionException
+                && thrown.getCause() instanceof KvException cause
+                && failures.contains(cause)) {
+            return cause;
+        }
+        if (thrown.getCause() instanceof ExecutionException checked
+                && checked.getCause() instanceof CompactedException compacted
+                && lostItsSnapshot(compacted)) {
+            return compacted;
+        }
+        return thrown;
     }
 
     /** Returns whether the failure is the transaction's own, as opposed to that of another call in the body. */
     boolean isOver(KvException reason) {
-        return closed || failure == reason;
+        return closed || failures.contains(reason);
     }
 
     public boolean lostItsSnapshot(CompactedException compacted) {
-        return failure == compacted && snapshotRevision().isPresent();
+        return failures.contains(compacted) && snapshotRevision().isPresent();
     }
 
     private void checkOpen() {

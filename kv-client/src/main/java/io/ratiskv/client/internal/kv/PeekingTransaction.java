@@ -2,6 +2,7 @@ package io.ratiskv.client.internal.kv;
 
 import io.ratiskv.client.Add;
 import io.ratiskv.client.Bytes;
+import io.ratiskv.client.KeyRange;
 import io.ratiskv.client.KeyValue;
 import io.ratiskv.client.Message;
 import io.ratiskv.client.Put;
@@ -11,6 +12,7 @@ import io.ratiskv.client.Settlement;
 import io.ratiskv.client.Transaction;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
 
 /** Implements {@link Transaction#peeking}. */
 public record PeekingTransaction(Transaction tx) implements Transaction {
@@ -22,6 +24,27 @@ public record PeekingTransaction(Transaction tx) implements Transaction {
     @Override
     public RangeResult range(Range range) {
         return tx.peek(range);
+    }
+
+    @Override
+    public CompletableFuture<Optional<KeyValue>> getAsync(Bytes key) {
+        return tx.peekAsync(Range.key(key))
+                .thenApply(found -> found.entries().stream().findFirst());
+    }
+
+    @Override
+    public CompletableFuture<RangeResult> rangeAsync(Range range) {
+        return tx.peekAsync(range);
+    }
+
+    @Override
+    public CompletableFuture<RangeResult> peekAsync(Range range) {
+        return tx.peekAsync(range);
+    }
+
+    @Override
+    public void deleteRange(KeyRange keys) {
+        tx.deleteRange(keys);
     }
 
     @Override

@@ -12,7 +12,6 @@ import io.ratiskv.client.UnavailableException;
 import io.ratiskv.client.internal.cluster.CallOptions;
 import io.ratiskv.client.internal.cluster.Cluster;
 import io.ratiskv.client.internal.cluster.Commit;
-import io.ratiskv.client.internal.support.BlockingCalls;
 import io.ratiskv.client.internal.support.TransactionThread;
 import java.time.Duration;
 import java.util.List;
@@ -50,20 +49,23 @@ public final class TransactionRunner<T> {
 
     public Committed<T> run() {
         TransactionThread.called();
-        try (Contention contention = new Contention(cluster, body.getClass(), clock, park)) {
+        try (Contention contention = new Contention(cluster, LabeledBody.codeOf(body), clock, park)) {
             return TransactionThread.run(null, () -> attempts(contention));
         }
     }
 
     private Committed<T> attempts(Contention contention) {
         ConflictException lastConflict = null;
+        List<Range> fetched = List.of();
         for (int attempt = 1; ; attempt++) {
             long history = cluster.historyChanges();
             BufferedTransaction tx = new BufferedTransaction(
-                    range -> TransactionThread.run(null, () -> read(range, history, contention)));
+                    (wanted, optional) ->
+                            TransactionThread.run(null, () -> read(wanted, optional, history, contention)),
+                    fetched);
             RejectedException overtaken;
             try {
-                T value = TransactionThread.run(body.getClass(), () -> body.run(tx));
+                T value = TransactionThread.run(LabeledBody.codeOf(body), () -> runBody(tx));
                 tx.close();
                 try {
                     return new Committed<>(value, commit(tx, history, contention), attempt);
@@ -83,6 +85,8 @@ public final class TransactionRunner<T> {
                     throw compacted;
                 }
                 overtaken = compacted;
+            } finally {
+                fetched = tx.end();
             }
             if (overtaken instanceof ConflictException conflict) {
                 lastConflict = conflict;
@@ -91,9 +95,19 @@ public final class TransactionRunner<T> {
         }
     }
 
-    private RangeResult read(Range range, long history, Contention contention) {
-        contention.beforeRead(range, waitNanos(0));
-        return BlockingCalls.await(cluster.range(range, remaining(history)));
+    private T runBody(BufferedTransaction tx) {
+        try {
+            T value = body.run(tx);
+            tx.finishReads(Duration.ofNanos(endNanos - clock.getAsLong()));
+            return value;
+        } catch (RuntimeException e) {
+            throw tx.unwrapped(e);
+        }
+    }
+
+    private List<RangeResult> read(List<Range> wanted, List<Range> optional, long history, Contention contention) {
+        wanted.forEach(range -> contention.beforeRead(range, waitNanos(0)));
+        return new BatchRead(cluster, remaining(history), wanted, optional).await();
     }
 
     private long commit(BufferedTransaction tx, long history, Contention contention) {

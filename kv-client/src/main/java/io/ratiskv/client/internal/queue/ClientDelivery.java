@@ -107,7 +107,10 @@ final class ClientDelivery implements Delivery {
         try {
             new TransactionRunner<>(cluster, how, tx -> {
                         work.accept(tx);
-                        consumer.acknowledgeIn((BufferedTransaction) tx, List.of(message));
+                        BufferedTransaction buffer = (BufferedTransaction) tx;
+                        // A callback may still settle the message.
+                        buffer.finishReads(how.deadline());
+                        consumer.acknowledgeIn(buffer, List.of(message));
                         return true;
                     })
                     .run();

@@ -12,6 +12,7 @@ import io.ratiskv.client.KvException;
 import io.ratiskv.client.OutOfSpaceException;
 import io.ratiskv.client.OutcomeUnknownException;
 import io.ratiskv.client.ProtocolMismatchException;
+import io.ratiskv.client.Range;
 import io.ratiskv.client.ReceivedMessage;
 import io.ratiskv.client.RejectedException;
 import io.ratiskv.client.RetryLaterException;
@@ -19,6 +20,7 @@ import io.ratiskv.client.Settlement;
 import io.ratiskv.client.Txn;
 import io.ratiskv.client.internal.cluster.CallOptions;
 import io.ratiskv.client.internal.cluster.Cluster;
+import io.ratiskv.client.internal.kv.BatchRead;
 import io.ratiskv.client.internal.kv.BufferedTransaction;
 import io.ratiskv.client.internal.kv.Contention;
 import io.ratiskv.client.internal.support.BlockingCalls;
@@ -139,12 +141,15 @@ final class HandlerRun {
     private Optional<KvException> work(Contention contention) throws Exception {
         Cluster cluster = context.cluster();
         long waitNanos = context.options().deadline().toNanos() / 2;
+        List<Range> fetched = List.of();
         while (true) {
             CallOptions options = context.options().withHistoryChanges(cluster.historyChanges());
-            BufferedTransaction tx = new BufferedTransaction(range -> {
-                contention.beforeRead(range, waitNanos);
-                return BlockingCalls.await(cluster.range(range, options));
-            });
+            BufferedTransaction tx = new BufferedTransaction(
+                    (wanted, optional) -> {
+                        wanted.forEach(range -> contention.beforeRead(range, waitNanos));
+                        return new BatchRead(cluster, options, wanted, optional).await();
+                    },
+                    fetched);
             try {
                 handle(new HandlerTransaction(tx, this::extend));
                 consumer.acknowledgeIn(tx, messages);
@@ -155,6 +160,8 @@ final class HandlerRun {
                     throw thrown;
                 }
                 continue;
+            } finally {
+                fetched = tx.end();
             }
             try {
                 contention.commit(tx.commit().orElseThrow(), options);
@@ -171,6 +178,7 @@ final class HandlerRun {
         enterHandler();
         try {
             context.handler().handle(messages, tx);
+            tx.finishReads(context.options().deadline());
         } finally {
             tx.end();
             leaveHandler();

@@ -2,6 +2,7 @@ package io.ratiskv.client.internal.queue;
 
 import io.ratiskv.client.Add;
 import io.ratiskv.client.Bytes;
+import io.ratiskv.client.KeyRange;
 import io.ratiskv.client.KeyValue;
 import io.ratiskv.client.Message;
 import io.ratiskv.client.Put;
@@ -10,9 +11,12 @@ import io.ratiskv.client.RangeResult;
 import io.ratiskv.client.Settlement;
 import io.ratiskv.client.Transaction;
 import io.ratiskv.client.internal.kv.BufferedTransaction;
+import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.concurrent.locks.ReentrantLock;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -23,7 +27,9 @@ import java.util.function.Supplier;
 final class HandlerTransaction implements Transaction {
     private final BufferedTransaction buffer;
     private final Consumer<Settlement> extend;
-    private final ReentrantLock lock = new ReentrantLock();
+    /** Calls share it, and the end takes it exclusively. */
+    private final ReentrantReadWriteLock lock = new ReentrantReadWriteLock();
+
     private boolean ended;
 
     HandlerTransaction(BufferedTransaction buffer, Consumer<Settlement> extend) {
@@ -31,13 +37,17 @@ final class HandlerTransaction implements Transaction {
         this.extend = extend;
     }
 
+    void finishReads(Duration timeout) {
+        buffer.finishReads(timeout);
+    }
+
     /** Waits for a call in progress. Afterwards only the caller accesses the buffer. */
     void end() {
-        lock.lock();
+        lock.writeLock().lock();
         try {
             ended = true;
         } finally {
-            lock.unlock();
+            lock.writeLock().unlock();
         }
     }
 
@@ -54,6 +64,31 @@ final class HandlerTransaction implements Transaction {
     @Override
     public RangeResult peek(Range range) {
         return read(() -> buffer.peek(range));
+    }
+
+    @Override
+    public Map<Bytes, KeyValue> getAll(Bytes... keys) {
+        return read(() -> buffer.getAll(keys));
+    }
+
+    @Override
+    public CompletableFuture<Optional<KeyValue>> getAsync(Bytes key) {
+        return read(() -> buffer.getAsync(key));
+    }
+
+    @Override
+    public CompletableFuture<RangeResult> rangeAsync(Range range) {
+        return read(() -> buffer.rangeAsync(range));
+    }
+
+    @Override
+    public CompletableFuture<RangeResult> peekAsync(Range range) {
+        return read(() -> buffer.peekAsync(range));
+    }
+
+    @Override
+    public void deleteRange(KeyRange keys) {
+        write(() -> buffer.deleteRange(keys));
     }
 
     @Override
@@ -107,7 +142,7 @@ final class HandlerTransaction implements Transaction {
     }
 
     private <T> T read(Supplier<T> call) {
-        lock.lock();
+        lock.readLock().lock();
         try {
             if (ended) {
                 throw new IllegalStateException("the transaction has ended with its handler; nothing more is committed."
@@ -115,7 +150,7 @@ final class HandlerTransaction implements Transaction {
             }
             return call.get();
         } finally {
-            lock.unlock();
+            lock.readLock().unlock();
         }
     }
 }

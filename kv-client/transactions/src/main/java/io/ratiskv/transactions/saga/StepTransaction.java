@@ -2,6 +2,7 @@ package io.ratiskv.transactions.saga;
 
 import io.ratiskv.client.Add;
 import io.ratiskv.client.Bytes;
+import io.ratiskv.client.KeyRange;
 import io.ratiskv.client.KeyValue;
 import io.ratiskv.client.Message;
 import io.ratiskv.client.Origin;
@@ -12,10 +13,11 @@ import io.ratiskv.client.Settlement;
 import io.ratiskv.client.TooLargeException;
 import io.ratiskv.client.Transaction;
 import java.time.Instant;
-import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
 /**
@@ -27,7 +29,7 @@ final class StepTransaction implements Transaction {
 
     private final Transaction tx;
     private final String sender;
-    private final Map<String, Integer> sentByDestination = new HashMap<>();
+    private final Map<String, Integer> sentByDestination = new ConcurrentHashMap<>();
 
     /** @param sender identifies the step, or its undo, among those of all sagas that ever had this ID */
     StepTransaction(Transaction tx, String sender) {
@@ -78,6 +80,31 @@ final class StepTransaction implements Transaction {
     @Override
     public Optional<KeyValue> peek(Bytes key) {
         return tx.peek(key);
+    }
+
+    @Override
+    public Map<Bytes, KeyValue> getAll(Bytes... keys) {
+        return tx.getAll(keys);
+    }
+
+    @Override
+    public CompletableFuture<Optional<KeyValue>> getAsync(Bytes key) {
+        return tx.getAsync(key);
+    }
+
+    @Override
+    public CompletableFuture<RangeResult> rangeAsync(Range range) {
+        return tx.rangeAsync(range);
+    }
+
+    @Override
+    public CompletableFuture<RangeResult> peekAsync(Range range) {
+        return tx.peekAsync(range);
+    }
+
+    @Override
+    public void deleteRange(KeyRange keys) {
+        tx.deleteRange(keys);
     }
 
     @Override

@@ -34,6 +34,7 @@ public final class DecodedRange {
     private static final int NEXT_KEY = RangeResponse.NEXT_KEY_FIELD_NUMBER << 3 | BYTES;
     private static final int COUNT = RangeResponse.COUNT_FIELD_NUMBER << 3 | NUMBER;
     private static final int AGE_MS = RangeResponse.AGE_MS_FIELD_NUMBER << 3 | NUMBER;
+    private static final int FURTHER = RangeResponse.FURTHER_FIELD_NUMBER << 3 | BYTES;
     private static final int KEY = io.ratiskv.protocol.KeyValue.KEY_FIELD_NUMBER << 3 | BYTES;
     private static final int CREATE_REVISION = io.ratiskv.protocol.KeyValue.CREATE_REVISION_FIELD_NUMBER << 3 | NUMBER;
     private static final int MOD_REVISION = io.ratiskv.protocol.KeyValue.MOD_REVISION_FIELD_NUMBER << 3 | NUMBER;
@@ -43,12 +44,12 @@ public final class DecodedRange {
     private static final int EXPIRES_AT = io.ratiskv.protocol.KeyValue.EXPIRES_AT_MS_FIELD_NUMBER << 3 | NUMBER;
 
     private final long requestId;
-    private final RangeResult result;
+    private final List<RangeResult> results;
     private final byte[] body;
 
-    private DecodedRange(long requestId, RangeResult result, byte[] body) {
+    private DecodedRange(long requestId, List<RangeResult> results, byte[] body) {
         this.requestId = requestId;
-        this.result = result;
+        this.results = results;
         this.body = body;
     }
 
@@ -66,8 +67,13 @@ public final class DecodedRange {
             if (in.readTag() != RANGE || in.readRawVarint32() != body.length - in.getTotalBytesRead()) {
                 return null;
             }
-            RangeResult result = range(in, body);
-            return result == null ? null : new DecodedRange(requestId, result, body);
+            List<RangeResult> results = new ArrayList<>(1);
+            RangeResult first = range(in, body, results);
+            if (first == null) {
+                return null;
+            }
+            results.add(0, first);
+            return new DecodedRange(requestId, results, body);
         } catch (InvalidProtocolBufferException e) {
             // Protobuf finds the same error, and reports it properly.
             return null;
@@ -76,7 +82,9 @@ public final class DecodedRange {
         }
     }
 
-    private static @Nullable RangeResult range(CodedInputStream in, byte[] body) throws IOException {
+    /** @param further receives the results of further ranges; null within one of those */
+    private static @Nullable RangeResult range(CodedInputStream in, byte[] body, @Nullable List<RangeResult> further)
+            throws IOException {
         long revision = 0;
         List<KeyValue> entries = List.of();
         boolean more = false;
@@ -97,6 +105,18 @@ public final class DecodedRange {
                 case NEXT_KEY -> nextKey = bytes(in, body);
                 case COUNT -> count = OptionalLong.of(in.readInt64());
                 case AGE_MS -> ageMs = in.readInt64();
+                case FURTHER -> {
+                    if (further == null) {
+                        return null;
+                    }
+                    int outer = in.pushLimit(in.readRawVarint32());
+                    RangeResult next = range(in, body, null);
+                    if (next == null) {
+                        return null;
+                    }
+                    in.popLimit(outer);
+                    further.add(next);
+                }
                 default -> {
                     if (!in.skipField(tag)) {
                         return null;
@@ -163,8 +183,8 @@ public final class DecodedRange {
         return requestId;
     }
 
-    public RangeResult result() {
-        return result;
+    public List<RangeResult> results() {
+        return results;
     }
 
     public int bytes() {

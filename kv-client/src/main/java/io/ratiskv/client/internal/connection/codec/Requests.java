@@ -139,6 +139,13 @@ public final class Requests {
                 .build();
     }
 
+    public static RangeRequest ranges(List<Range> ranges, CallOptions options) {
+        RangeRequest.Builder request = range(ranges.get(0), options).toBuilder();
+        ranges.subList(1, ranges.size())
+                .forEach(further -> request.addFurther(plainRange(further).clearRevision()));
+        return request.build();
+    }
+
     public static io.ratiskv.protocol.WaiterSelector waiters(WaiterSelector selector) {
         return io.ratiskv.protocol.WaiterSelector.newBuilder()
                 .setName(bytes(Bytes.of(selector.name())))

@@ -100,7 +100,7 @@ public final class Responses {
         }
     }
 
-    public static RangeResult range(List<Response> frames) {
+    private static RangeResult range(List<Response> frames) {
         Response lastFrame = frames.get(frames.size() - 1);
         List<KeyValue> entries = new ArrayList<>();
         for (Response frame : frames) {
@@ -110,6 +110,18 @@ public final class Responses {
             frame.getRange().getKvsList().forEach(kv -> entries.add(keyValue(kv)));
         }
         return range(lastFrame.getRange(), entries);
+    }
+
+    /** Returns the result of a range, followed by those of its further ranges. */
+    public static List<RangeResult> ranges(List<Response> frames) {
+        List<RangeResult> results = new ArrayList<>();
+        results.add(range(frames));
+        for (RangeResponse further : frames.get(frames.size() - 1).getRange().getFurtherList()) {
+            results.add(range(
+                    further,
+                    further.getKvsList().stream().map(Responses::keyValue).toList()));
+        }
+        return results;
     }
 
     private static RangeResult range(RangeResponse last, List<KeyValue> entries) {

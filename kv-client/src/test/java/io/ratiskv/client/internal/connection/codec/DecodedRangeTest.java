@@ -37,7 +37,7 @@ class DecodedRangeTest {
         DecodedRange read = DecodedRange.read(response.toByteArray());
         assertThat(read).isNotNull();
         assertThat(read.requestId()).isEqualTo(response.getRequestId());
-        assertThat(read.result()).isEqualTo(byProtobuf(response));
+        assertThat(read.results()).isEqualTo(byProtobuf(response));
         assertThat(read.message()).isEqualTo(response);
     }
 
@@ -52,7 +52,7 @@ class DecodedRangeTest {
                 .toByteArray();
         DecodedRange read = DecodedRange.read(body);
         assertThat(read).isNotNull();
-        assertThat(read.result()).isEqualTo(byProtobuf(response));
+        assertThat(read.results()).isEqualTo(byProtobuf(response));
     }
 
     @Tag("extended")
@@ -67,7 +67,7 @@ class DecodedRangeTest {
             Response message = parsed(body);
             assertThat(message).as("protobuf reads it, too").isNotNull();
             assertThat(read.requestId()).isEqualTo(message.getRequestId());
-            assertThat(read.result()).isEqualTo(byProtobuf(message));
+            assertThat(read.results()).isEqualTo(byProtobuf(message));
         }
     }
 
@@ -92,8 +92,8 @@ class DecodedRangeTest {
         }
     }
 
-    private static RangeResult byProtobuf(Response response) {
-        return Responses.range(List.of(response));
+    private static List<RangeResult> byProtobuf(Response response) {
+        return Responses.ranges(List.of(response));
     }
 
     private static @Nullable Response parsed(byte[] body) {
@@ -164,9 +164,12 @@ class DecodedRangeTest {
                             .setAgeMs(ageMs);
                     return (count == null ? range : range.setCount(count)).build();
                 });
-        return Combinators.combine(numbers().filter(id -> id != 0), ranges)
-                .as((id, range) ->
-                        Response.newBuilder().setRequestId(id).setRange(range).build());
+        return Combinators.combine(
+                        numbers().filter(id -> id != 0), ranges, ranges.list().ofMaxSize(2))
+                .as((id, range, further) -> Response.newBuilder()
+                        .setRequestId(id)
+                        .setRange(range.toBuilder().addAllFurther(further))
+                        .build());
     }
 
     private static Arbitrary<KeyValue> keyValues() {

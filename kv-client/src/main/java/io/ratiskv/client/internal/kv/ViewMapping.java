@@ -1,0 +1,121 @@
+package io.ratiskv.client.internal.kv;
+
+import io.ratiskv.client.Bytes;
+import io.ratiskv.client.Codec;
+import io.ratiskv.client.InvalidArgumentException;
+import io.ratiskv.client.KeyRange;
+import io.ratiskv.client.KeyValue;
+import io.ratiskv.client.Page;
+import io.ratiskv.client.Put;
+import io.ratiskv.client.Range;
+import io.ratiskv.client.RangeResult;
+import io.ratiskv.client.TypedKv.Entry;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/** Converts between the keys, values and ranges of a typed view and those of the store. */
+public record ViewMapping<K, V>(Codec<K> keys, Codec<V> values, Bytes prefix, Optional<Duration> ttl) {
+    public ViewMapping(Codec<K> keys, Codec<V> values) {
+        this(keys, values, Bytes.EMPTY, Optional.empty());
+    }
+
+    public ViewMapping<K, V> withPrefix(Bytes more) {
+        return new ViewMapping<>(keys, values, prefixed(more), ttl);
+    }
+
+    public ViewMapping<K, V> withTtl(Duration newTtl) {
+        return new ViewMapping<>(keys, values, prefix, Optional.of(newTtl));
+    }
+
+    public Bytes key(K key) {
+        Bytes encoded = Bytes.of(keys.encode(key));
+        if (encoded.isEmpty() && !prefix.isEmpty()) {
+            throw new InvalidArgumentException("key", "must not be empty");
+        }
+        return prefixed(encoded);
+    }
+
+    public Put put(K key, V value) {
+        Put put = Put.of(key(key), Bytes.of(values.encode(value)));
+        return ttl.map(put::withTtl).orElse(put);
+    }
+
+    public KeyRange stored(KeyRange range) {
+        if (range.isSingleKey()) {
+            return KeyRange.key(prefixed(range.start()));
+        }
+        return new KeyRange(prefixed(range.start()), range.isOpenEnded() ? prefix.prefixEnd() : prefixed(range.end()));
+    }
+
+    public Range stored(Range range) {
+        return prefix.isEmpty() ? range : range.over(stored(range.keys()));
+    }
+
+    public V value(KeyValue found) {
+        return values.decode(found.value().toArray());
+    }
+
+    public Entry<K, V> entry(KeyValue found) {
+        return naming(
+                found,
+                () -> new Entry<>(
+                        keys.decode(relative(found.key()).toArray()),
+                        value(found),
+                        found.modRevision(),
+                        found.expiresAt()));
+    }
+
+    public Map<K, V> getAll(Collection<? extends K> wanted, Function<Bytes[], Map<Bytes, KeyValue>> read) {
+        List<K> ordered = new ArrayList<>(wanted);
+        Bytes[] encoded = ordered.stream().map(this::key).toArray(Bytes[]::new);
+        Map<Bytes, KeyValue> found = read.apply(encoded);
+        Map<K, V> result = new LinkedHashMap<>();
+        for (int i = 0; i < encoded.length; i++) {
+            KeyValue entry = found.get(encoded[i]);
+            if (entry != null) {
+                result.put(ordered.get(i), naming(entry, () -> value(entry)));
+            }
+        }
+        return Collections.unmodifiableMap(result);
+    }
+
+    /** The cursor is relative to the prefix, like the range to which the caller applies it. */
+    public Page<Entry<K, V>> page(Range range, RangeResult found) {
+        Optional<String> cursor = range.cursorAfter(found)
+                .map(Cursor::parse)
+                .map(whole -> new Cursor(whole.descending(), relative(whole.boundary())).toString());
+        return new Page<>(found.entries(), cursor).map(this::entry);
+    }
+
+    private static <T> T naming(KeyValue found, Supplier<T> decode) {
+        try {
+            return decode.get();
+        } catch (RuntimeException e) {
+            // Callers catch the codec's exception by its type, so it must remain the one that is thrown.
+            e.addSuppressed(new IllegalArgumentException("cannot decode the entry of key " + found.key()));
+            throw e;
+        }
+    }
+
+    private Bytes prefixed(Bytes key) {
+        return prefix.isEmpty()
+                ? key
+                : Bytes.of(ByteBuffer.allocate(prefix.length() + key.length())
+                        .put(prefix.asBuffer())
+                        .put(key.asBuffer())
+                        .flip());
+    }
+
+    private Bytes relative(Bytes key) {
+        return prefix.isEmpty() ? key : Bytes.of(key.asBuffer().position(prefix.length()));
+    }
+}
