@@ -51,7 +51,7 @@ class RaisedFormatIT {
             restartAs(cluster, back, ServerCommand.PREVIOUS_MAIN);
             write(client, "one went back", past);
 
-            cluster.members().forEach(member -> member.set("raft.log-format", "7"));
+            cluster.members().forEach(member -> member.set("raft.log-format", "8"));
             restartAll(cluster);
             awaitRaised(cluster, cluster.follower(), client);
             write(client, "raised", past);
@@ -97,7 +97,7 @@ class RaisedFormatIT {
             cluster.awaitServing(member, TIMEOUT);
             return exit == EXIT_OTHER_FORMAT ? Optional.of(exit) : Optional.empty();
         });
-        assertThat(member.process().log()).contains("has format 7, but this build reads formats 2 to 6 only");
+        assertThat(member.process().log()).contains("has format 8, but this build reads formats 2 to 7 only");
     }
 
     private static void write(KvClient client, String what, Map<Long, String> past) {

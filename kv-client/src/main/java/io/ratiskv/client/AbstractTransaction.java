@@ -251,7 +251,7 @@ public abstract class AbstractTransaction implements Transaction {
     private void checkReplacedAdd(Bytes key) {
         if (writes.get(key) instanceof Add add) {
             // The add is replaced, but must still be within its bounds.
-            sum(add, stored(key).map(KeyValue::value));
+            sum(add, counted(add, stored(key)).map(KeyValue::value));
         }
     }
 
@@ -286,7 +286,17 @@ public abstract class AbstractTransaction implements Transaction {
         return own == null && deleted.contains(key) ? Delete.key(key) : own;
     }
 
+    /** Turns windowed adds into puts, because their window could end between a read of the sum and the commit. */
+    private void fixWindowedSums(KeyRange keys) {
+        for (Map.Entry<Bytes, Op> write : within(writes, keys).entrySet()) {
+            if (write.getValue() instanceof Add add && add.windowed()) {
+                write.setValue(asPut(add, stored(add.key())));
+            }
+        }
+    }
+
     private Read<Optional<KeyValue>> readKey(Bytes key) {
+        fixWindowedSums(KeyRange.key(key));
         Op own = lastWrite(key);
         boolean isReplaced = own instanceof Delete || (own instanceof Put put && !needsKey(put));
         List<Fetch> fetches = isReplaced ? List.of() : List.of(snapshot.request(Range.key(key)));
@@ -316,6 +326,9 @@ public abstract class AbstractTransaction implements Transaction {
 
     private Read<RangeResult> readRange(Range range, boolean conflicts) {
         requireSupported(range);
+        if (conflicts) {
+            fixWindowedSums(range.keys());
+        }
         NavigableMap<Bytes, Op> own = new TreeMap<>(within(writes, range.keys()));
         // Each buffered delete may hide one of the entries, so read that many more.
         long limit = range.limit() + Math.min(own.size(), Long.MAX_VALUE - range.limit());
@@ -421,6 +434,9 @@ public abstract class AbstractTransaction implements Transaction {
         if (own == null) {
             return stored.orElseThrow();
         }
+        if (own instanceof Add add && add.windowed() && !keyOnly) {
+            return entry(key, asPut(add, stored), stored, false);
+        }
         Bytes value;
         if (keyOnly) {
             value = Bytes.EMPTY;
@@ -443,16 +459,29 @@ public abstract class AbstractTransaction implements Transaction {
     }
 
     /** Returns the put that has the effect of an add on this state of its key. */
-    private static Put asPut(Add add, Optional<KeyValue> before) {
+    private static Put asPut(Add add, Optional<KeyValue> stored) {
+        Optional<KeyValue> before = counted(add, stored);
         Put put = Put.of(add.key(), sum(add, before.map(KeyValue::value)));
-        return before.isPresent()
-                ? put.keepingLease()
-                : add.ttl().map(put::withTtl).orElse(put);
+        return before.isEmpty() || (add.windowed() && isPermanent(before.get()))
+                ? add.ttl().map(put::withTtl).orElse(put)
+                : put.keepingLease();
+    }
+
+    /** Returns the state on which an add counts. The client does not know log time, and so uses its own clock. */
+    private static Optional<KeyValue> counted(Add add, Optional<KeyValue> state) {
+        return state.filter(key ->
+                !add.windowed() || key.expiresAt().map(Instant.now()::isBefore).orElse(true));
+    }
+
+    private static boolean isPermanent(KeyValue key) {
+        return key.lease() == 0 && key.expiresAt().isEmpty();
     }
 
     private Op addedTo(Put put, Add add) {
-        Bytes value = put.keepsValue() ? requireStored(put.key()).value() : put.value();
-        return withValue(put, sum(add, Optional.of(value)), false);
+        boolean readsKey = put.keepsValue() || (put.keepsLease() && add.windowed());
+        Optional<KeyValue> stored = readsKey ? Optional.of(requireStored(put.key())) : Optional.empty();
+        Put added = asPut(add, Optional.of(entry(put.key(), put, stored, false)));
+        return added.keepsLease() ? withValue(put, added.value(), false) : added;
     }
 
     private static Put withValue(Put put, Bytes value, boolean keepsValue) {
@@ -460,17 +489,23 @@ public abstract class AbstractTransaction implements Transaction {
     }
 
     /**
-     * Returns the add that succeeds exactly if both succeed in turn; empty if they never can, or if their total does
-     * not fit in a {@code long}.
+     * Returns the add that succeeds exactly if both succeed in turn; empty if they never can, if their total does not
+     * fit in a {@code long}, or if only the second has a window.
      */
     private static Optional<Op> combined(Add first, Add second) {
         BigInteger shift = BigInteger.valueOf(second.delta());
         BigInteger delta = BigInteger.valueOf(first.delta()).add(shift);
         BigInteger min = BigInteger.valueOf(first.min()).add(shift).max(BigInteger.valueOf(second.min()));
         BigInteger max = BigInteger.valueOf(first.max()).add(shift).min(BigInteger.valueOf(second.max()));
-        return delta.bitLength() >= Long.SIZE || min.compareTo(max) > 0
+        return delta.bitLength() >= Long.SIZE || min.compareTo(max) > 0 || (second.windowed() && !first.windowed())
                 ? Optional.empty()
-                : Optional.of(new Add(first.key(), delta.longValue(), min.longValue(), max.longValue(), first.ttl()));
+                : Optional.of(new Add(
+                        first.key(),
+                        delta.longValue(),
+                        min.longValue(),
+                        max.longValue(),
+                        first.ttl(),
+                        first.windowed()));
     }
 
     /** Computes a sum by the members' rules. */

@@ -20,8 +20,9 @@ import java.util.Optional;
  * @param min the lowest permitted sum
  * @param max the highest permitted sum
  * @param ttl the key's time to live, if this add creates it
+ * @param windowed whether {@code ttl} is a {@linkplain #withWindow window}
  */
-public record Add(Bytes key, long delta, long min, long max, Optional<Duration> ttl) implements Op {
+public record Add(Bytes key, long delta, long min, long max, Optional<Duration> ttl, boolean windowed) implements Op {
 
     public Add {
         requireNonNull(key, "key");
@@ -29,6 +30,14 @@ public record Add(Bytes key, long delta, long min, long max, Optional<Duration> 
             throw new InvalidArgumentException("add.min", "the lower bound " + min + " is above the upper " + max);
         }
         Put.checkTtl("add.ttl", ttl);
+        if (windowed && ttl.isEmpty()) {
+            throw new InvalidArgumentException("add.ttl", "a windowed add needs the length of its window");
+        }
+    }
+
+    /** Creates a request without a window. */
+    public Add(Bytes key, long delta, long min, long max, Optional<Duration> ttl) {
+        this(key, delta, min, max, ttl, false);
     }
 
     /** Returns a request to add {@code delta}, which may be negative. The key is encoded as UTF-8. */
@@ -43,19 +52,30 @@ public record Add(Bytes key, long delta, long min, long max, Optional<Duration> 
 
     /** Makes the add fail with {@link OutOfBoundsException} if the sum is less than {@code bound}. */
     public Add atLeast(long bound) {
-        return new Add(key, delta, bound, max, ttl);
+        return new Add(key, delta, bound, max, ttl, windowed);
     }
 
     /** Makes the add fail with {@link OutOfBoundsException} if the sum is greater than {@code bound}. */
     public Add atMost(long bound) {
-        return new Add(key, delta, min, bound, ttl);
+        return new Add(key, delta, min, bound, ttl, windowed);
     }
 
     /**
-     * Gives the key a {@linkplain Put#withTtl time to live} if this add creates it. Later adds do not extend it, so the
-     * key counts within a fixed window.
+     * Gives the key a {@linkplain Put#withTtl time to live} if this add creates it. Later adds do not extend it. This
+     * replaces a {@linkplain #withWindow window}, which is the better choice for a rate limit.
      */
     public Add withTtl(Duration newTtl) {
         return new Add(key, delta, min, max, Optional.of(newTtl));
+    }
+
+    /**
+     * Counts within a fixed window, as a rate limit does. Like {@link #withTtl}, which it replaces, with two
+     * differences: a key whose time to live has passed counts as absent even if it has not been deleted yet, and a
+     * permanent key gets the time to live too. A key with a lease keeps that.
+     *
+     * <p>Needs log format 8; below it, the write fails with {@link ProtocolMismatchException}.
+     */
+    public Add withWindow(Duration length) {
+        return new Add(key, delta, min, max, Optional.of(length), true);
     }
 }

@@ -182,7 +182,10 @@ public interface AsyncKv {
         return putIfAbsent(Bytes.of(key), Bytes.of(value));
     }
 
-    /** See {@link Kv#transact}. The body runs on the client's executor and may block. */
+    /**
+     * See {@link Kv#transact}. The body runs on the client's executor and may block. A deadline from
+     * {@link #withDeadline} includes the wait for a thread; the client's default deadline does not.
+     */
     <T> CompletableFuture<T> transact(TransactionBody<T> body);
 
     /** Like {@link #transact}, for a body that returns nothing. */

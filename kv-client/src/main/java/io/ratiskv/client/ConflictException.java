@@ -23,7 +23,10 @@ public final class ConflictException extends RejectedException {
         return key;
     }
 
-    /** Returns the revision at which the key was changed. */
+    /**
+     * Returns the revision at which the key was changed. It is 0 if the commit was not sent, because earlier
+     * transactions of the client were waiting to change the key, or the range that starts with it.
+     */
     public long revision() {
         return revision;
     }

@@ -89,8 +89,12 @@ class KvClientTest {
         FakeMember.Action released = FakeMember.Action.error(Error.newBuilder()
                 .setCode(ErrorCode.INVALID_ARGUMENT)
                 .setMessage("the txn has fields that this member does not know: the client is newer than the member"));
-        member.next(Request.BodyCase.TXN, released, released, released);
+        member.next(Request.BodyCase.TXN, released, released, released, released);
 
+        assertThatThrownBy(() ->
+                        db.add(Add.of("a", 1).withWindow(Put.TTL_MAX).atLeast(0).atMost(5)))
+                .isInstanceOf(ProtocolMismatchException.class)
+                .hasMessageContaining("log format 8");
         assertThatThrownBy(() -> db.add("a", 1)).isInstanceOf(ProtocolMismatchException.class);
         assertThatThrownBy(() -> db.txn(Txn.of(Txn.of(Put.of("a", "1").withTtl(Put.TTL_MAX)))))
                 .isInstanceOf(ProtocolMismatchException.class);

@@ -272,6 +272,36 @@ class TransactTest {
     }
 
     @Test
+    void a_window_survives_the_other_calls_on_its_key() {
+        Duration window = Duration.ofMinutes(1);
+        Map<Bytes, Instant> expiries = Map.of(Bytes.of("due"), Instant.EPOCH, Bytes.of("open"), Instant.MAX);
+        BufferedTransaction tx = new BufferedTransaction(
+                (wanted, optional) -> {
+                    Bytes key = wanted.get(0).keys().start();
+                    KeyValue five =
+                            new KeyValue(key, Bytes.of("5"), 1, 1, 1, 0, Optional.ofNullable(expiries.get(key)));
+                    return List.of(new RangeResult(
+                            1, List.of(five), false, Optional.empty(), OptionalLong.empty(), Duration.ZERO));
+                },
+                List.of());
+        tx.add("added", 1);
+        tx.put("reset", "0");
+        List.of("added", "blind", "due", "open", "reset")
+                .forEach(key -> tx.add(Add.of(key, 1).withWindow(window)));
+        tx.add("blind", 0);
+
+        assertThat(tx.get("due").orElseThrow().valueText()).isEqualTo("1");
+        assertThat(tx.range(Range.key("open")).entries().get(0).valueText()).isEqualTo("6");
+        assertThat(tx.writes())
+                .containsExactly(
+                        Put.of("added", "7").withTtl(window),
+                        Add.of("blind", 1).withWindow(window),
+                        Put.of("due", "1").withTtl(window),
+                        Put.of("open", "6").keepingLease(),
+                        Put.of("reset", "1").withTtl(window));
+    }
+
+    @Test
     void a_time_to_live_survives_later_adds_and_writes_that_keep_it() {
         Duration ttl = Duration.ofMinutes(1);
         BufferedTransaction tx = new BufferedTransaction((wanted, optional) -> db.ranges(wanted), List.of());

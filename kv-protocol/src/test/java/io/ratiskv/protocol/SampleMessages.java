@@ -40,6 +40,10 @@ final class SampleMessages {
      * so that the bytes of that release stay recorded.
      */
     private static final Set<String> ADDED_FIELDS = Set.of(
+            "AddRequest.windowed",
+            "ReservationRequest.limited_reads",
+            "ReservationRequest.queued_ms",
+            "StatusResponse.hot_keys",
             "ArchiveChunk.archive_ids",
             "StatusRequest.brief",
             "BackupClose.checked",

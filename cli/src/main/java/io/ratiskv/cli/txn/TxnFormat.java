@@ -81,7 +81,8 @@ public final class TxnFormat {
             out.append("add ").append(Quoting.quote(add.key())).append(' ').append(add.delta());
             out.append(add.min() == Long.MIN_VALUE ? "" : " at-least " + add.min());
             out.append(add.max() == Long.MAX_VALUE ? "" : " at-most " + add.max());
-            out.append(ttl(add.ttl()));
+            out.append(
+                    add.windowed() ? " window " + Units.exactDuration(add.ttl().orElseThrow()) : ttl(add.ttl()));
         } else if (step instanceof Delete delete) {
             out.append("del ").append(keys(delete.range())).append(delete.wantsPrevious() ? " prev" : "");
         } else if (step instanceof Range range) {

@@ -23,7 +23,8 @@ import java.util.List;
  * else STEP ; STEP …
  *
  * CHECK  exists KEYS · missing KEYS · (version|create|mod|lease) KEYS (=|!=|<|>) NUMBER · value KEYS (=|!=|<|>) VALUE
- * STEP   put KEY VALUE [TTL] [prev] · touch KEY [TTL] [prev] · add KEY NUMBER [at-least N] [at-most N] [ttl TIME]
+ * STEP   put KEY VALUE [TTL] [prev] · touch KEY [TTL] [prev]
+ *        add KEY NUMBER [at-least N] [at-most N] [ttl TIME | window TIME]
  *        · get KEYS [OPTION…] · del KEYS [prev] · if … then … else … end
  * TTL    ttl TIME · keep-ttl
  * KEYS   KEY · prefix KEY · from KEY · between KEY KEY · all
@@ -171,8 +172,10 @@ public final class TxnParser {
                 add = add.atLeast(number());
             } else if (take("at-most")) {
                 add = add.atMost(number());
-            } else if (take("ttl")) {
+            } else if (!add.windowed() && take("ttl")) {
                 add = add.withTtl(duration());
+            } else if (add.ttl().isEmpty() && take("window")) {
+                add = add.withWindow(duration());
             } else {
                 return add;
             }

@@ -17,7 +17,9 @@ import io.ratiskv.cli.session.ClientFactory;
 import io.ratiskv.cli.session.ExitCode;
 import io.ratiskv.client.Bytes;
 import io.ratiskv.client.Codec;
+import io.ratiskv.client.ConflictException;
 import io.ratiskv.client.InvalidArgumentException;
+import io.ratiskv.client.KeyRange;
 import io.ratiskv.client.KeyValue;
 import io.ratiskv.client.KvClient;
 import io.ratiskv.client.Lease;
@@ -104,6 +106,7 @@ final class LimitedUserIT {
                 "issue user admin",
                 "issue user shop",
                 "issue user billing",
+                "issue user watcher",
                 "issue user worker")) {
             Run run = run(offline, "cert " + command);
             assertThat(run.exitCode()).as(run.output()).isZero();
@@ -274,6 +277,32 @@ final class LimitedUserIT {
                 .contains("the queues of other users were not examined", "archives were not examined")
                 .containsOnlyOnce("outboxes and table sync were not examined")
                 .doesNotContain("prices", "no problems found");
+    }
+
+    @Test
+    void doctor_names_a_hot_key_only_to_those_who_may_read_it() {
+        succeed("admin", "role grant watcher observe");
+        succeed("admin", "role grant watcher read hot/open");
+        succeed("admin", "user add watcher --role watcher");
+        try (KvClient db = client("admin")) {
+            for (String key : List.of("hot/open", "hot/secret")) {
+                long stale = db.put(key, "1").revision();
+                db.put(key, "2");
+                for (int i = 0; i < 21; i++) {
+                    assertThatThrownBy(() ->
+                                    db.commitIfUnchanged(stale, List.of(KeyRange.key(key)), List.of(Put.of(key, "3"))))
+                            .isInstanceOf(ConflictException.class);
+                }
+            }
+            assertThat(db.admin().figures(endpoint).metrics())
+                    .containsPattern("conflicted_writes_total\\S* [1-9]")
+                    .doesNotContain("hot/");
+        }
+
+        assertThat(as("watcher", "doctor --http https://" + tlsListen).output())
+                .containsPattern("note .*compete for .*hot/open.* 21 conflicts")
+                .contains("compete for a key that you may not read")
+                .doesNotContain("hot/secret");
     }
 
     @Test

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.annotation.JsonAnySetter;
 import io.ratiskv.client.Add;
 import io.ratiskv.client.Bytes;
 import io.ratiskv.client.Codec;
+import io.ratiskv.client.Compare;
 import io.ratiskv.client.KeyValue;
 import io.ratiskv.client.KvClient;
 import io.ratiskv.client.Message;
@@ -15,6 +16,7 @@ import io.ratiskv.client.Put;
 import io.ratiskv.client.QueueSpec;
 import io.ratiskv.client.Range;
 import io.ratiskv.client.Transaction;
+import io.ratiskv.client.Txn;
 import io.ratiskv.client.TypedKv;
 import io.ratiskv.spring.KvJson;
 import java.time.Duration;
@@ -148,19 +150,22 @@ final class ModelingGuide {
     }
 
     Optional<String> resume(String token, Instant now) {
-        Bytes key = Bytes.of("sessions/" + token);
-        return db.transact(tx -> {
-            Optional<KeyValue> session = tx.get(key);
-            if (session.flatMap(KeyValue::expiresAt).filter(now::isBefore).isEmpty()) {
-                return Optional.empty();
-            }
-            tx.put(Put.touch(key).withTtl(Duration.ofMinutes(30)));
-            return session.map(KeyValue::valueText);
-        });
+        String key = "sessions/" + token;
+        Optional<KeyValue> session = db.get(key).filter(found -> outlives(found, now));
+        if (session.isPresent() && !outlives(session.get(), now.plus(Duration.ofMinutes(25)))) {
+            long seen = session.get().modRevision();
+            Put renewal = Put.touch(Bytes.of(key)).withTtl(Duration.ofMinutes(30));
+            db.txn(Txn.when(Compare.modRevision(key).equalTo(seen)).then(renewal));
+        }
+        return session.map(KeyValue::valueText);
+    }
+
+    private static boolean outlives(KeyValue session, Instant time) {
+        return session.expiresAt().filter(time::isBefore).isPresent();
     }
 
     boolean mayTryPassword(String customerId) {
-        Add attempt = Add.of("attempts/" + customerId, 1).withTtl(Duration.ofMinutes(1));
+        Add attempt = Add.of("attempts/" + customerId, 1).withWindow(Duration.ofMinutes(1));
         return db.add(attempt).value() <= 5;
     }
 }

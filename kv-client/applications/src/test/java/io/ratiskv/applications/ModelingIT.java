@@ -94,8 +94,11 @@ class ModelingIT extends SharedCluster {
             assertThat(shop.resume("token", due)).isEmpty();
             assertThat(db.get("sessions/token").orElseThrow().version()).isEqualTo(1);
             assertThat(shop.resume("token", Instant.now())).contains("5");
+            assertThat(db.get("sessions/token").orElseThrow().version()).isEqualTo(1);
+            assertThat(shop.resume("token", due.minusSeconds(60))).contains("5");
             assertThat(db.get("sessions/token").orElseThrow().version()).isEqualTo(2);
             assertThat(shop.resume("unknown", Instant.now())).isEmpty();
+            db.put("attempts/5", "0");
             assertThat(IntStream.range(0, 7).filter(i -> shop.mayTryPassword("5")))
                     .containsExactly(0, 1, 2, 3, 4);
         });

@@ -37,12 +37,11 @@ import io.ratiskv.client.Txn;
 import io.ratiskv.client.TxnResult;
 import io.ratiskv.client.internal.cluster.Call;
 import io.ratiskv.client.internal.cluster.CallOptions;
-import io.ratiskv.client.internal.cluster.CallbackKind;
 import io.ratiskv.client.internal.cluster.Cluster;
 import io.ratiskv.client.internal.cluster.LeaseRef;
 import io.ratiskv.client.internal.kv.BatchRead;
 import io.ratiskv.client.internal.kv.PageSize;
-import io.ratiskv.client.internal.kv.TransactionRunner;
+import io.ratiskv.client.internal.kv.QueuedTransactions;
 import io.ratiskv.client.internal.lease.ClientLeases;
 import io.ratiskv.client.internal.lease.KeptLease;
 import io.ratiskv.client.internal.queue.ClientAsyncQueues;
@@ -60,8 +59,15 @@ final class AsyncClient implements AsyncKvClient {
     private final Cluster cluster;
     private final CallOptions options;
     private final ClientLeases leases;
+    /** The client's default deadline does not include the wait for a thread, so that a long backlog can complete. */
+    private final boolean hasOwnDeadline;
 
     AsyncClient(Cluster cluster, CallOptions options, ClientLeases leases) {
+        this(cluster, options, leases, false);
+    }
+
+    private AsyncClient(Cluster cluster, CallOptions options, ClientLeases leases, boolean hasOwnDeadline) {
+        this.hasOwnDeadline = hasOwnDeadline;
         this.cluster = cluster;
         this.options = options;
         this.leases = leases;
@@ -69,7 +75,7 @@ final class AsyncClient implements AsyncKvClient {
 
     @Override
     public AsyncKv withDeadline(Duration deadline) {
-        return with(options.withDeadline(Durations.checkedDeadline(deadline)));
+        return new AsyncClient(cluster, options.withDeadline(Durations.checkedDeadline(deadline)), leases, true);
     }
 
     @Override
@@ -93,7 +99,7 @@ final class AsyncClient implements AsyncKvClient {
     }
 
     private AsyncKvClient with(CallOptions changed) {
-        return new AsyncClient(cluster, changed, leases);
+        return new AsyncClient(cluster, changed, leases, hasOwnDeadline);
     }
 
     @Override
@@ -172,9 +178,9 @@ final class AsyncClient implements AsyncKvClient {
     @Override
     public <T> CompletableFuture<T> transact(TransactionBody<T> body) {
         CallOptions traced = options.inCallersTrace();
-        return CompletableFuture.supplyAsync(
-                () -> new TransactionRunner<>(cluster, traced, body).run().value(),
-                cluster.callbacks(CallbackKind.TRANSACTION));
+        return hasOwnDeadline
+                ? QueuedTransactions.timedFromNow(cluster, traced, body)
+                : QueuedTransactions.timedFromStart(cluster, traced, body);
     }
 
     @Override

@@ -107,9 +107,16 @@ final class CommandEvaluator {
     private AddResponse add(AddRequest request) {
         byte[] key = request.getKey().toByteArray();
         KeyVersion current = txn.get(key);
+        if (request.getWindowed() && current != null && expiringKeys.isDue(current.expiry())) {
+            current = null;
+        }
         long sum = Sums.of(request, current);
-        Expiry expiry = current == null ? expiringKeys.after(request.getTtlMs()) : current.expiry();
-        txn.put(key, Sums.text(sum), current == null ? 0 : current.lease(), expiry);
+        long lease = current == null ? 0 : current.lease();
+        Expiry expiry = current == null ? null : current.expiry();
+        if (current == null || (request.getWindowed() && expiry == null && lease == 0)) {
+            expiry = expiringKeys.after(request.getTtlMs());
+        }
+        txn.put(key, Sums.text(sum), lease, expiry);
         return AddResponse.newBuilder()
                 .setRevision(txn.runningRevision())
                 .setValue(sum)

@@ -115,6 +115,10 @@ final class ExpiringKeys {
         return new Expiry(deadline, wallMillis + ttlMillis);
     }
 
+    boolean isDue(@Nullable Expiry expiry) {
+        return expiry != null && expiry.deadlineMillis() <= nowMillis;
+    }
+
     /** Deletes due keys in one revision, oldest first, as many as the entry may. Called before its commands. */
     void expire(List<Command> commands, WriteTxn txn, EntryEvents events) {
         if (count == 0 || deadlineOf(next) > nowMillis) {

@@ -33,9 +33,9 @@ public final class LogFormat {
      *
      * <p>For format 5, see {@link #BOUNDED_APPLY}, {@link #OWNED_GRANTS} and {@link #GATEWAY}. For format 6, see
      * {@link #GROUPED_SUSPECTS}, {@link #FRESH_NUMBERS}, {@link #KEYED_COMMANDS} and {@link #SEND_TIMES}. For format 7,
-     * see {@link #HISTORY_IDS} and {@link #ADD_AND_EXPIRY}.
+     * see {@link #HISTORY_IDS} and {@link #ADD_AND_EXPIRY}. For format 8, see {@link #WINDOWED_ADDS}.
      */
-    public static final int VERSION = 7;
+    public static final int VERSION = 8;
 
     /**
      * The first format that bounds the work of applying one entry. It also has routing keys, patterns, and more
@@ -94,6 +94,9 @@ public final class LogFormat {
      * messages that match no binding. Compared as {@link #BOUNDED_APPLY} is.
      */
     public static final int LASTING_BINDINGS = 7;
+
+    /** The first format with adds that count within a window. */
+    public static final int WINDOWED_ADDS = 8;
 
     /** The first with queues. */
     private static final int QUEUES = 4;
@@ -186,7 +189,7 @@ public final class LogFormat {
                         case SETTLE -> QUEUES;
                         case TXN -> neededBy(operation.getTxn());
                         case PUT -> neededBy(operation.getPut());
-                        case ADD -> ADD_AND_EXPIRY;
+                        case ADD -> operation.getAdd().getWindowed() ? WINDOWED_ADDS : ADD_AND_EXPIRY;
                         case DELETE_RANGE, RANGE, OPERATION_NOT_SET -> OLDEST;
                     });
         }

@@ -66,6 +66,9 @@ final class OperationValidator {
         if (problem == null && add.hasMin() && add.hasMax() && add.getMin() > add.getMax()) {
             problem = Problem.invalid("min", "must not be above max");
         }
+        if (problem == null && add.getWindowed() && add.getTtlMs() == 0) {
+            problem = Problem.invalid("ttl_ms", "must not be 0 in a windowed add");
+        }
         return problem != null ? problem : ttl(add.getTtlMs());
     }
 

@@ -16,6 +16,8 @@ public final class TransportMetrics {
     public final Histogram requestSeconds;
     public final Histogram refusedSeconds;
     public final Histogram flushSeconds;
+    public final Count conflictedWrites;
+    public final Histogram turnWaitSeconds;
 
     TransportMetrics(Meters meters) {
         openConnections = meters.gauge(SUBSYSTEM, "open", Unit.CONNECTIONS, "Open connections.");
@@ -58,5 +60,15 @@ public final class TransportMetrics {
                 "Time until this member rejected a request or reported its outcome as unknown, by kind.");
         flushSeconds = meters.times(
                 SUBSYSTEM, "flush", "Time that the oldest response in each flush waited for the operating system.");
+        conflictedWrites = meters.count(
+                SUBSYSTEM,
+                "conflicted",
+                Unit.WRITES,
+                "Commits of transactions that conflicted while this member led. The doctor names the hottest keys.");
+        turnWaitSeconds = meters.times(
+                SUBSYSTEM,
+                "turn_wait",
+                "Time that a transaction or an add waited for competing transactions, in its client and at this"
+                        + " member. Excludes those that did not wait here.");
     }
 }

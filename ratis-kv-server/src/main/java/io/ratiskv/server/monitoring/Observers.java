@@ -191,6 +191,16 @@ public final class Observers {
             public void refused(ErrorCode code) {
                 metrics.transport.refusedRequests.increment(code.name());
             }
+
+            @Override
+            public void conflicted() {
+                metrics.transport.conflictedWrites.increment();
+            }
+
+            @Override
+            public void waitedForTurn(long nanos) {
+                metrics.transport.turnWaitSeconds.record(nanos);
+            }
         };
     }
 }

@@ -49,18 +49,24 @@ final class KeyRanges {
     }
 
     boolean overlaps(KeyRanges other) {
-        if (size() > other.size()) {
-            return other.overlaps(this);
-        }
-        for (int i = 0; i < size(); i++) {
-            if (other.overlaps(starts.get(i), ends.get(i))) {
-                return true;
-            }
-        }
-        return false;
+        return firstShared(other) != null;
     }
 
-    private boolean overlaps(byte[] start, byte @Nullable [] end) {
+    /** Returns the start of a range of this set that overlaps the other set; null if none does. */
+    byte @Nullable [] firstShared(KeyRanges other) {
+        boolean isSmaller = size() <= other.size();
+        KeyRanges few = isSmaller ? this : other;
+        KeyRanges many = isSmaller ? other : this;
+        for (int i = 0; i < few.size(); i++) {
+            int found = many.indexOfOverlap(few.starts.get(i), few.ends.get(i));
+            if (found >= 0) {
+                return starts.get(isSmaller ? i : found);
+            }
+        }
+        return null;
+    }
+
+    private int indexOfOverlap(byte[] start, byte @Nullable [] end) {
         // Finds the first range that ends above the start.
         int low = 0;
         for (int high = size(); low < high; ) {
@@ -71,7 +77,7 @@ final class KeyRanges {
                 low = middle + 1;
             }
         }
-        return low < size() && isBelow(starts.get(low), end);
+        return low < size() && isBelow(starts.get(low), end) ? low : -1;
     }
 
     private static boolean isBelow(byte[] key, byte @Nullable [] end) {

@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -70,6 +69,12 @@ public final class Reservations {
         CONTENDED
     }
 
+    /** Continues a request or a commit. */
+    public interface Continuation<T> {
+        /** @param awaitedKey the key, or the start of the range, for which it has waited; null if it has not */
+        void accept(T value, byte @Nullable [] awaitedKey);
+    }
+
     private static final class Reservation {
         final long id;
         final long arrival;
@@ -78,7 +83,7 @@ public final class Reservations {
         final long holdNanos;
         /** Null once it is answered. */
         @Nullable
-        Consumer<Answer> reply;
+        Continuation<Answer> reply;
 
         /** The reservations for which this is the last earlier one in their way. */
         final Set<Reservation> successors = new LinkedHashSet<>();
@@ -88,10 +93,11 @@ public final class Reservations {
 
         final List<Commit> delayed = new ArrayList<>();
         int awaitedCommits;
-        boolean hasWaited;
+        byte @Nullable [] awaitedKey;
+        long requestsAtGrant;
         Runnable cancelTimer = () -> {};
 
-        Reservation(long id, long arrival, Client client, Claim claim, long holdNanos, Consumer<Answer> reply) {
+        Reservation(long id, long arrival, Client client, Claim claim, long holdNanos, Continuation<Answer> reply) {
             this.id = id;
             this.arrival = arrival;
             this.client = client;
@@ -116,6 +122,7 @@ public final class Reservations {
 
         final List<Reservation> awaiting = new ArrayList<>();
         int delayingReservations;
+        byte @Nullable [] awaitedKey;
         /** It will conflict with a reservation that has delayed it, so no other needs to wait for it. */
         boolean isDefeated;
 
@@ -144,13 +151,14 @@ public final class Reservations {
      *
      * @param holdNanos how long the reservation lasts without a commit
      */
-    public void request(long id, Client client, Claim claim, long waitNanos, long holdNanos, Consumer<Answer> reply) {
+    public void request(
+            long id, Client client, Claim claim, long waitNanos, long holdNanos, Continuation<Answer> reply) {
         locked(() -> {
             end(reservations.get(id));
             if (reservations.size() >= RESERVATIONS_MAX
                     || bytes + claim.bytes() > BYTES_MAX
                     || reservationsByClient.getOrDefault(client, 0) >= reservationsPerClientMax) {
-                due.add(() -> reply.accept(Answer.REFUSED));
+                due.add(() -> reply.accept(Answer.REFUSED, null));
                 return;
             }
             Reservation reservation = new Reservation(id, arrivals++, client, claim, holdNanos, reply);
@@ -170,9 +178,9 @@ public final class Reservations {
      * @param waitNanos the longest delay
      * @param submit must run its argument once, when the commit has an outcome
      */
-    public void commit(long id, Client client, Supplier<Claim> keys, long waitNanos, Consumer<Runnable> submit) {
+    public void commit(long id, Client client, Supplier<Claim> keys, long waitNanos, Continuation<Runnable> submit) {
         Commit commit = new Commit(keys);
-        commit.submit = () -> submit.accept(() -> locked(() -> settle(commit)));
+        commit.submit = () -> submit.accept(() -> locked(() -> settle(commit)), commit.awaitedKey);
         locked(() -> {
             Reservation own = reservations.get(id);
             if (own != null && own.reply == null) {
@@ -187,6 +195,7 @@ public final class Reservations {
                 if (reservation.arrival < arrival && commit.claim().defeats(reservation.claim)) {
                     reservation.delayed.add(commit);
                     commit.delayingReservations++;
+                    commit.awaitedKey = commit.claim().defeatsAt(reservation.claim);
                 }
             }
             if (commit.delayingReservations == 0) {
@@ -242,11 +251,20 @@ public final class Reservations {
 
     private void expireAfter(Reservation reservation, long nanos) {
         reservation.cancelTimer.run();
-        // The commits of a former leader's reservations go elsewhere, so each reservation would take its whole time.
-        reservation.cancelTimer = reservation.client.after(
-                nanos,
-                () -> locked(() ->
-                        endAll(isLeader.getAsBoolean() ? List.of(reservation) : List.copyOf(reservations.values()))));
+        reservation.cancelTimer = reservation.client.after(nanos, () -> locked(() -> expire(reservation)));
+    }
+
+    private void expire(Reservation expired) {
+        if (!isLeader.getAsBoolean()) {
+            // The commits go elsewhere, so each reservation would take its whole time.
+            endAll(List.copyOf(reservations.values()));
+        } else if (expired.reply == null && expired.client.requestsSoFar() == expired.requestsAtGrant) {
+            // The client is paused or cut off, and would waste its other turns too.
+            endAll(reservations.values().stream()
+                    .filter(other -> other.client.equals(expired.client) && other.reply != null)
+                    .toList());
+        }
+        end(expired);
     }
 
     /** Makes the reservation active, unless an earlier one is in its way. */
@@ -256,13 +274,15 @@ public final class Reservations {
             if (earlier.arrival == reservation.arrival) {
                 break;
             }
-            if (earlier.claim.defeats(reservation.claim) || reservation.claim.defeats(earlier.claim)) {
+            byte[] key = earlier.claim.defeatsAt(reservation.claim);
+            key = key != null ? key : reservation.claim.defeatsAt(earlier.claim);
+            if (key != null) {
+                reservation.awaitedKey = key;
                 reservation.predecessor = earlier;
             }
         }
         if (reservation.predecessor != null) {
             reservation.predecessor.successors.add(reservation);
-            reservation.hasWaited = true;
             return;
         }
         active.add(reservation);
@@ -270,7 +290,7 @@ public final class Reservations {
             if (!commit.isDefeated && commit.claim().defeats(reservation.claim)) {
                 commit.awaiting.add(reservation);
                 reservation.awaitedCommits++;
-                reservation.hasWaited = true;
+                reservation.awaitedKey = commit.claim().defeatsAt(reservation.claim);
             }
         }
         grantIfDue(reservation);
@@ -278,16 +298,17 @@ public final class Reservations {
 
     private void grantIfDue(Reservation reservation) {
         if (reservation.awaitedCommits == 0 && reservation.reply != null) {
-            answer(reservation, reservation.hasWaited ? Answer.CONTENDED : Answer.ALONE);
+            reservation.requestsAtGrant = reservation.client.requestsSoFar();
+            answer(reservation, reservation.awaitedKey != null ? Answer.CONTENDED : Answer.ALONE);
             expireAfter(reservation, reservation.holdNanos);
         }
     }
 
     private void answer(Reservation reservation, Answer answer) {
-        Consumer<Answer> reply = reservation.reply;
+        Continuation<Answer> reply = reservation.reply;
         if (reply != null) {
             reservation.reply = null;
-            due.add(() -> reply.accept(answer));
+            due.add(() -> reply.accept(answer, reservation.awaitedKey));
         }
     }
 

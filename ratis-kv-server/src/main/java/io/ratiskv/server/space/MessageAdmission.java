@@ -289,6 +289,8 @@ public final class MessageAdmission {
         String what;
         if (needed == LogFormat.ADD_AND_EXPIRY && (command.hasPut() || command.hasTxn() || command.hasCommit())) {
             what = "a required binding, an add or a key's time to live";
+        } else if (needed == LogFormat.WINDOWED_ADDS && (command.hasTxn() || command.hasCommit())) {
+            what = "an add with a window";
         } else if (request.hasDefineTopic()) {
             what = "a topic definition";
         } else if (command.getAccess().hasSetPassword() || command.getAccess().hasDiscardRetainedPassword()) {

@@ -28,6 +28,12 @@ public interface FrontEndObserver {
     /** The operating system accepted {@code bytes} of responses, the oldest of which had waited {@code nanos}. */
     default void flushed(long nanos, long bytes, Supplier<String> client) {}
 
+    /** A transaction's commit has conflicted. */
+    default void conflicted() {}
+
+    /** A transaction or an add has waited for other transactions. */
+    default void waitedForTurn(long nanos) {}
+
     /** This member has rejected a request. */
     default void refused(ErrorCode code) {}
 }

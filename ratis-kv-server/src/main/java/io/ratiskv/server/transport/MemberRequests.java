@@ -32,10 +32,12 @@ final class MemberRequests {
 
     private final RequestServices services;
     private final FrontEndLimits limits;
+    private final ContentionReport contention;
 
-    MemberRequests(RequestServices services, FrontEndLimits limits) {
+    MemberRequests(RequestServices services, FrontEndLimits limits, ContentionReport contention) {
         this.services = services;
         this.limits = limits;
+        this.contention = contention;
     }
 
     /** @param request a request of one of the kinds that the dispatcher routes here */
@@ -68,12 +70,20 @@ final class MemberRequests {
         Supplier<CompletableFuture<StatusResponse>> plain =
                 request.getStatus().getBrief() ? admin::briefStatus : admin::status;
         Runnable answerStatus =
-                () -> answer(figures ? admin.figures() : plain.get(), reply, Response.Builder::setStatus);
+                () -> answer(figures ? figures(reply) : plain.get(), reply, Response.Builder::setStatus);
         if (request.getStatus().getFresh()) {
             services.reads().whenFresh(0, deadlineNanos, answerStatus, reply::refused);
         } else {
             answerStatus.run();
         }
+    }
+
+    private CompletableFuture<StatusResponse> figures(PendingReply reply) {
+        MemberAdmin admin = services.admin();
+        return admin.figures()
+                .thenApply(status -> status.toBuilder()
+                        .addAllHotKeys(contention.hottest(reply, admin.access().permissions()))
+                        .build());
     }
 
     private void term(TermRequest request, PendingReply reply) {

@@ -10,6 +10,7 @@ import io.ratiskv.server.consensus.Refusal;
 import io.ratiskv.server.consensus.RequestOrigin;
 import io.ratiskv.server.propose.WriteReply;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -36,7 +37,7 @@ final class PendingReply implements WriteReply, RequestOrigin {
     private final AtomicBoolean ended = new AtomicBoolean();
     private volatile boolean cancellable;
     private volatile boolean cancelled;
-    private volatile @Nullable Runnable whenEnded;
+    private volatile @Nullable Consumer<byte[]> whenEnded;
 
     /** @param nowNanos the arrival time of the request */
     PendingReply(Connection connection, Request request, FrontEndObserver observer, RequestAudit audit, long nowNanos) {
@@ -68,9 +69,9 @@ final class PendingReply implements WriteReply, RequestOrigin {
                 audit.answered(connection::actor, body, audited, response);
             } finally {
                 connection.requests().answered();
-                Runnable then = whenEnded;
+                Consumer<byte[]> then = whenEnded;
                 if (then != null) {
-                    then.run();
+                    then.accept(response);
                 }
             }
             observer.answered(kind, connection.nowNanos() - countedFromNanos, freshNanos, this, refused);
@@ -104,7 +105,7 @@ final class PendingReply implements WriteReply, RequestOrigin {
     }
 
     /** Sets what follows the final response. Must be called before the request can complete. */
-    void whenEnded(Runnable action) {
+    void whenEnded(Consumer<byte[]> action) {
         whenEnded = action;
     }
 
@@ -162,6 +163,10 @@ final class PendingReply implements WriteReply, RequestOrigin {
     /** Returns the identity of the client. */
     Caller caller() {
         return connection.caller();
+    }
+
+    FrontEndObserver observer() {
+        return observer;
     }
 
     Connection connection() {

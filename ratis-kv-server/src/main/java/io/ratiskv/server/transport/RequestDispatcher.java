@@ -46,6 +46,7 @@ final class RequestDispatcher implements Dispatcher {
     private final UserPasswords passwords;
     private final Tunnels tunnels;
     private final ReservationRequests reservations;
+    private final ContentionReport contention = new ContentionReport();
     private volatile boolean draining;
 
     /** @param connections a live view of the open connections */
@@ -53,8 +54,8 @@ final class RequestDispatcher implements Dispatcher {
         this.services = services;
         this.limits = limits;
         this.access = new AccessGate(services.admin().access(), services.reads(), limits, connections);
-        this.memberRequests = new MemberRequests(services, limits);
-        this.reservations = new ReservationRequests(services, limits);
+        this.memberRequests = new MemberRequests(services, limits, contention);
+        this.reservations = new ReservationRequests(services, limits, contention);
         this.tunnels = new Tunnels(services.clusterId(), services.member(), services.tunnelTargets());
         this.passwords = new UserPasswords(
                 services.admin().access()::permissions,
@@ -306,6 +307,9 @@ final class RequestDispatcher implements Dispatcher {
             if ((admitted.hasCommit() || admitted.hasTxn()) && request.getReservationId() != 0) {
                 reservations.whenDue(request, deadline, reply, () -> answering(request, reply, start));
             } else {
+                if (admitted.hasCommit()) {
+                    reply.whenEnded(response -> contention.answered(reply, response));
+                }
                 start.run();
             }
         }

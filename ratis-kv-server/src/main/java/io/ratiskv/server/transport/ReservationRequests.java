@@ -33,11 +33,13 @@ final class ReservationRequests {
 
     private final RequestServices services;
     private final FrontEndLimits limits;
+    private final ContentionReport contention;
     private final Reservations reservations;
 
-    ReservationRequests(RequestServices services, FrontEndLimits limits) {
+    ReservationRequests(RequestServices services, FrontEndLimits limits, ContentionReport contention) {
         this.services = services;
         this.limits = limits;
+        this.contention = contention;
         this.reservations = new Reservations(() -> services.status().get().isLeader(), limits.inFlightMax() / 2);
     }
 
@@ -56,10 +58,15 @@ final class ReservationRequests {
                     reservation.getId(),
                     reply.connection(),
                     new Claim(
-                            writable(reservation.getReadsList(), reply), writable(reservation.getWritesList(), reply)),
+                            writable(reservation.getReadsList(), reply),
+                            writable(reservation.getWritesList(), reply),
+                            writable(reservation.getLimitedReadsList(), reply)),
                     Math.min(nanos(reservation.getWaitMs()), deadlineNanos - reply.begunNanos()),
                     Math.min(nanos(reservation.getHoldMs()), MILLISECONDS.toNanos(HOLD_MAX_MS)),
-                    answer -> answer(reply, answer));
+                    (answer, awaitedKey) -> {
+                        contention.waited(reply, awaitedKey, reply.begunNanos() - nanos(reservation.getQueuedMs()));
+                        answer(reply, answer);
+                    });
         }
     }
 
@@ -92,9 +99,15 @@ final class ReservationRequests {
                 reply.connection(),
                 () -> claim(request),
                 (deadlineNanos - arrived) / 2,
-                settled -> {
+                (settled, awaitedKey) -> {
+                    contention.waited(reply, awaitedKey, arrived);
                     reply.woken(reply.begunNanos() + reply.connection().nowNanos() - arrived);
-                    reply.whenEnded(settled);
+                    reply.whenEnded(response -> {
+                        settled.run();
+                        if (request.hasCommit()) {
+                            contention.answered(reply, response);
+                        }
+                    });
                     submit.run();
                 });
     }

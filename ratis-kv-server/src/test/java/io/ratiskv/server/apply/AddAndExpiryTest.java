@@ -147,6 +147,42 @@ class AddAndExpiryTest {
     }
 
     @Test
+    void only_a_windowed_add_restarts_an_overdue_key() {
+        Command windowed =
+                command("txn { success { add { key: 'new' delta: 1 max: 2 ttl_ms: 2000 windowed: true } } }");
+        Command plain = command("txn { success { add { key: 'old' delta: 1 ttl_ms: 2000 } } }");
+        apply(many("k", 2 * KEYS_PER_ENTRY, 1_000));
+        apply(windowed, windowed, plain);
+        nowMillis = 2_000;
+
+        assertThat(apply(windowed, plain))
+                .extracting(answer -> answer.getTxn().getResults(0).getAdd().getValue())
+                .containsExactly(1L, 2L);
+
+        nowMillis = 3_999;
+        apply(windowed);
+        assertThat(expiringKeys()).isEqualTo(1);
+        assertThat(get("new").orElseThrow().value()).asString(UTF_8).isEqualTo("2");
+        nowMillis = 4_000;
+        apply();
+        assertThat(get("new")).isEmpty();
+    }
+
+    @Test
+    void a_windowed_add_gives_a_permanent_key_an_expiry_and_keeps_a_lease() {
+        String add = "txn { success { add { key: 'n' delta: 1 ttl_ms: 100 windowed: true } } }";
+        apply(put("n", "3"), command(add));
+        assertThat(get("n").orElseThrow().expiresAtMillis()).isEqualTo(WALL + 100);
+        assertThat(get("n").orElseThrow().value()).asString(UTF_8).isEqualTo("4");
+
+        apply(QueueRequests.grant(7, 2_000), command("put { key: 'n' value: '0' lease: 7 }"), command(add));
+        assertThat(get("n").orElseThrow().lease()).isEqualTo(7);
+        assertThat(expiringKeys()).isZero();
+        assertThat(apply(command(add.replace("100", "0"))).get(0).getError().getField())
+                .endsWith("add.ttl_ms");
+    }
+
+    @Test
     void expiry_keeps_up_with_entries_that_set_many_times_to_live() {
         for (int entry = 0; entry < 3; entry++, nowMillis += 100) {
             apply(many(entry + "/", 2 * KEYS_PER_ENTRY, 100));

@@ -116,6 +116,7 @@ class ReservationsTest {
     void every_wait_has_a_limit() {
         request(1, "a", "a");
         request(2, "a", "a");
+        requests++;
         advance(HOLD);
         expect("1 ALONE", "2 CONTENDED");
 
@@ -142,9 +143,32 @@ class ReservationsTest {
     }
 
     @Test
+    void a_client_that_is_silent_during_its_turn_loses_its_other_turns() {
+        IntStream.rangeClosed(1, 3).forEach(id -> request(id, "a", "a"));
+        reservations.request(
+                4, new FakeClient(), claim("a", "a"), WAIT, HOLD, (answer, key) -> events.add("4 " + answer));
+
+        advance(HOLD);
+
+        expect("1 ALONE", "3 REFUSED", "2 REFUSED", "4 CONTENDED");
+    }
+
+    @Test
+    void a_read_with_a_limit_delays_those_who_take_from_its_range_but_not_those_who_append() {
+        reservations.request(1, client, new Claim(keys("a"), keys("a"), keys("abc")), WAIT, HOLD, (answer, key) -> {});
+        commit(2, "b", "b");
+        commit(3, "x", "cx");
+        commit(4, "b", "y");
+        expect("3 submitted", "4 submitted");
+
+        reservations.release(1);
+        expect("2 submitted");
+    }
+
+    @Test
     void a_closed_connection_ends_its_reservations() {
         FakeClient other = new FakeClient();
-        reservations.request(1, other, claim("a", "a"), WAIT, HOLD, answer -> {});
+        reservations.request(1, other, claim("a", "a"), WAIT, HOLD, (answer, key) -> {});
         request(2, "a", "a");
 
         reservations.closed(other);
@@ -212,11 +236,12 @@ class ReservationsTest {
     }
 
     private void request(long id, String reads, String writes) {
-        reservations.request(id, client, claim(reads, writes), WAIT, HOLD, answer -> events.add(id + " " + answer));
+        reservations.request(
+                id, client, claim(reads, writes), WAIT, HOLD, (answer, key) -> events.add(id + " " + answer));
     }
 
     private void commit(long id, String reads, String writes) {
-        reservations.commit(id, client, () -> claim(reads, writes), DELAY, settled -> {
+        reservations.commit(id, client, () -> claim(reads, writes), DELAY, (settled, key) -> {
             events.add(id + " submitted");
             submitted.put(id, settled);
         });

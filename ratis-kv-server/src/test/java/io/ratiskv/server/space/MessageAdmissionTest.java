@@ -327,6 +327,15 @@ class MessageAdmissionTest {
     }
 
     @Test
+    void a_windowed_add_is_refused_below_format_8() throws TextFormat.ParseException {
+        Command command = TextFormat.parse("commit { writes { add { windowed: true } } }", Command.class);
+        assertThat(refusal(command)).isEmpty();
+
+        format = 7;
+        assertThat(refusal(command).orElseThrow().message()).contains("an add with a window", "raft.log-format=8");
+    }
+
+    @Test
     void the_features_of_format_7_are_refused_by_name() throws TextFormat.ParseException {
         format = 6;
         for (List<String> feature : List.of(

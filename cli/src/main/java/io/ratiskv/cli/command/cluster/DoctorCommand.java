@@ -1,6 +1,7 @@
 package io.ratiskv.cli.command.cluster;
 
 import io.ratiskv.cli.command.common.HttpOptions;
+import io.ratiskv.cli.health.ContentionFindings;
 import io.ratiskv.cli.health.Doctor;
 import io.ratiskv.cli.health.Finding;
 import io.ratiskv.cli.health.HistoryFindings;
@@ -70,6 +71,7 @@ public final class DoctorCommand implements Callable<Integer> {
             if (leader.isPresent()) {
                 waiting.addAll(TransactionFindings.ask(db));
                 waiting.addAll(SyncFindings.ask(db));
+                waiting.addAll(ContentionFindings.ask(db, leader.get()));
                 RestrictionFindings checked = RestrictionFindings.ask(db, leader.get(), reports);
                 restrictions = checked.found();
                 waiting.addAll(checked.notExamined());

@@ -7,6 +7,7 @@ import io.ratiskv.cli.session.ExitCode;
 import io.ratiskv.cli.session.Session;
 import io.ratiskv.client.Add;
 import io.ratiskv.client.AddResult;
+import io.ratiskv.client.InvalidArgumentException;
 import io.ratiskv.client.KvClient;
 import java.time.Duration;
 import java.util.Optional;
@@ -23,9 +24,9 @@ import picocli.CommandLine.Parameters;
                 + " with 1 if the sum would be out of bounds.",
         footerHeading = "%nExamples:%n",
         footer = {
-            "  kvctl add visits 1                           count",
-            "  kvctl add stock/7 -1 --at-least 0            take one unless there is none",
-            "  kvctl add calls/ann 1 --at-most 5 --ttl 1m   allow five in a minute"
+            "  kvctl add visits 1                              count",
+            "  kvctl add stock/7 -1 --at-least 0               take one unless there is none",
+            "  kvctl add calls/ann 1 --at-most 5 --window 1m   allow five in a minute"
         })
 public final class AddCommand implements Callable<Integer> {
     private final Session session;
@@ -51,6 +52,13 @@ public final class AddCommand implements Callable<Integer> {
             description = "Time to live of the key, if this command creates it. An existing key keeps its expiry.")
     private @Nullable Duration ttl;
 
+    @Option(
+            names = "--window",
+            paramLabel = "TIME",
+            description = "Like --ttl, for rate limits: an overdue key counts as absent, and a permanent key gets the"
+                    + " time to live too. Needs log format 8.")
+    private @Nullable Duration window;
+
     @Mixin
     private FenceOptions fences = new FenceOptions();
 
@@ -61,6 +69,12 @@ public final class AddCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         Add add = new Add(encoding.key(key), delta, min, max, Optional.ofNullable(ttl));
+        if (window != null) {
+            if (ttl != null) {
+                throw new InvalidArgumentException("--window", "cannot be combined with --ttl");
+            }
+            add = add.withWindow(window);
+        }
         try (KvClient db = session.connect()) {
             AddResult result = fences.on(db).add(add);
             Row row = new Row().number("value", result.value()).number("revision", result.revision());

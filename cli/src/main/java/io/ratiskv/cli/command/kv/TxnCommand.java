@@ -44,7 +44,7 @@ import picocli.CommandLine.Parameters;
             "          (version|create|mod|lease) KEYS (= != < >) NUMBER",
             "          create and mod: the revisions of a key's first and last write",
             "  STEP    put KEY VALUE [TTL] [prev] | touch KEY [TTL] [prev] | del KEYS [prev]",
-            "          add KEY NUMBER [at-least N] [at-most N] [ttl TIME]",
+            "          add KEY NUMBER [at-least N] [at-most N] [ttl TIME | window TIME]",
             "          get KEYS [limit N] [rev N] [order [desc] key|version|create|mod|value]",
             "                   [keys-only] [count-only] [count] [modified MIN MAX] [created MIN MAX]",
             "                   [below KEY] [at-or-above KEY]",

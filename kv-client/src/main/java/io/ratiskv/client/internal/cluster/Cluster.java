@@ -76,6 +76,11 @@ public interface Cluster {
 
     HotKeys hotKeys();
 
+    Turns turns();
+
+    /** Returns the executor for the asynchronous transactions that run this code of the application. */
+    Executor transactions(Class<?> body);
+
     /** Reads a range, and assembles the whole result. */
     Call<RangeResult> range(Range range, CallOptions options);
 

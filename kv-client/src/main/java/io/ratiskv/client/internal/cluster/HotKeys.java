@@ -2,6 +2,7 @@ package io.ratiskv.client.internal.cluster;
 
 import io.ratiskv.client.KeyRange;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
@@ -13,21 +14,25 @@ public final class HotKeys {
     private static final long LIFETIME_NANOS = TimeUnit.SECONDS.toNanos(2);
     private static final int SIZE_MAX = 1_024;
 
-    /** The time at which each entry expires. */
-    private final Map<Use, Long> uses = new ConcurrentHashMap<>();
+    private final Map<Use, Latest> uses = new ConcurrentHashMap<>();
 
     private record Use(Class<?> body, KeyRange keys) {}
 
-    public boolean contains(Class<?> body, KeyRange keys, long nowNanos) {
-        Long end = uses.isEmpty() ? null : uses.get(new Use(body, keys));
-        return end != null && end - nowNanos > 0;
+    private record Latest(long bodyNanos, long expiryNanos) {}
+
+    /** Returns how long the body has taken in its latest turn; empty if the keys are not hot. */
+    public OptionalLong bodyNanos(Class<?> body, KeyRange keys, long nowNanos) {
+        Latest latest = uses.isEmpty() ? null : uses.get(new Use(body, keys));
+        return latest != null && latest.expiryNanos - nowNanos > 0
+                ? OptionalLong.of(latest.bodyNanos)
+                : OptionalLong.empty();
     }
 
-    public void add(Class<?> body, KeyRange keys, long nowNanos) {
+    public void add(Class<?> body, KeyRange keys, long bodyNanos, long nowNanos) {
         if (uses.size() >= SIZE_MAX) {
             uses.clear();
         }
-        uses.put(new Use(body, keys), nowNanos + LIFETIME_NANOS);
+        uses.put(new Use(body, keys), new Latest(bodyNanos, nowNanos + LIFETIME_NANOS));
     }
 
     public void remove(Class<?> body, KeyRange keys) {

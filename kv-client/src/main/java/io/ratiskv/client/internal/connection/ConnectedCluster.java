@@ -61,6 +61,7 @@ import io.ratiskv.client.internal.cluster.QueueChange;
 import io.ratiskv.client.internal.cluster.ReservationClaim;
 import io.ratiskv.client.internal.cluster.Taken;
 import io.ratiskv.client.internal.cluster.Topic;
+import io.ratiskv.client.internal.cluster.Turns;
 import io.ratiskv.client.internal.cluster.WatchCall;
 import io.ratiskv.client.internal.connection.codec.Errors;
 import io.ratiskv.client.internal.connection.codec.Failure;
@@ -81,6 +82,7 @@ import io.ratiskv.client.internal.connection.session.UnknownOutcomeResolver;
 import io.ratiskv.client.internal.connection.session.UnresolvedWrites;
 import io.ratiskv.client.internal.connection.threads.CallersExecutor;
 import io.ratiskv.client.internal.connection.threads.ClientThreads;
+import io.ratiskv.client.internal.connection.threads.FairQueue;
 import io.ratiskv.client.internal.connection.transport.Dialer;
 import io.ratiskv.client.internal.connection.transport.Endpoint;
 import io.ratiskv.client.internal.connection.transport.Greeting;
@@ -159,6 +161,8 @@ public final class ConnectedCluster implements Cluster {
     private final Watches watches;
     private final Calls calls;
     private final HotKeys hotKeys = new HotKeys();
+    private final Turns turns;
+    private final FairQueue queuedTransactions;
     private final ReadFloor floor = new ReadFloor();
     private final AtomicBoolean closing = new AtomicBoolean();
 
@@ -193,6 +197,8 @@ public final class ConnectedCluster implements Cluster {
             Optional<Executor> given = settings.executor().map(theirs -> new CallersExecutor(theirs, threads, own));
             callbacks.put(kind, given.orElse(own));
         }
+        this.turns = new Turns(settings.inFlightMax());
+        this.queuedTransactions = new FairQueue(threads.callbacks(CallbackKind.TRANSACTION));
         this.watches = new Watches(network);
         SessionOpener opener = new SessionOpener(network, identity, settings.sessionRetention());
         this.keeper = new SessionKeeper(identity, opener, unresolved, this::windowTight);
@@ -297,6 +303,19 @@ public final class ConnectedCluster implements Cluster {
     }
 
     @Override
+    public Turns turns() {
+        return turns;
+    }
+
+    @Override
+    public Executor transactions(Class<?> body) {
+        // The application's executor may depend on the order of its tasks, or give each the context of its caller.
+        return settings.executor().isPresent()
+                ? callbacks(CallbackKind.TRANSACTION)
+                : task -> queuedTransactions.execute(body, task);
+    }
+
+    @Override
     public Call<CompactResult> compact(long revision, CallOptions options) {
         return calls.write(
                 builder -> builder.setCompact(CompactRequest.newBuilder().setRevision(revision)),
@@ -364,10 +383,7 @@ public final class ConnectedCluster implements Cluster {
                 endpoint,
                 request -> request.setStatus(StatusRequest.newBuilder().setFigures(true)),
                 Response::hasStatus,
-                frame -> new MemberFigures(
-                        Responses.status(frame.getStatus()),
-                        frame.getStatus().getMetrics(),
-                        List.copyOf(frame.getStatus().getUnreadyList())),
+                frame -> Responses.figures(frame.getStatus()),
                 options);
     }
 

@@ -1,35 +1,40 @@
 package io.ratiskv.client.internal.kv;
 
-import io.ratiskv.client.Add;
+import io.ratiskv.client.Bytes;
 import io.ratiskv.client.CommitResult;
-import io.ratiskv.client.Delete;
+import io.ratiskv.client.ConflictException;
 import io.ratiskv.client.KeyRange;
 import io.ratiskv.client.KvException;
-import io.ratiskv.client.Op;
-import io.ratiskv.client.Put;
+import io.ratiskv.client.OverloadedException;
 import io.ratiskv.client.Range;
+import io.ratiskv.client.UnavailableException;
 import io.ratiskv.client.internal.cluster.CallOptions;
 import io.ratiskv.client.internal.cluster.Cluster;
 import io.ratiskv.client.internal.cluster.Commit;
 import io.ratiskv.client.internal.cluster.ReservationClaim;
+import io.ratiskv.client.internal.cluster.Turns;
 import io.ratiskv.client.internal.support.BlockingCalls;
 import io.ratiskv.client.internal.support.ClientLog;
 import io.ratiskv.protocol.retry.ExponentialBackoff;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides when the attempts of one transaction run. After a conflict, it waits until the leader grants a reservation
- * for the keys of the failed attempt. If there is no reservation, or if a reservation has not helped, it waits for a
- * random time. Closing it gives up a reservation that no commit has ended.
+ * Decides when the attempts of one transaction run. After a conflict, it waits for a place in the client's
+ * {@linkplain Turns line}, and then until the leader grants a reservation for the keys of the failed attempt. If there is
+ * no reservation, or if a reservation has not helped, it waits for a random time. Closing it gives up the place, and a
+ * reservation that no commit has ended.
  *
- * <p>Thread: the transaction's.
+ * <p>Thread: one at a time, except that it may be closed while another thread waits in {@code beforeRead}.
  */
 public final class Contention implements AutoCloseable {
     private static final ExponentialBackoff BACKOFF =
@@ -38,17 +43,26 @@ public final class Contention implements AutoCloseable {
     /** Added to twice the duration of the last body. A client that hangs delays the others for so long. */
     private static final Duration HOLD_MIN = Duration.ofMillis(500);
 
+    /** The most that a leader grants. */
+    private static final Duration HOLD_MAX = Duration.ofSeconds(5);
+
     private final Cluster cluster;
     private final Class<?> body;
     private final LongSupplier clock;
     private final LongConsumer park;
+    private final ContestedKeys keys = new ContestedKeys();
+    /** The transaction, and a read that is in progress. The last of them gives up the turn. */
+    private final AtomicInteger users = new AtomicInteger(1);
 
     private long id = newId();
     private boolean hasReservation;
     private boolean hadReservation;
     private boolean wasContended;
-    private @Nullable KeyRange firstRead;
+    private List<KeyRange> firstReads = List.of();
+    private Turns.@Nullable Ticket ticket;
+    /** The commit of the latest attempt, once it has one. */
     private @Nullable Commit lost;
+
     private int conflicts;
     private long begunNanos;
     private long bodyNanos;
@@ -66,26 +80,94 @@ public final class Contention implements AutoCloseable {
         this.begunNanos = clock.getAsLong();
     }
 
-    /** Waits for a reservation if the transaction starts with a key for which the same code has just had to wait. */
-    public void beforeRead(Range range, long waitNanos) {
-        if (firstRead == null) {
-            firstRead = range.keys();
-            if (conflicts == 0 && cluster.hotKeys().contains(body, range.keys(), clock.getAsLong())) {
-                long before = clock.getAsLong();
-                request(List.of(range.keys()), List.of(range.keys()), waitNanos);
-                begunNanos += clock.getAsLong() - before;
-            }
+    /** Waits for its turn if the transaction starts with keys for which the same code has just had to wait. */
+    public void beforeRead(List<Range> ranges, long waitNanos) {
+        if (users.getAndUpdate(count -> count == 0 ? 0 : count + 1) == 0) {
+            return;
         }
+        try {
+            ranges.forEach(keys::requested);
+            if (firstReads.isEmpty()) {
+                firstReads = ranges.stream().map(Range::keys).toList();
+                awaitHotKeys(waitNanos);
+            }
+        } finally {
+            close();
+        }
+    }
+
+    private void awaitHotKeys(long waitNanos) {
+        long before = clock.getAsLong();
+        List<KeyRange> hot = new ArrayList<>();
+        for (KeyRange read : firstReads) {
+            cluster.hotKeys().bodyNanos(body, read, before).ifPresent(nanos -> {
+                hot.add(read);
+                bodyNanos = nanos;
+            });
+        }
+        if (hot.isEmpty()) {
+            return;
+        }
+        // Afterwards the body runs anyway, because it may not write. Jitter spreads the reads of a burst.
+        long lineNanos = (long) (waitNanos * ThreadLocalRandom.current().nextDouble(0.6, 0.9));
+        if (join(hot.get(0)).enter(lineNanos) == Turns.Entry.PLACED) {
+            request(keys.toUpdate(hot), before, before + waitNanos);
+        }
+        begunNanos += clock.getAsLong() - before;
     }
 
     /** Commits, which ends the reservation. */
     public CommitResult commit(Commit commit, CallOptions options) {
         bodyNanos = clock.getAsLong() - begunNanos;
         lost = commit;
-        noteUse(commit.writes());
-        CommitResult result = BlockingCalls.await(cluster.commit(commit, id, options));
-        hasReservation = false;
-        return result;
+        noteUse(commit);
+        try {
+            CommitResult result = hasReservation
+                    ? BlockingCalls.await(cluster.commit(commit, id, options))
+                    : commitUnreserved(commit, options);
+            hasReservation = false;
+            return result;
+        } catch (ConflictException conflict) {
+            keys.conflicted(commit, conflict.key(), hadReservation);
+            keys.updatedBy(commit, read -> read.contains(conflict.key())).ifPresent(this::join);
+            throw conflict;
+        }
+    }
+
+    private CommitResult commitUnreserved(Commit commit, CallOptions options) {
+        Turns turns = cluster.turns();
+        long before = clock.getAsLong();
+        if (!acquire(turns.commits(), options.deadline().toNanos() - options.retryMarginNanos())) {
+            String message = "the transaction was not committed, because too many other commits are in flight";
+            throw Thread.currentThread().isInterrupted()
+                    ? new UnavailableException("interrupted; " + message, List.of(), null)
+                    : new OverloadedException(message, Duration.ZERO, List.of(), null);
+        }
+        try {
+            Turns.Ticket own =
+                    keys.updatedBy(commit, turns::hasLine).map(this::join).orElse(null);
+            if (own != null && own.enter(0) != Turns.Entry.PLACED) {
+                Bytes key = own.keys().start();
+                throw new ConflictException(
+                        "the transaction was not committed, because earlier ones of this client are waiting to change "
+                                + key,
+                        key,
+                        0,
+                        null);
+            }
+            Duration left = options.deadline().minusNanos(clock.getAsLong() - before);
+            return BlockingCalls.await(cluster.commit(commit, id, options.withDeadline(left)));
+        } finally {
+            turns.commits().release();
+        }
+    }
+
+    /** A transaction stays in its first line, so that it never loses its position. */
+    private Turns.Ticket join(KeyRange line) {
+        if (ticket == null) {
+            ticket = cluster.turns().join(line);
+        }
+        return ticket;
     }
 
     /** Returns how long the last attempt has run until its commit, or until now if it had none. */
@@ -97,94 +179,130 @@ public final class Contention implements AutoCloseable {
      * Waits before the next attempt.
      *
      * @param waitNanos the longest time to wait
+     * @return false if the earlier transactions of this client have taken all the time
      */
-    public void beforeRetry(long waitNanos) {
-        long endNanos = clock.getAsLong() + waitNanos;
+    public boolean beforeRetry(long waitNanos) {
+        long before = clock.getAsLong();
         Commit failed = lost;
-        lost = null;
         conflicts++;
         // A commit that has conflicted has ended its reservation.
         hasReservation &= failed == null;
-        close();
+        release();
         // Writes that make no reservations, such as plain puts, have defeated it.
         boolean backsOff = hadReservation || failed == null;
         hadReservation = false;
         if (backsOff) {
             backOff(waitNanos);
         }
-        if (failed != null) {
-            request(
-                    failed.reads(),
-                    failed.writes().stream().flatMap(Contention::written).toList(),
-                    endNanos - clock.getAsLong());
+        Turns.Entry entry = ticket == null || failed == null ? Turns.Entry.PLACED : ticket.enter(waitNanos / 8 * 7);
+        if (failed != null && entry == Turns.Entry.PLACED) {
+            // Leaves time for an attempt without a reservation.
+            long endNanos = before + waitNanos - (before + waitNanos - clock.getAsLong()) / 4;
+            request(keys.toRepeat(failed), before, endNanos);
+            if (!backsOff && !hasReservation) {
+                backOff(endNanos - clock.getAsLong());
+            }
         }
-        if (!backsOff && !hasReservation) {
-            backOff(endNanos - clock.getAsLong());
-        }
+        lost = entry == Turns.Entry.TIMED_OUT ? failed : null;
         begunNanos = clock.getAsLong();
+        return entry != Turns.Entry.TIMED_OUT;
     }
 
     private void backOff(long nanosMax) {
         park.accept(Math.max(0, Math.min(nanosMax, BACKOFF.fullJitterNanos(conflicts, ThreadLocalRandom.current()))));
     }
 
-    private void request(List<KeyRange> reads, List<KeyRange> writes, long waitNanos) {
+    private void request(ReservationClaim.Keys claimed, long sinceNanos, long endNanos) {
         id = newId();
-        Duration wait = Duration.ofNanos(waitNanos);
-        if (wait.toMillis() <= 0) {
-            return;
-        }
-        ReservationClaim.Answer answer;
-        try {
-            answer = BlockingCalls.await(
-                    cluster.reserve(new ReservationClaim(id, reads, writes, wait, HOLD_MIN.plusNanos(2 * bodyNanos))));
-        } catch (KvException unavailable) {
-            // Members of release 0.4 have no reservations. Any other cause also fails the transaction's next call.
-            ClientLog.LOG.log(Level.DEBUG, "The transaction continues without a reservation.", unavailable);
-            if (Thread.currentThread().isInterrupted()) {
-                cluster.releaseReservation(id);
+        long holdNanos = Math.min(HOLD_MIN.toNanos() + 2 * bodyNanos, HOLD_MAX.toNanos());
+        ReservationClaim.Answer answer = ReservationClaim.Answer.REFUSED;
+        Semaphore requests = cluster.turns().reservations();
+        if (acquire(requests, endNanos - clock.getAsLong())) {
+            try {
+                long now = clock.getAsLong();
+                answer = reserve(new ReservationClaim(
+                        id,
+                        claimed,
+                        Duration.ofNanos(now - sinceNanos),
+                        Duration.ofNanos(endNanos - now),
+                        Duration.ofNanos(holdNanos)));
+            } finally {
+                requests.release();
             }
-            answer = ReservationClaim.Answer.REFUSED;
         }
         hasReservation = answer != ReservationClaim.Answer.REFUSED;
         hadReservation = hasReservation;
         wasContended = answer == ReservationClaim.Answer.CONTENDED;
+        if (ticket != null) {
+            // A body that hangs must not keep its place.
+            cluster.after(holdNanos, ticket.expiry());
+        }
+    }
+
+    private ReservationClaim.Answer reserve(ReservationClaim claim) {
+        if (claim.waitMax().toMillis() <= 0) {
+            return ReservationClaim.Answer.REFUSED;
+        }
+        try {
+            return BlockingCalls.await(cluster.reserve(claim));
+        } catch (KvException unavailable) {
+            // Members of release 0.4 have no reservations. Any other cause also fails the transaction's next call.
+            ClientLog.LOG.log(Level.DEBUG, "The transaction continues without a reservation.", unavailable);
+            if (unavailable instanceof UnavailableException) {
+                // After an interrupt or a timeout, the leader may still grant it.
+                cluster.releaseReservation(id);
+            }
+            return ReservationClaim.Answer.REFUSED;
+        }
+    }
+
+    private static boolean acquire(Semaphore permits, long waitNanos) {
+        try {
+            return (!permits.hasQueuedThreads() && permits.tryAcquire())
+                    || permits.tryAcquire(waitNanos, TimeUnit.NANOSECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return false;
+        }
     }
 
     /** A key stays hot only while the body has to wait for it and then writes it. */
-    private void noteUse(List<Op> writes) {
-        if (!hasReservation || firstRead == null) {
+    private void noteUse(@Nullable Commit commit) {
+        if (!hasReservation || ticket == null || !firstReads.contains(ticket.keys())) {
             return;
         }
-        if (wasContended && writes.stream().flatMap(Contention::written).anyMatch(firstRead::equals)) {
-            cluster.hotKeys().add(body, firstRead, clock.getAsLong());
+        KeyRange line = ticket.keys();
+        if (wasContended
+                && commit != null
+                && keys.updatedBy(commit, line::equals).isPresent()) {
+            cluster.hotKeys().add(body, line, bodyNanos, clock.getAsLong());
         } else {
-            cluster.hotKeys().remove(body, firstRead);
+            cluster.hotKeys().remove(body, line);
         }
-    }
-
-    private static Stream<KeyRange> written(Op write) {
-        if (write instanceof Put put) {
-            return Stream.of(KeyRange.key(put.key()));
-        }
-        if (write instanceof Add add) {
-            return Stream.of(KeyRange.key(add.key()));
-        }
-        return write instanceof Delete delete ? Stream.of(delete.range()) : Stream.empty();
     }
 
     private static long newId() {
         return ThreadLocalRandom.current().nextLong() | 1;
     }
 
-    @Override
-    public void close() {
+    private void release() {
         if (hasReservation) {
             if (lost == null) {
-                noteUse(List.of());
+                noteUse(null);
             }
             hasReservation = false;
             cluster.releaseReservation(id);
+        }
+    }
+
+    @Override
+    public void close() {
+        if (users.decrementAndGet() != 0) {
+            return;
+        }
+        release();
+        if (ticket != null) {
+            ticket.leave(lost == null);
         }
     }
 }

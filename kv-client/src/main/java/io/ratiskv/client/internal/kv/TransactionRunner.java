@@ -106,7 +106,8 @@ public final class TransactionRunner<T> {
     }
 
     private List<RangeResult> read(List<Range> wanted, List<Range> optional, long history, Contention contention) {
-        wanted.forEach(range -> contention.beforeRead(range, waitNanos(0)));
+        // Leaves time for an attempt without a reservation.
+        contention.beforeRead(wanted, spareNanos(0) / 4 * 3);
         return new BatchRead(cluster, remaining(history), wanted, optional).await();
     }
 
@@ -138,15 +139,15 @@ public final class TransactionRunner<T> {
         if (!hasTimeFor(attemptNanos)) {
             throw reason;
         }
-        contention.beforeRetry(waitNanos(attemptNanos));
-        if (Thread.currentThread().isInterrupted() || !hasTimeFor(attemptNanos)) {
+        if (!contention.beforeRetry(spareNanos(attemptNanos))
+                || Thread.currentThread().isInterrupted()
+                || !hasTimeFor(attemptNanos)) {
             throw reason;
         }
     }
 
-    /** Leaves time for an attempt without a reservation. */
-    private long waitNanos(long attemptNanos) {
-        return (endNanos - clock.getAsLong() - attemptNanos - options.retryMarginNanos()) / 4 * 3;
+    private long spareNanos(long attemptNanos) {
+        return endNanos - clock.getAsLong() - attemptNanos - options.retryMarginNanos();
     }
 
     /** An attempt that the deadline cuts off would turn a definite failure into an unknown outcome. */

@@ -146,7 +146,7 @@ final class HandlerRun {
             CallOptions options = context.options().withHistoryChanges(cluster.historyChanges());
             BufferedTransaction tx = new BufferedTransaction(
                     (wanted, optional) -> {
-                        wanted.forEach(range -> contention.beforeRead(range, waitNanos));
+                        contention.beforeRead(wanted, waitNanos);
                         return new BatchRead(cluster, options, wanted, optional).await();
                     },
                     fetched);

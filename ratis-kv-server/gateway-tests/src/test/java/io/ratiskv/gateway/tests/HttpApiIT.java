@@ -244,6 +244,21 @@ class HttpApiIT {
     }
 
     @Test
+    void an_add_with_a_window_gives_a_permanent_key_an_expiry() {
+        db.put("window/a", "0");
+        db.put("window/b", "0");
+
+        api.ok("POST /v1/counters/window/a", "{'delta': '1', 'window': 600}");
+        api.ok(COMMIT, "{'adds': [{'key': 'window/b', 'delta': '1', 'window': 600}]}");
+
+        assertThat(db.get("window/a").orElseThrow().expiresAt()).isPresent();
+        assertThat(db.get("window/b").orElseThrow().expiresAt()).isPresent();
+        assertThat(api.call("POST /v1/counters/window/a", "{'delta': '1', 'window': 1, 'ttl': 1}")
+                        .problem())
+                .isEqualTo("400 invalid-request window");
+    }
+
+    @Test
     void an_add_is_applied_once_and_fails_its_whole_commit_with_a_typed_problem() {
         String add = "POST /v1/counters/sum/a";
         String two = "{'delta': '2', 'atLeast': '-9223372036854775808', 'atMost': '2', 'ttl': 600}";

@@ -67,7 +67,7 @@ final class CommitRoute {
                 body,
                 "adds",
                 json -> addition(
-                        json.allow("key", "keyBase64", "delta", "atLeast", "atMost", "ttl")
+                        json.allow("key", "keyBase64", "delta", "atLeast", "atMost", "ttl", "window")
                                 .key("key"),
                         json));
         add(body, "sends", Messages::addressed);
@@ -106,7 +106,11 @@ final class CommitRoute {
         long delta = json.signed(json.oneOf("delta"), 0);
         long min = json.signed("atLeast", Long.MIN_VALUE);
         long max = json.signed("atMost", Long.MAX_VALUE);
-        return json.checked("atLeast", () -> new Add(key, delta, min, max, ttl(json)));
+        if (json.has("window") && json.has("ttl")) {
+            throw Problem.invalid(json.path("window"), "cannot be combined with ttl");
+        }
+        Add add = json.checked("atLeast", () -> new Add(key, delta, min, max, ttl(json)));
+        return json.has("window") ? add.withWindow(json.positiveSeconds("window", Put.TTL_MAX)) : add;
     }
 
     private static Optional<Duration> ttl(Fields json) {

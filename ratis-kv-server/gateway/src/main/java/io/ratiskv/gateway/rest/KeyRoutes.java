@@ -88,7 +88,8 @@ final class KeyRoutes {
     }
 
     static CompletableFuture<Reply> add(RestCall call) {
-        Add add = CommitRoute.addition(call.bytes("key"), call.body().allow("delta", "atLeast", "atMost", "ttl"));
+        Add add = CommitRoute.addition(
+                call.bytes("key"), call.body().allow("delta", "atLeast", "atMost", "ttl", "window"));
         return call.client()
                 .add(add)
                 .thenApply(result -> Reply.json(

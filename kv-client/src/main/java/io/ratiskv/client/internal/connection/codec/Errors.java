@@ -83,9 +83,12 @@ public final class Errors {
                     failure.own());
         }
         if (error != null && failure.isFinal() && isOfUnknownFields(error) && Requests.needsFormat7(request)) {
-            return new ProtocolMismatchException("the write was not applied: an add, a time to live, a required"
-                    + " binding or a topic definition needs members of release 0.5 and log format 7, and the"
-                    + " member responded with " + sentence(error));
+            String need = Requests.hasWindowedAdd(request)
+                    ? "an add with a window needs members of release 0.6 and log format 8"
+                    : "an add, a time to live, a required binding or a topic definition needs members of release 0.5"
+                            + " and log format 7";
+            return new ProtocolMismatchException(
+                    "the write was not applied: " + need + ", and the member responded with " + sentence(error));
         }
         return toException(failure, id);
     }

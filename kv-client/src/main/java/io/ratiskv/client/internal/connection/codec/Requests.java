@@ -61,6 +61,7 @@ public final class Requests {
         AddRequest.Builder request = AddRequest.newBuilder()
                 .setKey(key("add.key", add.key()))
                 .setDelta(add.delta())
+                .setWindowed(add.windowed())
                 .setTtlMs(millis(add.ttl()));
         if (add.min() != Long.MIN_VALUE) {
             request.setMin(add.min());
@@ -80,20 +81,23 @@ public final class Requests {
     static boolean needsFormat7(Request request) {
         return request.getPut().getTtlMs() != 0
                 || request.getQueue().hasDefineTopic()
-                || needsFormat7(request.getTxn())
-                || needsFormat7(request.getCommit().getWritesList());
+                || operations(request)
+                        .anyMatch(step -> step.hasAdd()
+                                || step.getSend().getRequireBinding()
+                                || step.getPut().getTtlMs() != 0);
     }
 
-    private static boolean needsFormat7(TxnRequest txn) {
-        return needsFormat7(txn.getSuccessList()) || needsFormat7(txn.getFailureList());
+    static boolean hasWindowedAdd(Request request) {
+        return operations(request).anyMatch(step -> step.getAdd().getWindowed());
     }
 
-    private static boolean needsFormat7(List<Operation> operations) {
-        return operations.stream()
-                .anyMatch(step -> step.hasAdd()
-                        || step.getSend().getRequireBinding()
-                        || step.getPut().getTtlMs() != 0
-                        || (step.hasTxn() && needsFormat7(step.getTxn())));
+    private static Stream<Operation> operations(Request request) {
+        return Stream.concat(operations(request.getTxn()), request.getCommit().getWritesList().stream());
+    }
+
+    private static Stream<Operation> operations(TxnRequest txn) {
+        return Stream.concat(txn.getSuccessList().stream(), txn.getFailureList().stream())
+                .flatMap(step -> step.hasTxn() ? operations(step.getTxn()) : Stream.of(step));
     }
 
     public static DeleteRangeRequest delete(Delete delete) {
@@ -185,10 +189,12 @@ public final class Requests {
     public static ReservationRequest reservation(ReservationClaim claim) {
         ReservationRequest.Builder request = ReservationRequest.newBuilder()
                 .setId(claim.id())
+                .setQueuedMs((int) Math.min(claim.queued().toMillis(), Integer.MAX_VALUE))
                 .setWaitMs((int) Math.min(claim.waitMax().toMillis(), Integer.MAX_VALUE))
                 .setHoldMs((int) Math.min(claim.hold().toMillis(), Integer.MAX_VALUE));
-        claim.reads().forEach(read -> request.addReads(keyRange(read)));
-        claim.writes().forEach(write -> request.addWrites(keyRange(write)));
+        claim.keys().reads().forEach(read -> request.addReads(keyRange(read)));
+        claim.keys().limitedReads().forEach(read -> request.addLimitedReads(keyRange(read)));
+        claim.keys().writes().forEach(write -> request.addWrites(keyRange(write)));
         return request.build();
     }
 

@@ -13,6 +13,7 @@ import io.ratiskv.client.History;
 import io.ratiskv.client.KeyValue;
 import io.ratiskv.client.Member;
 import io.ratiskv.client.MemberDifference;
+import io.ratiskv.client.MemberFigures;
 import io.ratiskv.client.MemberRole;
 import io.ratiskv.client.MemberSpace;
 import io.ratiskv.client.MemberStatus;
@@ -176,6 +177,17 @@ public final class Responses {
                 throw new ServerFaultException(
                         "the response has no known result for an operation of the transaction", Outcome.APPLIED, null);
         };
+    }
+
+    public static MemberFigures figures(StatusResponse status) {
+        List<MemberFigures.HotKey> hotKeys = status.getHotKeysList().stream()
+                .map(hot -> new MemberFigures.HotKey(
+                        Optional.of(Bytes.of(hot.getKey().toByteArray())).filter(key -> !key.isEmpty()),
+                        hot.getConflicts(),
+                        hot.getWaits(),
+                        Duration.ofMillis(hot.getWaitedMs())))
+                .toList();
+        return new MemberFigures(status(status), status.getMetrics(), List.copyOf(status.getUnreadyList()), hotKeys);
     }
 
     public static MemberStatus status(StatusResponse status) {
