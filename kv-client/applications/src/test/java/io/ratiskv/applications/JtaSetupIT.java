@@ -19,6 +19,7 @@ import io.ratiskv.spring.internal.frameworks.FrameworkName;
 import io.ratiskv.testing.database.PostgresServer;
 import io.ratiskv.transactions.TransactionHeaders;
 import io.ratiskv.transactions.Transactions;
+import io.ratiskv.transactions.internal.http.CallTarget;
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.EntityManagerFactory;
 import jakarta.servlet.Filter;
@@ -528,10 +529,20 @@ class JtaSetupIT extends SharedCluster {
                 .withPropertyValues(
                         "ratis-kv.endpoints=" + String.join(",", cluster.endpoints()),
                         "ratis-kv.transactions.group=test",
-                        "ratis-kv.transactions.jta=" + usesJta,
+                        "ratis-kv.defaults=" + (usesJta ? "0.6" : "0.4"),
                         DATABASES + name + "=pool")
                 .withBean("pool", DataSource.class, () -> pool)
-                .run(context -> checkUnjoinedRequests(context, name));
+                .run(context -> {
+                    checkUnjoinedRequests(context, name);
+                    JdbcTemplate sql = new JdbcTemplate(context.getBean(DataSource.class));
+                    for (String url :
+                            List.of("http://orders:8080/debit", "http://orders/buy", "http://billing/debit")) {
+                        assertThat(request(context, "any", url, request -> sql.update("DELETE FROM note"))
+                                        .getStatus())
+                                .as("with the headers of a request for " + url)
+                                .isEqualTo(usesJta || url.contains("billing") ? 400 : 200);
+                    }
+                });
     }
 
     private void checkUnjoinedRequests(ApplicationContext context, String key) throws Exception {
@@ -578,7 +589,15 @@ class JtaSetupIT extends SharedCluster {
 
     private static MockHttpServletResponse request(
             ApplicationContext context, String header, Consumer<HttpServletRequest> handler) throws Exception {
-        MockHttpServletRequest request = new MockHttpServletRequest("POST", "/");
+        return request(context, header, "http://user@billing:8080/debit?amount=1", handler);
+    }
+
+    private static MockHttpServletResponse request(
+            ApplicationContext context, String header, String url, Consumer<HttpServletRequest> handler)
+            throws Exception {
+        MockHttpServletRequest request = new MockHttpServletRequest("POST", "/debit");
+        request.addHeader("Host", "billing:8080");
+        request.addHeader(CallTarget.HEADER, CallTarget.of(url));
         request.addHeader(TransactionHeaders.TRANSACTION, header);
         MockHttpServletResponse response = new MockHttpServletResponse();
         context.getBean(Filter.class)

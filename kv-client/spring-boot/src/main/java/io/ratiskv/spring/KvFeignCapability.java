@@ -11,6 +11,7 @@ import io.ratiskv.transactions.GlobalTransaction;
 import io.ratiskv.transactions.RolledBackException;
 import io.ratiskv.transactions.TransactionHeaders;
 import io.ratiskv.transactions.Transactions;
+import io.ratiskv.transactions.internal.http.CallTarget;
 import java.io.IOException;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
@@ -99,6 +100,7 @@ public final class KvFeignCapability implements Capability {
         Map<String, Collection<String>> headers = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
         headers.putAll(request.headers());
         TransactionHeaders.write(t, (name, value) -> headers.put(name, List.of(value)));
+        headers.put(CallTarget.HEADER, List.of(CallTarget.of(request.url())));
         Response response = client.execute(
                 Request.create(
                         request.httpMethod(),

@@ -296,6 +296,8 @@ public record KvProperties(
      *     is refused instead of logged, or null for the choice of {@code ratis-kv.defaults}
      * @param strictStartup whether the startup fails if transactions cannot work as they are set up or a safeguard is
      *     unavailable, or null for the choice of {@code ratis-kv.defaults}
+     * @param refuseUnjoinedWrites whether a service without {@code join} refuses the writes of every request in a global
+     *     transaction, or null for the choice of {@code ratis-kv.defaults}
      */
     public record Transactions(
             @Nullable String group,
@@ -305,14 +307,15 @@ public record KvProperties(
             @DefaultValue("") String namespace,
             @DefaultValue("false") boolean jta,
             @Nullable Boolean refuseDualWrites,
-            @Nullable Boolean strictStartup) {
+            @Nullable Boolean strictStartup,
+            @Nullable Boolean refuseUnjoinedWrites) {
         private static final String INBOX = "inbox";
 
         /** The constructor that Spring uses to bind the properties. */
         @ConstructorBinding
         public Transactions {}
 
-        /** Leaves the strictness of the startup to {@code ratis-kv.defaults}. */
+        /** Leaves the checks of the startup and of unjoined requests to {@code ratis-kv.defaults}. */
         public Transactions(
                 @Nullable String group,
                 Map<String, String> databases,
@@ -321,7 +324,7 @@ public record KvProperties(
                 String namespace,
                 boolean jta,
                 @Nullable Boolean refuseDualWrites) {
-            this(group, databases, join, inboxTable, namespace, jta, refuseDualWrites, null);
+            this(group, databases, join, inboxTable, namespace, jta, refuseDualWrites, null, null);
         }
 
         /** Leaves the refusal of dual writes to {@code ratis-kv.defaults}. */

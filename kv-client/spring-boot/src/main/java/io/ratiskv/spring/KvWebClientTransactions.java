@@ -4,6 +4,7 @@ import io.ratiskv.transactions.GlobalTransaction;
 import io.ratiskv.transactions.RolledBackException;
 import io.ratiskv.transactions.TransactionHeaders;
 import io.ratiskv.transactions.Transactions;
+import io.ratiskv.transactions.internal.http.CallTarget;
 import java.util.Map;
 import java.util.function.Consumer;
 import org.springframework.web.reactive.function.client.ClientRequest;
@@ -54,6 +55,8 @@ public final class KvWebClientTransactions implements Consumer<WebClient.Builder
         }
         ClientRequest.Builder withHeader = ClientRequest.from(request);
         TransactionHeaders.write(t, (name, value) -> withHeader.headers(headers -> headers.set(name, value)));
+        withHeader.headers(headers ->
+                headers.set(CallTarget.HEADER, CallTarget.of(request.url().toString())));
         return next.exchange(withHeader.build()).flatMap(answer -> voted(t, answer));
     }
 

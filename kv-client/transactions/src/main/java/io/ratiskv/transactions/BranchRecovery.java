@@ -321,7 +321,7 @@ final class BranchRecovery {
     }
 
     /**
-     * Reports a branch of a former history if the store has its decision, and with {@code finishes} first finishes it.
+     * Reports a branch of any history if the store has its decision, and with {@code finishes} first finishes it.
      *
      * @return false if the decision is not known
      */
@@ -330,7 +330,7 @@ final class BranchRecovery {
         if (known.succeeded() || mayBePresumedAfterGap(branch.transaction(), known)) {
             return false;
         }
-        String reason = "the restored store has its decision";
+        String reason = "the store has its decision";
         if (finishes) {
             finishAsKnown(branch, known, reason);
         } else {

@@ -226,7 +226,8 @@ class WholeOutcomeIT extends DatabaseFixture {
         assertThatThrownBy(() -> tx.run(t -> {
                     add(stock, 10);
                     workAt(Connection.TRANSACTION_REPEATABLE_READ, READ);
-                    assertThatThrownBy(() -> workAt(Connection.TRANSACTION_READ_COMMITTED, LOCK, READ, TAKE))
+                    workAt(Connection.TRANSACTION_READ_COMMITTED, LOCK, READ);
+                    assertThatThrownBy(() -> workAt(Connection.TRANSACTION_READ_COMMITTED, TAKE))
                             .hasMessageContaining("older snapshot");
                 }))
                 .isInstanceOf(NotPreparableException.class);
@@ -244,8 +245,8 @@ class WholeOutcomeIT extends DatabaseFixture {
                     LOCK,
                     target == DatabaseTarget.POSTGRESQL ? LOCK : READ,
                     TAKE);
-            workAt(Connection.TRANSACTION_READ_COMMITTED, LOCK, READ);
             workAt(Connection.TRANSACTION_READ_COMMITTED, LOCK, TAKE, READ);
+            workAt(Connection.TRANSACTION_READ_COMMITTED, LOCK, READ);
         });
 
         assertThat(databases.amounts()).isEqualTo("70 100");

@@ -31,6 +31,8 @@ public final class Defaults {
         JTA_MANAGER("0.5", "true"),
         /** A write to the store that would survive the rollback of the current transaction is refused. */
         REFUSE_DUAL_WRITES("0.5", "true"),
+        /** A Spring service that does not join global transactions refuses the writes of every request in one. */
+        REFUSE_UNJOINED_WRITES("0.6", "true"),
         /** A Spring application does not start if its transactions cannot work, or if a safeguard is unavailable. */
         STRICT_STARTUP("0.6", "true");
 

@@ -1,7 +1,7 @@
 /**
  * Names the parts of Spring, Hibernate and MyBatis that the starter reaches by reflection. Not API.
  *
- * <p>Invariant: a safeguard looks such a name up only through {@link FrameworkName}, whose names are checked at startup.
+ * <p>Invariant: {@link FrameworkName} lists each such name that a safeguard needs, and all are checked at startup.
  */
 @NullMarked
 package io.ratiskv.spring.internal.frameworks;

@@ -8,7 +8,6 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.ObjectProvider;
-import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.core.env.Environment;
 
 /** Fails a strict startup for a problem of transactions. Otherwise, logs it and keeps it for the health details. */
@@ -26,10 +25,7 @@ public final class StartupProblems {
     }
 
     public void report(String problem, String remedy) {
-        if (Binder.get(environment)
-                .bind(SETTING, Boolean.class)
-                .orElseGet(() -> defaults.getIfAvailable(() -> ChosenDefaults.of(environment))
-                        .selects(Defaults.Change.STRICT_STARTUP, SETTING))) {
+        if (ChosenDefaults.isOn(SETTING, Defaults.Change.STRICT_STARTUP, environment, defaults)) {
             throw new KvSetupException(problem, remedy + " To start anyway, set " + SETTING + "=false.", null);
         }
         LOG.warn("{} {}", problem, remedy);

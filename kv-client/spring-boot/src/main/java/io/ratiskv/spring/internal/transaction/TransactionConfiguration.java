@@ -10,6 +10,7 @@ import io.ratiskv.spring.KvTransactionInterceptor;
 import io.ratiskv.spring.KvWebClientTransactions;
 import io.ratiskv.spring.internal.frameworks.FrameworkName;
 import io.ratiskv.spring.internal.frameworks.FrameworkName.Scope;
+import io.ratiskv.spring.internal.support.ChosenDefaults;
 import io.ratiskv.spring.internal.support.DualWrites;
 import io.ratiskv.spring.internal.support.EnlistingManager;
 import io.ratiskv.spring.internal.support.ManagedResources;
@@ -278,8 +279,15 @@ public class TransactionConfiguration {
     static class Requests {
         @Bean
         @ConditionalOnProperty(name = JOIN, havingValue = "false", matchIfMissing = true)
-        UnjoinedRequestFilter kvUnjoinedRequestFilter(CurrentGlobalTransaction current) {
-            return new UnjoinedRequestFilter(current);
+        UnjoinedRequestFilter kvUnjoinedRequestFilter(
+                CurrentGlobalTransaction current, Environment environment, ObjectProvider<Defaults> defaults) {
+            return new UnjoinedRequestFilter(
+                    current,
+                    ChosenDefaults.isOn(
+                            "ratis-kv.transactions.refuse-unjoined-writes",
+                            Defaults.Change.REFUSE_UNJOINED_WRITES,
+                            environment,
+                            defaults));
         }
 
         @Bean

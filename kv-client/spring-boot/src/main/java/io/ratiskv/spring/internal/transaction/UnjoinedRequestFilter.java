@@ -1,6 +1,7 @@
 package io.ratiskv.spring.internal.transaction;
 
 import io.ratiskv.transactions.TransactionHeaders;
+import io.ratiskv.transactions.internal.http.CallTarget;
 import io.ratiskv.transactions.internal.jdbc.UnjoinedRequest;
 import jakarta.servlet.FilterChain;
 import jakarta.servlet.ServletException;
@@ -9,6 +10,7 @@ import jakarta.servlet.http.HttpServletRequestWrapper;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.util.Enumeration;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -20,14 +22,20 @@ import org.springframework.web.filter.OncePerRequestFilter;
  */
 final class UnjoinedRequestFilter extends OncePerRequestFilter {
     private static final Logger LOG = LoggerFactory.getLogger(UnjoinedRequestFilter.class);
-    private static final String REASON = "a write is refused, because the request belongs to a global transaction that"
-            + " this service does not join: set ratis-kv.transactions.join=true, or send the request without the header "
-            + TransactionHeaders.TRANSACTION;
+    private static final String CAUSE =
+            "the request belongs to a global transaction that this service does not join: set"
+                    + " ratis-kv.transactions.join=true, or send the request without the header "
+                    + TransactionHeaders.TRANSACTION;
+    private static final String REASON = "a write is refused, because " + CAUSE;
 
     private final CurrentGlobalTransaction current;
+    private final boolean refusesAll;
+    private final AtomicBoolean hasWarned = new AtomicBoolean();
 
-    UnjoinedRequestFilter(CurrentGlobalTransaction current) {
+    /** @param refusesAll false to refuse only a caller that is known to expect a vote, and so would roll back anyway */
+    UnjoinedRequestFilter(CurrentGlobalTransaction current, boolean refusesAll) {
         this.current = current;
+        this.refusesAll = refusesAll;
     }
 
     /** An earlier filter of the application may have joined. */
@@ -40,16 +48,21 @@ final class UnjoinedRequestFilter extends OncePerRequestFilter {
     @Override
     protected void doFilterInternal(HttpServletRequest request, HttpServletResponse response, FilterChain chain)
             throws ServletException, IOException {
-        UnjoinedRequest unjoined = UnjoinedRequest.enter(REASON);
+        boolean refuses = refusesAll
+                || CallTarget.matches(
+                        request.getHeader(CallTarget.HEADER), request.getHeader("Host"), request.getRequestURI());
+        UnjoinedRequest unjoined = UnjoinedRequest.enter(refuses ? REASON : null);
         try (unjoined) {
             chain.doFilter(new ObservedRequest(request), response);
         } catch (ServletException | RuntimeException e) {
-            if (!unjoined.isRefused() || response.isCommitted()) {
+            if (!refuses || !unjoined.hasTriedToWrite() || response.isCommitted()) {
                 throw e;
             }
             LOG.debug("The handler has failed after a refused write", e);
         }
-        if (unjoined.isRefused()) {
+        if (unjoined.hasTriedToWrite() && !refuses && !hasWarned.getAndSet(true)) {
+            LOG.warn("{} commits on its own, although {}. This is logged once.", request.getRequestURI(), CAUSE);
+        } else if (unjoined.hasTriedToWrite() && refuses) {
             LOG.warn("{} {}: {}", request.getMethod(), request.getRequestURI(), REASON);
             if (!response.isCommitted()) {
                 // Spring Boot's error page would omit the reason.

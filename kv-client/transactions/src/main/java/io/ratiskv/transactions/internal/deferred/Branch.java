@@ -77,6 +77,9 @@ public final class Branch implements Participant {
     /** Whether the latest local transaction has asked for less than REPEATABLE READ, but runs at that level. */
     private boolean expectsCurrentRows;
 
+    /** Whether such a one has read the old snapshot. Its locks outlast it, so a later one may rely on what it read. */
+    private boolean hasReadOldSnapshot;
+
     private volatile @Nullable String refusal;
     /** Why the content of the server's transaction is unknown. */
     private @Nullable SQLException failure;
@@ -226,10 +229,10 @@ public final class Branch implements Participant {
         return !session().sql().hasTransactionalSettings();
     }
 
-    /** Notes a statement. Returns what it does, where only a read of an unexpectedly old snapshot counts as one. */
-    RowAccess access(List<String> sql) {
+    /** Notes a statement, and returns whether it may write on the basis of a snapshot that is older than expected. */
+    boolean writesAfterOldRead(List<String> sql) {
         if (!expectsCurrentRows && (snapshot != Snapshot.NONE || !isMysql())) {
-            return RowAccess.NONE;
+            return false;
         }
         RowAccess access = RowAccess.of(sql, isMysql());
         if (snapshot == Snapshot.NONE && access.readsSnapshot()) {
@@ -237,7 +240,8 @@ public final class Branch implements Participant {
         } else if (snapshot == Snapshot.CURRENT && (access.locks() || access.writes())) {
             snapshot = Snapshot.OLD;
         }
-        return new RowAccess(access.writes(), access.locks(), access.readsSnapshot() && snapshot == Snapshot.OLD);
+        hasReadOldSnapshot |= access.readsSnapshot() && snapshot == Snapshot.OLD;
+        return hasReadOldSnapshot && access.writes();
     }
 
     /** The first work fixes the level. Later work may run at a stricter level than it asks for, as SQL permits. */

@@ -6,7 +6,6 @@ import io.ratiskv.transactions.internal.database.SharedSession;
 import io.ratiskv.transactions.internal.database.UnpreparableException;
 import io.ratiskv.transactions.internal.jdbc.JdbcProxy;
 import io.ratiskv.transactions.internal.jdbc.Participant;
-import io.ratiskv.transactions.internal.sql.RowAccess;
 import io.ratiskv.transactions.internal.sql.SqlCommand;
 import io.ratiskv.transactions.internal.sql.SqlCommand.Kind;
 import java.lang.reflect.InvocationHandler;
@@ -41,9 +40,6 @@ final class BranchConnection implements InvocationHandler, JdbcProxy.Owner {
     private @Nullable LocalTransaction local;
     /** Begins before the first statement of the local transaction. */
     private LocalScopes.Scope scope;
-
-    /** In the open local transaction; in auto-commit mode, at any time. */
-    private boolean hasReadOldSnapshot;
 
     private boolean hasExecuted;
     private boolean autoCommit;
@@ -212,13 +208,12 @@ final class BranchConnection implements InvocationHandler, JdbcProxy.Owner {
     /** Code that locks a row and then reads others is correct at READ COMMITTED, but not on an earlier snapshot. */
     @Override
     public void check(List<String> sql) throws SQLException {
-        RowAccess access = branch.access(sql);
-        hasReadOldSnapshot |= access.readsSnapshot();
-        if (hasReadOldSnapshot && access.writes()) {
+        // On a read-only connection, a procedure is taken to read only.
+        if (branch.writesAfterOldRead(sql) && (autoCommit || !readOnly)) {
             throw branch.refuse(
                     "isolation level " + SharedSession.isolationName(isolation) + " is not possible for work that reads"
                             + " and then writes, because the transaction already has an older snapshot of this database at"
-                            + " REPEATABLE READ: ask for the level at first use of the database, or set it on the pool");
+                            + " REPEATABLE READ: ask for it at first use of the database, or set it on the pool");
         }
     }
 
@@ -312,7 +307,6 @@ final class BranchConnection implements InvocationHandler, JdbcProxy.Owner {
             hasExecuted = true;
         }
         if (local == null) {
-            hasReadOldSnapshot &= autoCommit;
             boolean hasEarlierWork = branch.beforeLocalTransaction(isolation);
             boolean needsSavepoint = hasEarlierWork && !(autoCommit && branch.keepsPartialWork());
             // Like the driver, this ignores the read-only mode while auto-commit is on.

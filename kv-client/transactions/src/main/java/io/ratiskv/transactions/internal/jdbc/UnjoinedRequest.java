@@ -13,15 +13,15 @@ import org.jspecify.annotations.Nullable;
 public final class UnjoinedRequest implements AutoCloseable {
     private static final ThreadLocal<@Nullable UnjoinedRequest> CURRENT = new ThreadLocal<>();
 
-    private final String reason;
-    private boolean isRefused;
+    private final @Nullable String reason;
+    private boolean hasTriedToWrite;
 
-    private UnjoinedRequest(String reason) {
+    private UnjoinedRequest(@Nullable String reason) {
         this.reason = reason;
     }
 
-    /** @param reason the message with which a write fails */
-    public static UnjoinedRequest enter(String reason) {
+    /** @param reason the message with which a write fails; null if writes are only noted */
+    public static UnjoinedRequest enter(@Nullable String reason) {
         UnjoinedRequest request = new UnjoinedRequest(reason);
         CURRENT.set(request);
         return request;
@@ -38,8 +38,8 @@ public final class UnjoinedRequest implements AutoCloseable {
         if (request == null) {
             return Optional.empty();
         }
-        request.isRefused = true;
-        return Optional.of(request.reason);
+        request.hasTriedToWrite = true;
+        return Optional.ofNullable(request.reason);
     }
 
     static void check(List<String> sql) throws SQLException {
@@ -47,12 +47,15 @@ public final class UnjoinedRequest implements AutoCloseable {
         if (CURRENT.get() != null
                 && RowAccess.of(sql, true).writes()
                 && RowAccess.of(sql, false).writes()) {
-            throw new SQLException(refuseWrite().orElseThrow(), "25000");
+            Optional<String> refusal = refuseWrite();
+            if (refusal.isPresent()) {
+                throw new SQLException(refusal.get(), "25000");
+            }
         }
     }
 
-    public boolean isRefused() {
-        return isRefused;
+    public boolean hasTriedToWrite() {
+        return hasTriedToWrite;
     }
 
     @Override

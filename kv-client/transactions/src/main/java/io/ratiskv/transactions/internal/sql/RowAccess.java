@@ -14,7 +14,7 @@ import java.util.Set;
  * @param readsSnapshot whether it reads rows from the transaction's snapshot at level REPEATABLE READ
  */
 public record RowAccess(boolean writes, boolean locks, boolean readsSnapshot) {
-    public static final RowAccess NONE = new RowAccess(false, false, false);
+    private static final RowAccess NONE = new RowAccess(false, false, false);
 
     private static final Set<String> WRITES =
             Set.of("insert", "update", "delete", "merge", "replace", "truncate", "load");
@@ -44,10 +44,13 @@ public record RowAccess(boolean writes, boolean locks, boolean readsSnapshot) {
         for (int i = 0; i < tokens.size(); i++) {
             Token token = tokens.get(i);
             Token next = at(tokens, i + 1);
-            if (token.is("select")) {
+            boolean joins = (first.is("update") && token.is("from")) || (first.is("delete") && token.is("using"));
+            hasSource |= joins;
+            if (token.is("select") || joins) {
                 queries++;
-            } else if ((token.is("for") || token.is("key") || token.is("in"))
-                    && (next.is("update") || next.is("share"))) {
+            } else if (token.is("get_lock")
+                    || ((token.is("for") || token.is("key") || token.is("in"))
+                            && (next.is("update") || next.is("share")))) {
                 locks++;
             } else if (token.is("(") || token.is(")")) {
                 writes |= first.is("with")

@@ -21,6 +21,8 @@ class RowAccessTest {
                 "true  | false | false | /* first */ DELETE FROM t",
                 "true  | false | true  | INSERT INTO t SELECT sum(b) FROM u",
                 "true  | false | true  | WITH c AS (UPDATE t SET a = 1 RETURNING a) SELECT * FROM c",
+                "true  | false | true  | UPDATE t SET a = u.b FROM u",
+                "false | false | false | SELECT GET_LOCK('a', 1)",
                 "true  | true  | true  | {call withdraw(1)}"
             })
     void writes_and_reads_of_the_snapshot_are_recognized(
