@@ -13,6 +13,7 @@ import io.ratiskv.client.internal.defaults.Defaults;
 import io.ratiskv.spring.KvAutoConfiguration;
 import io.ratiskv.spring.KvSetupException;
 import io.ratiskv.spring.KvTemplate;
+import io.ratiskv.spring.KvTransactionInterceptor;
 import io.ratiskv.spring.KvTransactional;
 import io.ratiskv.spring.KvTransactionsAutoConfiguration;
 import io.ratiskv.spring.internal.frameworks.FrameworkName;
@@ -65,6 +66,7 @@ import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
 import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.jms.config.DefaultJmsListenerContainerFactory;
+import org.springframework.mock.http.client.MockClientHttpRequest;
 import org.springframework.mock.web.MockHttpServletRequest;
 import org.springframework.mock.web.MockHttpServletResponse;
 import org.springframework.orm.jpa.LocalContainerEntityManagerFactoryBean;
@@ -80,6 +82,7 @@ import org.springframework.transaction.annotation.Transactional;
 import org.springframework.transaction.jta.JtaTransactionManager;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.web.client.RestClient;
 
 /** What an application on the JTA manager needs, and which configurations are refused. */
 @Tag("shortened")
@@ -191,6 +194,13 @@ class JtaSetupIT extends SharedCluster {
     static class Dynamic extends DriverManagerDataSource {
         public DataSource determineDataSource() {
             return east;
+        }
+    }
+
+    static class SecondManager {
+        @Bean
+        JdbcTransactionManager own(DataSource pool) {
+            return new JdbcTransactionManager(pool);
         }
     }
 
@@ -473,6 +483,16 @@ class JtaSetupIT extends SharedCluster {
     }
 
     @Test
+    void a_second_manager_fails_a_strict_startup_if_none_is_primary() {
+        assertRefused(
+                application
+                        .withBean("pool", DataSource.class, () -> east)
+                        .withPropertyValues(DATABASES + "east=pool", "ratis-kv.defaults=0.6")
+                        .withUserConfiguration(SecondManager.class),
+                "A second transaction manager");
+    }
+
+    @Test
     void a_bean_with_the_name_of_the_manager_is_explained() {
         application
                 .withBean("transactionManager", JdbcTransactionManager.class, () -> new JdbcTransactionManager(east))
@@ -555,6 +575,14 @@ class JtaSetupIT extends SharedCluster {
                 () -> sql.update(insert, "lost"),
                 () -> own.run(t -> sql.update(insert, "lost")),
                 () -> own.run(t -> t.put(key, "lost")),
+                () -> RestClient.builder()
+                        .requestFactory((uri, method) -> new MockClientHttpRequest(method, uri))
+                        .requestInterceptor(context.getBean(KvTransactionInterceptor.class))
+                        .build()
+                        .post()
+                        .uri("/next")
+                        .retrieve()
+                        .toBodilessEntity(),
                 () -> context.getBean(KvTemplate.class).put(key, "lost"))) {
             MockHttpServletResponse response = request(context, "any", request -> {
                 Collections.list(request.getHeaderNames()).forEach(request::getHeader);

@@ -12,6 +12,7 @@ import io.ratiskv.transactions.RolledBackException;
 import io.ratiskv.transactions.TransactionHeaders;
 import io.ratiskv.transactions.Transactions;
 import io.ratiskv.transactions.internal.http.CallTarget;
+import io.ratiskv.transactions.internal.jdbc.UnjoinedRequest;
 import java.io.IOException;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
@@ -65,6 +66,8 @@ public final class KvFeignCapability implements Capability {
     public Client enrich(Client client) {
         return (request, options) -> {
             Optional<GlobalTransaction> t = current();
+            UnjoinedRequest.checkCall(t.isPresent()
+                    || request.headers().keySet().stream().anyMatch(TransactionHeaders.TRANSACTION::equalsIgnoreCase));
             return t.isEmpty() ? client.execute(request, options) : exchange(client, request, options, t.get());
         };
     }

@@ -4,6 +4,7 @@ import io.ratiskv.transactions.GlobalTransaction;
 import io.ratiskv.transactions.TransactionHeaders;
 import io.ratiskv.transactions.Transactions;
 import io.ratiskv.transactions.internal.http.CallTarget;
+import io.ratiskv.transactions.internal.jdbc.UnjoinedRequest;
 import java.io.IOException;
 import java.util.Optional;
 import org.springframework.http.HttpRequest;
@@ -31,6 +32,7 @@ public final class KvTransactionInterceptor implements ClientHttpRequestIntercep
             throws IOException {
         Optional<GlobalTransaction> current = transactions.current();
         if (current.isEmpty()) {
+            UnjoinedRequest.checkCall(request.getHeaders().getFirst(TransactionHeaders.TRANSACTION) != null);
             return execution.execute(request, body);
         }
         GlobalTransaction t = current.get();

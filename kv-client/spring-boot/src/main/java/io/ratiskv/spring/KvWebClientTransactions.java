@@ -5,6 +5,7 @@ import io.ratiskv.transactions.RolledBackException;
 import io.ratiskv.transactions.TransactionHeaders;
 import io.ratiskv.transactions.Transactions;
 import io.ratiskv.transactions.internal.http.CallTarget;
+import io.ratiskv.transactions.internal.jdbc.UnjoinedRequest;
 import java.util.Map;
 import java.util.function.Consumer;
 import org.springframework.web.reactive.function.client.ClientRequest;
@@ -51,6 +52,7 @@ public final class KvWebClientTransactions implements Consumer<WebClient.Builder
 
     private static Mono<ClientResponse> exchange(ClientRequest request, ExchangeFunction next) {
         if (!(request.attributes().get(TRANSACTION) instanceof GlobalTransaction t)) {
+            UnjoinedRequest.checkCall(request.headers().getFirst(TransactionHeaders.TRANSACTION) != null);
             return next.exchange(request);
         }
         ClientRequest.Builder withHeader = ClientRequest.from(request);

@@ -91,13 +91,17 @@ final class JtaCoverage implements BeanPostProcessor, SmartInitializingSingleton
         TransactionManager chosen = configurer == null
                 ? beans.getBeanProvider(TransactionManager.class).getIfUnique()
                 : configurer.annotationDrivenTransactionManager();
-        if (chosen != null && isOnRegistered(chosen)) {
-            problems.report(
-                    "The primary transaction manager is a " + chosen.getClass().getName()
-                            + " on a registered DataSource, so"
-                            + " @Transactional methods cannot work in global transactions.",
-                    "Remove that bean, because the starter's JTA manager also runs local transactions.");
-        }
+        Collection<TransactionManager> candidates = chosen == null
+                ? beans.getBeansOfType(TransactionManager.class, false, false).values()
+                : List.of(chosen);
+        candidates.stream()
+                .filter(JtaCoverage::isOnRegistered)
+                .findFirst()
+                .ifPresent(other -> problems.report(
+                        (chosen == null ? "A second" : "The primary") + " transaction manager is a "
+                                + other.getClass().getName()
+                                + " on a registered DataSource, so a plain @Transactional cannot work in global transactions.",
+                        "Remove that bean, because the starter's JTA manager also runs local transactions."));
     }
 
     /** Spring Boot does this only for the units of its own builder, and only with {@code jta(true)}. */

@@ -42,11 +42,19 @@ public final class UnjoinedRequest implements AutoCloseable {
         return Optional.ofNullable(request.reason);
     }
 
+    /** Call this before a request to a service that takes part. Without the header, it would commit on its own. */
+    public static void checkCall(boolean hasHeader) {
+        if (!hasHeader) {
+            refuseWrite().ifPresent(refusal -> {
+                throw new IllegalStateException("a call to another service may write, and " + refusal);
+            });
+        }
+    }
+
     static void check(List<String> sql) throws SQLException {
-        // The kind of server is not known outside a global transaction, so both dialects must agree.
+        // The kind of server is not known outside a global transaction, so either dialect counts.
         if (CURRENT.get() != null
-                && RowAccess.of(sql, true).writes()
-                && RowAccess.of(sql, false).writes()) {
+                && (RowAccess.of(sql, true).writes() || RowAccess.of(sql, false).writes())) {
             Optional<String> refusal = refuseWrite();
             if (refusal.isPresent()) {
                 throw new SQLException(refusal.get(), "25000");

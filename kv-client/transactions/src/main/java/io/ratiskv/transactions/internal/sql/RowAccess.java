@@ -18,7 +18,7 @@ public record RowAccess(boolean writes, boolean locks, boolean readsSnapshot) {
 
     private static final Set<String> WRITES =
             Set.of("insert", "update", "delete", "merge", "replace", "truncate", "load");
-    private static final Set<String> PROGRAMS = Set.of("call", "{", "do");
+    private static final Set<String> PROGRAMS = Set.of("call", "{", "do", "execute");
     private static final Set<String> WITHOUT_ROWS =
             Set.of("nextval", "currval", "lastval", "last_insert_id", "now", "uuid", "set_config");
 
@@ -53,7 +53,7 @@ public record RowAccess(boolean writes, boolean locks, boolean readsSnapshot) {
                             && (next.is("update") || next.is("share")))) {
                 locks++;
             } else if (token.is("(") || token.is(")")) {
-                writes |= first.is("with")
+                writes |= (first.is("with") || first.is("("))
                         && WRITES.stream().anyMatch(next::is)
                         && at(tokens, i + 2).type() != TokenType.SYMBOL;
             } else {
