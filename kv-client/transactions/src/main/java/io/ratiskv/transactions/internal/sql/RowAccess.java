@@ -52,6 +52,8 @@ public record RowAccess(boolean writes, boolean locks, boolean readsSnapshot) {
                     || ((token.is("for") || token.is("key") || token.is("in"))
                             && (next.is("update") || next.is("share")))) {
                 locks++;
+                // The other tables of the join are not locked.
+                queries += at(tokens, i + 2).is("of") && SqlTokens.indexOf(tokens, "join") >= 0 ? 1 : 0;
             } else if (token.is("(") || token.is(")")) {
                 writes |= (first.is("with") || first.is("("))
                         && WRITES.stream().anyMatch(next::is)

@@ -23,6 +23,7 @@ class RowAccessTest {
                 "true  | false | true  | WITH c AS (UPDATE t SET a = 1 RETURNING a) SELECT * FROM c",
                 "true  | false | true  | UPDATE t SET a = u.b FROM u",
                 "false | false | false | SELECT GET_LOCK('a', 1)",
+                "false | true  | true  | SELECT b FROM t JOIN u USING (id) FOR UPDATE OF t",
                 "true  | true  | true  | {call withdraw(1)}"
             })
     void writes_and_reads_of_the_snapshot_are_recognized(
