@@ -81,7 +81,10 @@ public abstract class AbstractTransaction implements Transaction {
         return false;
     }
 
-    /** Waits for the started reads and their callbacks, and returns false on a timeout or an interrupt. */
+    /**
+     * Waits for the started reads and their callbacks, and returns false on a timeout or an interrupt. Throws the
+     * exception of one that the application has neither joined nor handled.
+     */
     protected final boolean awaitStartedReads(Duration timeout) {
         return started.finish(timeout);
     }

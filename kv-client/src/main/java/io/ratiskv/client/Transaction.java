@@ -58,10 +58,10 @@ public interface Transaction {
      * are sent together when a thread joins one of them or has to wait for another read, and otherwise after about a
      * millisecond.
      *
-     * <p>Callbacks run on a thread that waits for a read or on a background thread, and may block or use the
-     * transaction. The commit waits for all started reads, which can conflict like any other. Join the last stage of
-     * each chain in the body, or an exception in a callback goes unnoticed. Unless an implementation overrides this
-     * method, it reads before it returns.
+     * <p>Callbacks run on a thread that waits for a read or on a background thread, <b>possibly at the same time</b>,
+     * and may block or use the transaction. The commit waits for all started reads, which can conflict like any other.
+     * An exception of a stage that is neither joined nor handled by a later stage fails the transaction. Unless an
+     * implementation overrides this method, it reads before it returns.
      */
     default CompletableFuture<Optional<KeyValue>> getAsync(Bytes key) {
         return CompletableFuture.supplyAsync(() -> get(key), Runnable::run);

@@ -18,6 +18,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -162,6 +163,50 @@ class BatchedReadsTest {
             });
             assertThat(outer).succeedsWithin(Duration.ofSeconds(20)).isEqualTo(3);
         });
+    }
+
+    @Test
+    void a_callback_may_wait_for_another_one_that_waits_for_reads() {
+        assertThat(db.async().transact(tx -> {
+                    CompletableFuture<Integer> first = tx.getAsync("a")
+                            .thenApply(a -> tx.getAsync("c")
+                                    .thenCombine(tx.getAsync("d"), (c, d) -> 1)
+                                    .join());
+                    CompletableFuture<Integer> second = tx.getAsync("b").thenApply(b -> first.join());
+                    return first.join() + second.join();
+                }))
+                .succeedsWithin(Duration.ofSeconds(20))
+                .isEqualTo(2);
+    }
+
+    @Test
+    void an_exception_in_a_callback_fails_the_transaction_unless_it_is_joined_or_handled() {
+        RuntimeException failure = new IllegalStateException("no credit");
+        Function<Transaction, CompletableFuture<Boolean>> half =
+                tx -> tx.getAsync("a").thenApply(found -> {
+                    tx.add("debit", 1);
+                    throw failure;
+                });
+        assertThatThrownBy(() -> db.transact(half::apply)).isSameAs(failure);
+        assertThat(db.get("debit")).isEmpty();
+
+        db.transact(tx -> half.apply(tx).exceptionally(handled -> false));
+        db.transactWithoutResult(tx -> assertThatThrownBy(half.apply(tx)::join).hasCause(failure));
+        assertThat(db.get("debit").orElseThrow().valueText()).isEqualTo("2");
+    }
+
+    @Test
+    void requests_are_combined_again_after_a_response_with_one_result() {
+        List<String> keys = fill(100);
+        AtomicInteger calls = new AtomicInteger();
+        try (KvClient observed = client().observer(operation -> {
+                    store.serveFurther(calls.getAndIncrement() == 0 ? 0 : 100);
+                    return (attempts, failure) -> {};
+                })
+                .build()) {
+            assertThat(observed.getAll(keys).keySet()).containsExactlyElementsOf(keys);
+        }
+        assertThat(calls).hasValue(1 + 32 + 1);
     }
 
     @Test

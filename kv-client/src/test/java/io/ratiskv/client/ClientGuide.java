@@ -96,10 +96,11 @@ final class ClientGuide {
     }
 
     static long types(KvClient db) {
-        TypedKv<String, Long> prices = db.view(Codec.TEXT, Codec.DECIMAL).withPrefix("prices/");
+        TypedKv<String, Long> numbers = db.view(Codec.TEXT, Codec.DECIMAL);
+        TypedKv<String, Long> prices = numbers.withPrefix("prices/");
         prices.put("pears", 40L);
         long raised = prices.update("pears", price -> price * 2).orElseThrow();
-        TypedKv<String, Long> offers = prices.withPrefix("offers/").withTtl(Duration.ofDays(1));
+        TypedKv<String, Long> offers = numbers.withPrefix("offers/").withTtl(Duration.ofDays(1));
         db.transactWithoutResult(tx -> {
             offers.in(tx).deleteRange(KeyRange.all());
             offers.in(tx).put("pears", prices.in(tx).get("pears").orElseThrow() / 2);

@@ -371,6 +371,16 @@ final class LimitedUserIT {
     }
 
     @Test
+    void a_forbidden_key_is_refused_also_behind_a_permitted_one() throws Exception {
+        try (KvClient db = client("shop")) {
+            assertThat(db.getAll(List.of("shop/none", "shop/neither"))).isEmpty();
+            assertThatThrownBy(() -> db.getAll(List.of("shop/none", "secret")))
+                    .isInstanceOf(PermissionDeniedException.class)
+                    .hasMessageContaining("secret");
+        }
+    }
+
+    @Test
     void a_user_who_may_read_only_the_java_waiters_waits_for_a_gateway_holder_without_seeing_its_key()
             throws Exception {
         try (KvClient admin = client("admin");

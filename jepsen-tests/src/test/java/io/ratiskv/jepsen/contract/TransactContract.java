@@ -321,11 +321,11 @@ interface TransactContract extends ContractFixture {
                         TooLargeException.class,
                         () -> db().transactWithoutResult(tx ->
                                 tx.put(key("size"), "" + tx.getAll(keys).size()))))
-                .hasMessageContaining("4096");
+                .hasMessageContainingAll("reads", "4096");
         assertThat(refused(
                         TooLargeException.class,
                         () -> db().transactWithoutResult(tx -> keys.forEach(key -> tx.put(key, "")))))
-                .hasMessageContaining("4096");
+                .hasMessageContainingAll("writes", "4096");
         assertThat(db().range(Range.prefix(prefix())).entries()).isEmpty();
     }
 

@@ -73,7 +73,7 @@ final class Coordinator implements AutoCloseable {
      * @throws TransactionException if it did not commit, or if the outcome is unknown
      */
     void commit(OpenTransaction t) {
-        if (!t.store().end(Duration.ofMillis(t.context().deadlineMillis() - System.currentTimeMillis()))) {
+        if (!t.store().finish(Duration.ofMillis(t.context().deadlineMillis() - System.currentTimeMillis()))) {
             t.rollBack("it has timed out, or was interrupted, while it waited for a started read or its callback");
         }
         if (t.hasChangesElsewhere()) {

@@ -46,11 +46,20 @@ final class StoreWork extends AbstractTransaction {
         this.store = store;
     }
 
-    /** Waits for started reads, and then fixes what is committed. Returns false on a timeout or an interrupt. */
-    boolean end(Duration timeout) {
-        boolean isComplete = awaitStartedReads(timeout);
-        underTransactionLock(() -> ended = true);
-        return isComplete;
+    /**
+     * Waits for started reads, and then fixes what is committed. Returns false on a timeout or an interrupt.
+     *
+     * @throws RolledBackException if a read or its callback has failed unnoticed
+     */
+    boolean finish(Duration timeout) {
+        try {
+            return awaitStartedReads(timeout);
+        } catch (RuntimeException e) {
+            throw new RolledBackException(
+                    "the transaction is rolled back: a started read or its callback has failed: " + e, e);
+        } finally {
+            underTransactionLock(() -> ended = true);
+        }
     }
 
     boolean isEmpty() {

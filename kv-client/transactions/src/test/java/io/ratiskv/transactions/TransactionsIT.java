@@ -542,6 +542,14 @@ class TransactionsIT extends DatabaseFixture {
                 }))
                 .isInstanceOf(RolledBackException.class)
                 .hasMessageContaining("100 keys and messages");
+        assertThatThrownBy(() -> tx.run(t -> {
+                    Databases.add(orders, -10);
+                    for (int i = 0; i <= StoreWork.OPERATIONS_MAX; i++) {
+                        t.getAsync("never" + i);
+                    }
+                }))
+                .isInstanceOf(RolledBackException.class)
+                .hasMessageContaining("100 keys and messages");
         nothingHasHappened();
     }
 

@@ -16,7 +16,7 @@ import java.util.concurrent.CompletableFuture;
 /**
  * Reads several ranges at one revision, in rounds. A round is one request with many ranges, of which the member serves
  * as many as fit. If it serves only one, as members of release 0.5 do, later rounds are concurrent requests with one
- * range each. An instance serves one call.
+ * range each, until the member combines again. An instance serves one call.
  */
 public final class BatchRead {
     static final int REQUEST_RANGES_MAX = 4_096;
@@ -30,6 +30,7 @@ public final class BatchRead {
     private final List<RangeResult> results = new ArrayList<>();
     private CallOptions options;
     private boolean combines;
+    private boolean wasTooLarge;
 
     /** @param optional follow the wanted ranges in the result, as far as that takes no additional request */
     public BatchRead(Cluster cluster, CallOptions options, List<Range> wanted, List<Range> optional) {
@@ -88,10 +89,13 @@ public final class BatchRead {
             options = options.withDeadline(Duration.ofNanos(leftNanos));
         }
         List<Call<List<RangeResult>>> round = new ArrayList<>();
-        round.add(cluster.ranges(request(next), options));
+        round.add(cluster.ranges(request(next, combines ? REQUEST_RANGES_MAX : 1), options));
         if (!combines && next > 0) {
-            for (int i = next + 1; i < Math.min(required, next + CONCURRENT_REQUESTS_MAX); i++) {
-                Call<List<RangeResult>> call = cluster.ranges(request(i), options.waiting(false));
+            int end = Math.min(required, next + CONCURRENT_REQUESTS_MAX);
+            for (int i = next + 1; i < end; i++) {
+                // The last request finds out whether the cause was only a large result.
+                boolean triesTwo = i == end - 1 && end < required && !wasTooLarge;
+                Call<List<RangeResult>> call = cluster.ranges(request(i, triesTwo ? 2 : 1), options.waiting(false));
                 if (call.isCompletedExceptionally()) {
                     break; // The client has no room for it. The next round begins with this range.
                 }
@@ -101,11 +105,11 @@ public final class BatchRead {
         return round;
     }
 
-    private List<Range> request(int first) {
+    private List<Range> request(int first, int rangesMax) {
         List<Range> request = new ArrayList<>();
         request.add(ManyReads.following(results, ranges.get(first)));
         long bytes = 0;
-        for (int i = first + 1; combines && i < ranges.size() && request.size() < REQUEST_RANGES_MAX; i++) {
+        for (int i = first + 1; i < ranges.size() && request.size() < rangesMax; i++) {
             bytes += keyBytes(ranges.get(i));
             if (bytes > REQUEST_KEY_BYTES_MAX) {
                 break;
@@ -127,14 +131,15 @@ public final class BatchRead {
                     options = options.withHistoryChanges(call.historyChanges());
                 }
                 results.addAll(served);
-                combines &= served.size() > 1;
+                combines = served.size() > 1;
             }
         } catch (TooLargeException e) {
-            if (!combines) {
+            if (wasTooLarge || ranges.size() == 1) {
                 throw e;
             }
             // The limits apply to each range, not to their combination.
             combines = false;
+            wasTooLarge = true;
             options = options.withDeadline(Duration.ofNanos(Math.max(1, endNanos - System.nanoTime())));
         } finally {
             for (Call<?> call : round) {

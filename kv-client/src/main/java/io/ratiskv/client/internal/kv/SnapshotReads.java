@@ -27,6 +27,7 @@ public final class SnapshotReads {
     private final Function<List<Range>, List<RangeResult>> store;
     private final ReentrantLock fetching = new ReentrantLock();
     private volatile long revision;
+    private volatile long resultNanos = System.nanoTime();
 
     /** Guards the following fields, and is not held during a fetch. */
     private final ReentrantLock lock = new ReentrantLock();
@@ -42,6 +43,10 @@ public final class SnapshotReads {
     /** Returns the revision of the snapshot; 0 before the first result. */
     public long revision() {
         return revision;
+    }
+
+    long nanosSinceResult() {
+        return System.nanoTime() - resultNanos;
     }
 
     boolean isFetching() {
@@ -136,6 +141,7 @@ public final class SnapshotReads {
         lock.lock();
         try {
             revision = results.get(0).revision();
+            resultNanos = System.nanoTime();
             for (int i = 0; i < batch.size(); i++) {
                 Range range = batch.get(i).range;
                 RangeResult result = results.get(i);

@@ -2,19 +2,25 @@ package io.ratiskv.client.internal.kv;
 
 import io.ratiskv.client.internal.kv.SnapshotReads.Fetch;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Completes the futures of one transaction's started reads. A thread that waits for one of them does the work itself,
@@ -43,18 +49,36 @@ public final class StartedReads {
             },
             new ThreadPoolExecutor.DiscardPolicy());
 
+    /** Identifies the callback or update that the thread is running, if any. */
+    private static final ThreadLocal<@Nullable Object> FRAME = new ThreadLocal<>();
+
     private final SnapshotReads snapshot;
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition changed = lock.newCondition();
     /** The reads that no thread has taken, oldest first, so that fetched ones complete before the next fetch. */
     private final Set<Started<?>> waiting = new LinkedHashSet<>();
 
+    /** The stages that may still fail, have failed, or have recovered from a failure. */
+    private final List<Stage<?>> stages = new ArrayList<>();
+
+    private int stagesAfterPruning;
     private int unfinished;
     private boolean isCheckScheduled;
     private volatile long activeNanos;
 
     public StartedReads(SnapshotReads snapshot) {
         this.snapshot = snapshot;
+    }
+
+    /** Runs code whose joins must not run unrelated callbacks, which might wait for it further up the same stack. */
+    static <T> T inOwnFrame(Supplier<T> code) {
+        Object outer = FRAME.get();
+        FRAME.set(new Object());
+        try {
+            return code.get();
+        } finally {
+            FRAME.set(outer);
+        }
     }
 
     /** @param result computes the result once the fetches are done */
@@ -76,15 +100,19 @@ public final class StartedReads {
         return read.future;
     }
 
-    /** Completes all reads, including those that their callbacks start. Returns false on a timeout or an interrupt. */
+    /**
+     * Completes all reads, including those that their callbacks start. Returns false on a timeout or an interrupt.
+     * Throws the exception of a stage if the application has neither joined nor handled it.
+     */
     public boolean finish(Duration timeout) {
         long endNanos = System.nanoTime() + timeout.toNanos();
         while (true) {
-            completeUntil(() -> endNanos - System.nanoTime() <= 0);
+            completeWhile(read -> endNanos - System.nanoTime() > 0);
             lock.lock();
             try {
                 long leftNanos = endNanos - System.nanoTime();
                 if (unfinished == 0 || leftNanos <= 0) {
+                    throwUnnoticedFailure();
                     return unfinished == 0;
                 }
                 if (waiting.isEmpty()) {
@@ -114,7 +142,7 @@ public final class StartedReads {
         } finally {
             lock.unlock();
         }
-        long idleNanos = System.nanoTime() - activeNanos;
+        long idleNanos = Math.min(System.nanoTime() - activeNanos, snapshot.nanosSinceResult());
         if (idleNanos < IDLE_NANOS) {
             checkAfter(IDLE_NANOS - idleNanos);
             return;
@@ -126,34 +154,90 @@ public final class StartedReads {
         }
     }
 
+    /** While a callback runs, it may be waiting for its own reads. Further callbacks would only block more threads. */
     private void completeInBackground() {
-        BACKGROUND.execute(() -> completeUntil(() -> false));
+        Predicate<Started<?>> isUseful = read -> unfinished == waiting.size() || read.frame != null;
+        BACKGROUND.execute(() -> {
+            if (completeOldest(isUseful) || completeOldest(read -> true)) {
+                completeWhile(isUseful);
+            }
+        });
     }
 
-    private void completeUntil(BooleanSupplier isEnough) {
-        while (!isEnough.getAsBoolean()) {
-            Started<?> oldest;
-            lock.lock();
-            try {
-                if (waiting.isEmpty()) {
-                    return;
-                }
-                oldest = waiting.iterator().next();
-            } finally {
-                lock.unlock();
+    private void completeWhile(Predicate<Started<?>> isWanted) {
+        boolean found = true;
+        while (found) {
+            found = completeOldest(isWanted);
+        }
+    }
+
+    private boolean completeOldest(Predicate<Started<?>> isWanted) {
+        Optional<Started<?>> oldest;
+        lock.lock();
+        try {
+            oldest = waiting.isEmpty()
+                    ? Optional.empty()
+                    : waiting.stream().filter(isWanted).findFirst();
+        } finally {
+            lock.unlock();
+        }
+        oldest.ifPresent(Started::complete);
+        return oldest.isPresent();
+    }
+
+    private <T> Stage<T> newStage(Started<?> source, @Nullable Stage<?> parent) {
+        Stage<T> stage = new Stage<>(source, parent);
+        lock.lock();
+        try {
+            if (stages.size() > 2 * stagesAfterPruning) {
+                stages.removeIf(old -> old.hasSucceeded() && (old.parent == null || old.parent.hasSucceeded()));
+                stagesAfterPruning = stages.size();
             }
-            oldest.complete();
+            stages.add(stage);
+        } finally {
+            lock.unlock();
+        }
+        return stage;
+    }
+
+    /** Otherwise the transaction would commit the writes that precede an exception, without those that follow it. */
+    private void throwUnnoticedFailure() {
+        Set<Throwable> failures = new LinkedHashSet<>();
+        stages.forEach(stage -> stage.failure().ifPresent(failures::add));
+        if (failures.isEmpty()) {
+            return;
+        }
+        for (Stage<?> stage : stages) {
+            if (stage.isJoined) {
+                stage.failure().ifPresent(failures::remove);
+            }
+            if (stage.parent != null && stage.isDone() && !stage.failure().equals(stage.parent.failure())) {
+                stage.parent.failure().ifPresent(failures::remove);
+            }
+        }
+        if (!failures.isEmpty()) {
+            Throwable first = failures.iterator().next();
+            throw first instanceof RuntimeException unchecked ? unchecked : new CompletionException(first);
         }
     }
 
     private final class Started<T> {
         private final List<Fetch> fetches;
         private final Supplier<T> result;
-        private final CompletableFuture<T> future = new Stage<>(this);
+        private final CompletableFuture<T> future = newStage(this, null);
+        private final @Nullable Object frame = FRAME.get();
 
         Started(List<Fetch> fetches, Supplier<T> result) {
             this.fetches = fetches;
             this.result = result;
+        }
+
+        private boolean publish() {
+            try {
+                return future.complete(result.get());
+            } catch (RuntimeException | Error e) {
+                return future.completeExceptionally(e);
+            }
         }
 
         /** Waits for the fetches, and completes the future unless another thread does. */
@@ -169,9 +253,7 @@ public final class StartedReads {
                 lock.unlock();
             }
             try {
-                future.complete(result.get());
-            } catch (RuntimeException | Error e) {
-                future.completeExceptionally(e);
+                inOwnFrame(this::publish);
             } finally {
                 lock.lock();
                 try {
@@ -187,14 +269,36 @@ public final class StartedReads {
     /** The future of a read, or a stage that depends on it. */
     private final class Stage<T> extends CompletableFuture<T> {
         private final Started<?> source;
+        private final @Nullable Stage<?> parent;
+        private volatile boolean isJoined;
 
-        Stage(Started<?> source) {
+        Stage(Started<?> source, @Nullable Stage<?> parent) {
             this.source = source;
+            this.parent = parent;
+        }
+
+        boolean hasSucceeded() {
+            return isDone() && !isCompletedExceptionally();
+        }
+
+        /** A cancellation is the application's own decision, and so is no failure. */
+        Optional<Throwable> failure() {
+            if (isCompletedExceptionally() && !isCancelled()) {
+                try {
+                    super.join();
+                } catch (CompletionException e) {
+                    Throwable cause = e.getCause();
+                    return cause instanceof CancellationException
+                            ? Optional.empty()
+                            : Optional.of(cause == null ? e : cause);
+                }
+            }
+            return Optional.empty();
         }
 
         @Override
         public <U> CompletableFuture<U> newIncompleteFuture() {
-            return new Stage<>(source);
+            return newStage(source, this);
         }
 
         @Override
@@ -209,10 +313,25 @@ public final class StartedReads {
             return super.get();
         }
 
+        @Override
+        public T get(long timeout, TimeUnit unit) throws InterruptedException, ExecutionException, TimeoutException {
+            try {
+                return super.get(timeout, unit);
+            } catch (ExecutionException e) {
+                isJoined = true;
+                throw e;
+            }
+        }
+
         private void work() {
+            isJoined = true;
             if (!isDone()) {
                 source.complete();
-                completeUntil(this::isDone);
+                Object frame = FRAME.get();
+                boolean found = true;
+                while (found && !isDone()) {
+                    found = completeOldest(read -> frame == null || frame.equals(read.frame));
+                }
             }
         }
     }

@@ -145,7 +145,9 @@ public final class Errors {
         Bytes key = Bytes.of(error.getKey().asReadOnlyByteBuffer());
         Outcome outcome = maybeApplied ? Outcome.UNKNOWN : Outcome.NOT_APPLIED;
         return switch (error.getCode()) {
-            case TOO_LARGE -> new TooLargeException(error.getField(), error.getLimit(), error.getActual(), message);
+            case TOO_LARGE ->
+                new TooLargeException(
+                        error.getField(), error.getLimit(), error.getActual(), message + exceededPart(error));
             case RESULT_TOO_LARGE -> new TooLargeException("result", error.getLimit(), error.getActual(), message);
             case WRONG_CLUSTER -> new WrongClusterException(message);
             case UNSUPPORTED_VERSION, UNSUPPORTED_COMMAND -> new ProtocolMismatchException(message);
@@ -202,6 +204,15 @@ public final class Errors {
 
     public static String sentence(Error error) {
         return error.getMessage().isEmpty() ? error.getCode().name() : error.getCode() + ": " + error.getMessage();
+    }
+
+    /** The caller of {@code transact} has not built the request, and so needs to be told what was counted. */
+    private static String exceededPart(Error error) {
+        return switch (error.getField()) {
+            case "commit.reads" -> " (the keys and ranges that a transaction reads); nothing was applied";
+            case "commit.writes" -> " (the writes, messages and settlements of a transaction); nothing was applied";
+            default -> "";
+        };
     }
 
     /** Formats the endpoints that were tried, for the end of a message. */
