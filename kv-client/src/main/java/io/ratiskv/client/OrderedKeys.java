@@ -38,7 +38,8 @@ public final class OrderedKeys {
     /**
      * Returns the key of these parts.
      *
-     * @throws InvalidArgumentException if there is no part, or one is null or has an unsupported type or year
+     * @throws InvalidArgumentException if there is no part, or one is null, is malformed text, or has an unsupported
+     *     type or year
      */
     public static String of(Object... parts) {
         if (parts.length == 0) {
@@ -142,6 +143,9 @@ public final class OrderedKeys {
     }
 
     private static String escape(String text) {
+        if (text.codePoints().anyMatch(point -> Character.getType(point) == Character.SURROGATE)) {
+            throw new InvalidArgumentException("parts", "half of a surrogate pair cannot be encoded, got " + text);
+        }
         StringBuilder part = new StringBuilder();
         for (int i = 0; i < text.length(); i++) {
             char c = text.charAt(i);

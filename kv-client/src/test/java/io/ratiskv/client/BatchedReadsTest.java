@@ -20,6 +20,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -76,6 +77,18 @@ class BatchedReadsTest {
                 .filteredOn(request -> request.getRange().getRevision() == 0)
                 .extracting(request -> request.getRange().getKey().toStringUtf8())
                 .containsOnly("k/0");
+    }
+
+    @Test
+    void the_requests_to_a_member_of_release_0_5_leave_room_for_other_calls() {
+        List<String> keys = fill(40);
+        store.serveFurther(0);
+        try (KvClient narrow = client().inFlightMax(32).build()) {
+            assertThat(Stream.generate(() -> narrow.async().getAll(keys))
+                            .limit(4)
+                            .toList())
+                    .allSatisfy(read -> assertThat(read.join()).hasSize(40));
+        }
     }
 
     @Test

@@ -39,7 +39,8 @@ class OrderedKeysTest {
 
     @Test
     void parts_that_would_not_sort_and_foreign_keys_are_rejected() {
-        for (Object part : Arrays.<Object>asList(1.5, null, Instant.MAX, LocalDate.MIN)) {
+        for (Object part :
+                Arrays.<Object>asList(1.5, "a" + Character.MIN_HIGH_SURROGATE, null, Instant.MAX, LocalDate.MIN)) {
             assertThatThrownBy(() -> OrderedKeys.of("a", part)).isInstanceOf(InvalidArgumentException.class);
         }
         for (String key : List.of("a", "a#", "a#12")) {

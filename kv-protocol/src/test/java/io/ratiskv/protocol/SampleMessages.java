@@ -40,6 +40,8 @@ final class SampleMessages {
      * so that the bytes of that release stay recorded.
      */
     private static final Set<String> ADDED_FIELDS = Set.of(
+            "RangeRequest.further",
+            "RangeResponse.further",
             "AddRequest.windowed",
             "ReservationRequest.limited_reads",
             "ReservationRequest.queued_ms",

@@ -326,7 +326,11 @@ interface TransactContract extends ContractFixture {
                         TooLargeException.class,
                         () -> db().transactWithoutResult(tx -> keys.forEach(key -> tx.put(key, "")))))
                 .hasMessageContainingAll("writes", "4096");
-        assertThat(db().range(Range.prefix(prefix())).entries()).isEmpty();
+        db().transactWithoutResult(tx -> {
+            tx.range(Range.prefix(prefix()));
+            tx.put(key("covered"), "" + tx.getAll(keys).size());
+        });
+        assertThat(names(db().range(Range.prefix(prefix())))).containsExactly("covered");
     }
 
     @Test

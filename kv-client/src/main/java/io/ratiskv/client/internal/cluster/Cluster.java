@@ -90,6 +90,9 @@ public interface Cluster {
      */
     Call<List<RangeResult>> ranges(List<Range> ranges, CallOptions options);
 
+    /** Returns whether less than half of the limit on calls in flight is in use. */
+    boolean hasSpareCapacity();
+
     Call<CompactResult> compact(long revision, CallOptions options);
 
     Call<MemberStatus> status(String endpoint, CallOptions options);

@@ -333,6 +333,11 @@ public final class ConnectedCluster implements Cluster {
         return read(ranges.get(0), Requests.ranges(ranges, options), results -> results, options);
     }
 
+    @Override
+    public boolean hasSpareCapacity() {
+        return gate.isMostlyFree();
+    }
+
     private <T> Call<T> read(
             Range range, RangeRequest encoded, Function<List<RangeResult>, T> answer, CallOptions options) {
         boolean linearizable = Requests.consistencyOf(range, options).equals(Consistency.LINEARIZABLE);

@@ -62,6 +62,10 @@ final class InFlightLimiter {
         }
     }
 
+    boolean isMostlyFree() {
+        return permits.availablePermits() > max / 2;
+    }
+
     void leave() {
         permits.release();
     }

@@ -92,7 +92,7 @@ public final class BatchRead {
         round.add(cluster.ranges(request(next, combines ? REQUEST_RANGES_MAX : 1), options));
         if (!combines && next > 0) {
             int end = Math.min(required, next + CONCURRENT_REQUESTS_MAX);
-            for (int i = next + 1; i < end; i++) {
+            for (int i = next + 1; i < end && cluster.hasSpareCapacity(); i++) {
                 // The last request finds out whether the cause was only a large result.
                 boolean triesTwo = i == end - 1 && end < required && !wasTooLarge;
                 Call<List<RangeResult>> call = cluster.ranges(request(i, triesTwo ? 2 : 1), options.waiting(false));

@@ -36,6 +36,9 @@ public final class BufferedTransaction extends AbstractTransaction {
         List<RangeResult> read(List<Range> wanted, List<Range> optional);
     }
 
+    /** The members' limit on the reads of a commit. */
+    private static final int READS_MAX = 4_096;
+
     private final Store store;
     private final Set<KeyRange> reads = new LinkedHashSet<>();
 
@@ -162,7 +165,21 @@ public final class BufferedTransaction extends AbstractTransaction {
         List<Op> shallHappen = writes();
         return shallHappen.isEmpty()
                 ? Optional.empty()
-                : Optional.of(new Commit(snapshotRevision().orElse(0), List.copyOf(reads), shallHappen));
+                : Optional.of(new Commit(snapshotRevision().orElse(0), readsToValidate(), shallHappen));
+    }
+
+    /** Beyond the limit, omits the keys that a range already covers. */
+    private List<KeyRange> readsToValidate() {
+        if (reads.size() <= READS_MAX) {
+            return List.copyOf(reads);
+        }
+        List<KeyRange> ranges = reads.stream()
+                .filter(read -> !read.isSingleKey())
+                .limit(READS_MAX)
+                .toList();
+        return reads.stream()
+                .filter(read -> !read.isSingleKey() || ranges.stream().noneMatch(range -> range.contains(read.start())))
+                .toList();
     }
 
     /**

@@ -209,8 +209,12 @@ public final class Errors {
     /** The caller of {@code transact} has not built the request, and so needs to be told what was counted. */
     private static String exceededPart(Error error) {
         return switch (error.getField()) {
-            case "commit.reads" -> " (the keys and ranges that a transaction reads); nothing was applied";
-            case "commit.writes" -> " (the writes, messages and settlements of a transaction); nothing was applied";
+            case "commit.reads" ->
+                " (the keys and ranges that a transaction reads); nothing was applied."
+                        + " Read a range instead of its keys, or use peek";
+            case "commit.writes" ->
+                " (the writes, messages and settlements of a transaction, where a write into a deleted range"
+                        + " counts twice); nothing was applied";
             default -> "";
         };
     }
