@@ -8,6 +8,7 @@ import io.ratiskv.client.internal.defaults.Defaults;
 import io.ratiskv.protocol.units.Units;
 import io.ratiskv.sync.Capture;
 import io.ratiskv.sync.Follow;
+import io.ratiskv.sync.Job;
 import io.ratiskv.sync.OutboxTable;
 import io.ratiskv.sync.TargetSchema;
 import java.io.ByteArrayInputStream;
@@ -92,6 +93,10 @@ public final class SyncFile {
     /** Returns at least one job: the outboxes, then the captures, then the followers. */
     public List<FileJob> jobs() {
         return List.copyOf(jobs);
+    }
+
+    public List<Job> definitions() {
+        return jobs.stream().map(FileJob::job).toList();
     }
 
     /** Returns the style of generated tables that the defaults select; empty if none are chosen. */

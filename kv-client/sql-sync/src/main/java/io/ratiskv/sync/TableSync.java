@@ -29,12 +29,12 @@ import io.ratiskv.sync.internal.sql.Database;
 import io.ratiskv.sync.internal.sql.Dialect;
 import io.ratiskv.sync.internal.sql.Session;
 import io.ratiskv.sync.internal.state.MessageLoss;
+import java.lang.System.Logger.Level;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -45,6 +45,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Runs and operates {@linkplain Job jobs}: captures, which keep a table's rows in the store; followers, which keep a
@@ -84,17 +85,27 @@ public final class TableSync implements AutoCloseable {
     }
 
     private final KvClient db;
+    private final List<Job> defined;
     private final Map<String, RunningJob> running = new LinkedHashMap<>();
     private final Map<String, ChangeRecorder> recorders = new ConcurrentHashMap<>();
     private boolean isClosed;
 
-    private TableSync(KvClient db) {
+    private TableSync(KvClient db, List<Job> defined) {
+        this.defined = defined;
         this.db = db;
     }
 
     /** Returns an instance without jobs. Close it before the client and the pools. */
     public static TableSync of(KvClient db) {
-        return new TableSync(requireNonNull(db, "db"));
+        return of(db, List.of());
+    }
+
+    /**
+     * Like {@link #of(KvClient)}, and counts these jobs as its <em>own</em> without starting them, in addition to those
+     * that it runs. A decision or exclusion of a set's capture freezes tables and columns only in its own followers.
+     */
+    public static TableSync of(KvClient db, Collection<? extends Job> own) {
+        return new TableSync(requireNonNull(db, "db"), List.copyOf(own));
     }
 
     /**
@@ -365,8 +376,8 @@ public final class TableSync implements AutoCloseable {
      * and an outbox removes its note about messages that a restore of the store has lost.
      *
      * <p>With {@link RowsInDoubt#DISCARD}, the follower of a set freezes the tables and columns that the set has lost:
-     * it keeps their data, and no longer writes them. For the capture of a set, this calls {@link #resumeSet} with the
-     * jobs that this instance has started.
+     * it keeps their data, and no longer writes them. For the capture of a set, this also decides so for the
+     * followers among the {@linkplain #of(KvClient, Collection) own jobs}; any other stays blocked.
      *
      * @return the number of discarded rows
      * @throws IllegalArgumentException for the follower of a prefix, which {@link #repair(Job, LongConsumer)} lets
@@ -384,8 +395,10 @@ public final class TableSync implements AutoCloseable {
             });
         }
         if (job instanceof CaptureSet set) {
-            resumeSet(set, ownJobs());
-            return 0;
+            return OwnThread.call(job, () -> {
+                new SetCaptureWorker(db, set.settings()).resume(() -> resumeFollowers(set));
+                return 0L;
+            });
         }
         if (job instanceof FollowSet set) {
             if (decision == RowsInDoubt.SEND) {
@@ -410,30 +423,21 @@ public final class TableSync implements AutoCloseable {
         });
     }
 
-    /**
-     * {@linkplain #resume Resumes} the capture of a set, and its followers among these jobs, whose databases it does not
-     * need. Any other follower that uses a lost table or column stays blocked until its own operator decides.
-     */
-    public void resumeSet(CaptureSet set, Collection<? extends Job> own) throws SQLException {
-        OwnThread.call(set, () -> {
-            new SetCaptureWorker(db, set.settings()).resume(() -> resumeFollowers(set, own));
-            return true;
-        });
-    }
-
-    private void resumeFollowers(CaptureSet set, Collection<? extends Job> own) {
-        List<String> problems = new ArrayList<>();
-        for (Job job : own) {
+    /** The capture's user may lack access to a follower, which then stays blocked if it needs a decision. */
+    private void resumeFollowers(CaptureSet set) {
+        for (Job job : ownJobs()) {
             if (job instanceof FollowSet follower && follower.source().equals(set.name())) {
                 try {
                     AcceptedLosses.acceptAll(db, follower.settings());
                 } catch (PermissionDeniedException e) {
-                    problems.add("capture " + set.name() + " has resumed, but not follower " + job.name() + ": "
-                            + e.getMessage() + "; if it is blocked, resume it with its own user");
+                    System.getLogger("io.ratiskv.sync")
+                            .log(
+                                    Level.WARNING,
+                                    "capture " + set.name() + " has resumed, but not follower " + job.name() + ": "
+                                            + e.getMessage() + "; if it is blocked, resume it with its own user");
                 }
             }
         }
-        JobBlockedException.throwIfAny(problems);
     }
 
     /**
@@ -582,7 +586,9 @@ public final class TableSync implements AutoCloseable {
     }
 
     private List<Job> ownJobs() {
-        return jobs().stream().map(RunningJob::job).toList();
+        return Stream.concat(defined.stream(), jobs().stream().map(RunningJob::job))
+                .distinct()
+                .toList();
     }
 
     private static boolean followsQueue(Follow follow) {

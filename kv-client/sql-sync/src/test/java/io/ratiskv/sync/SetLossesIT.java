@@ -20,12 +20,15 @@ final class SetLossesIT {
         SyncedSet set = SyncedSet.shop(fixture, Engine.POSTGRESQL);
         set.commit(MIGRATION);
 
-        set.sync.resumeSet(set.captureSet(), List.of());
+        set.sync.resume(set.captureSet(), TableSync.RowsInDoubt.SEND);
         assertThat(set.rejection()).contains("items no longer exists", "[total]");
         assertThat(set.sync.followersOf(set.captureSet())).containsExactly(set.target.name());
 
         set.sync.resume(set.followSet(), TableSync.RowsInDoubt.DISCARD);
         assertFrozen(set);
+
+        set.commit(SyncedSet.SHOP[2]);
+        assertThat(set.rejection()).contains("--take-over items");
     }
 
     @Test
@@ -58,7 +61,7 @@ final class SetLossesIT {
     void a_decision_of_release_0_5_stays_valid() throws Exception {
         SyncedSet set = SyncedSet.shop(fixture, Engine.POSTGRESQL);
         set.commit(MIGRATION);
-        set.sync.resumeSet(set.captureSet(), List.of());
+        set.sync.resume(set.captureSet(), TableSync.RowsInDoubt.SEND);
 
         assertFrozen(upgraded(set));
     }
@@ -69,19 +72,19 @@ final class SetLossesIT {
         set.commit(MIGRATION);
         String problem = upgraded(set).rejection();
 
-        set.sync.resumeSet(set.captureSet(), List.of());
+        set.sync.resume(set.captureSet(), TableSync.RowsInDoubt.SEND);
 
         assertThat(set.following(same -> same).rejection()).isEqualTo(problem);
     }
 
     @Test
-    void an_exclusion_freezes_only_the_copies_that_run_beside_the_capture() throws Exception {
+    void an_exclusion_freezes_only_the_copies_that_are_defined_with_the_capture() throws Exception {
         SyncedSet set = SyncedSet.shop(fixture, Engine.POSTGRESQL);
         set.capturing(capture -> capture.exclude("items").excludeColumns("orders", "total"));
         assertThat(set.rejection()).contains("items", "[total]");
 
-        try (TableSync both = TableSync.of(fixture.db())) {
-            both.run(set.captureSet());
+        try (TableSync both = TableSync.of(fixture.db(), List.of(set.captureSet()))) {
+
             both.repair(set.followSet(), compared -> {});
         }
 
@@ -92,7 +95,7 @@ final class SetLossesIT {
     private SyncedSet upgraded(SyncedSet set) {
         String key = JobKeys.tablesKey(set.target.name());
         String tables = fixture.db().get(key).orElseThrow().valueText();
-        fixture.db().put(key, tables.replaceAll("\"columns\":\\[.*?],|\"folder\":\".*?\",", ""));
+        fixture.db().put(key, tables.replaceAll("\"columns\":\\[.*?],|\"(folder|origin)\":\".*?\",", ""));
         return set.following(same -> same);
     }
 

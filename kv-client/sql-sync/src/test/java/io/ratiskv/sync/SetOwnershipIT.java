@@ -188,6 +188,9 @@ final class SetOwnershipIT {
 
         set.following(any -> whole.toTable("fences", "fences")).copy().commit("UPDATE fences SET newest = 2");
         set.following(any -> whole).copy().assertEqual(List.of("fences"));
+
+        set.target.execute("DROP TABLE fences");
+        assertThat(set.rejection()).contains("to-tables: {fences: fences}");
     }
 
     private String filledTables(SyncedSet set) {

@@ -133,7 +133,9 @@ final class SyncedSet {
 
     /** Decides for the capture and the follower, as for two jobs of one file. */
     void resume() throws SQLException {
-        sync.resumeSet(captureSet, List.of(followSet));
+        try (TableSync both = TableSync.of(fixture.db(), List.of(followSet))) {
+            both.resume(captureSet, TableSync.RowsInDoubt.SEND);
+        }
     }
 
     boolean hasReached(Position position) throws SQLException, InterruptedException {

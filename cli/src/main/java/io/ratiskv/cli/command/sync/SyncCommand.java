@@ -330,16 +330,14 @@ public final class SyncCommand extends CommandGroup {
             }
             try (SelectedJobs jobs = new SelectedJobs(session, selected, true);
                     KvClient db = session.connect();
-                    TableSync sync = TableSync.of(db)) {
+                    TableSync sync =
+                            TableSync.of(db, all.stream().map(FileJob::job).toList())) {
                 return jobs.forEach(job -> {
-                    long discarded = 0;
                     if (job.job() instanceof CaptureSet set) {
                         noteOtherFollowers(sync, set, all);
-                        sync.resumeSet(set, all.stream().map(FileJob::job).toList());
-                    } else {
-                        discarded = sync.resume(
-                                job.job(), sends ? TableSync.RowsInDoubt.SEND : TableSync.RowsInDoubt.DISCARD);
                     }
+                    long discarded =
+                            sync.resume(job.job(), sends ? TableSync.RowsInDoubt.SEND : TableSync.RowsInDoubt.DISCARD);
                     session.output(Format.SIMPLE)
                             .one(
                                     new Row().text("job", name).number("discarded", discarded),

@@ -8,6 +8,7 @@ import io.ratiskv.cli.session.ExitCode;
 import io.ratiskv.cli.session.Session;
 import io.ratiskv.cli.session.UsageException;
 import io.ratiskv.cli.sync.FileJob;
+import io.ratiskv.cli.sync.SyncFile;
 import io.ratiskv.cli.text.JsonValue;
 import io.ratiskv.client.KvClient;
 import io.ratiskv.sync.Differences;
@@ -58,9 +59,10 @@ abstract class SyncCompareCommand implements Callable<Integer> {
     public final Integer call() throws IOException, InterruptedException {
         Output output = session.output(Format.TABLE);
         Map<String, Differences> results = new LinkedHashMap<>();
-        try (SelectedJobs jobs = new SelectedJobs(session, select(), true);
+        SyncFile read = SelectedJobs.read(session, file);
+        try (SelectedJobs jobs = new SelectedJobs(session, select(read.jobs()), true);
                 KvClient db = session.connect();
-                TableSync sync = TableSync.of(db)) {
+                TableSync sync = TableSync.of(db, read.definitions())) {
             return jobs.forEach(job -> {
                 try (ProgressLine line = new ProgressLine(session.console())) {
                     LongConsumer progress = count -> line.update(
@@ -81,8 +83,8 @@ abstract class SyncCompareCommand implements Callable<Integer> {
         }
     }
 
-    List<FileJob> select() throws IOException {
-        List<FileJob> named = SelectedJobs.read(session, file, names);
+    List<FileJob> select(List<FileJob> all) {
+        List<FileJob> named = SelectedJobs.select(all, file, names);
         List<FileJob> copies = named.stream().filter(FileJob::keepsCopy).toList();
         if (copies.isEmpty() || (!names.isEmpty() && copies.size() < named.size())) {
             List<String> others = named.stream()
@@ -163,8 +165,8 @@ abstract class SyncCompareCommand implements Callable<Integer> {
         }
 
         @Override
-        List<FileJob> select() throws IOException {
-            List<FileJob> jobs = super.select();
+        List<FileJob> select(List<FileJob> all) {
+            List<FileJob> jobs = super.select(all);
             if (!takenOver.isEmpty()
                     && !(areJobsNamed() && jobs.size() == 1 && jobs.get(0).job() instanceof FollowSet)) {
                 throw new UsageException(

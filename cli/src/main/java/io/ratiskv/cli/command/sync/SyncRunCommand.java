@@ -75,7 +75,7 @@ final class SyncRunCommand implements Callable<Integer> {
                 SelectedJobs pools = new SelectedJobs(session, selected, false);
                 KvClient db = session.connect();
                 MetricsPort unused = address == null ? null : new MetricsPort(address, registry::scrape);
-                TableSync sync = TableSync.of(db)) {
+                TableSync sync = TableSync.of(db, read.definitions())) {
             read.defaultsNotice().ifPresent(session.console()::note);
             for (FileJob job : selected) {
                 SyncMeters.bind(registry, sync.run(job.job()));

@@ -16,7 +16,7 @@ import tools.jackson.databind.json.JsonMapper;
 final class Remedies {
     private static final Pattern SYNC_COMMAND = Pattern.compile("'kvctl (sync (?:resume|repair) FILE [^']+)'");
     private static final Pattern LOST_COLUMNS =
-            Pattern.compile("table (\\w+) no longer has the captured columns \\[([\\w, ]+)\\].* allow NULL");
+            Pattern.compile("table (\\w+) no longer has the captured columns \\[([\\w, ]+)\\](?=.* allow NULL)");
 
     private final Cluster cluster;
     private final Path syncFile;
@@ -34,7 +34,7 @@ final class Remedies {
     /** See {@link Application#remedy}. A command may fail because the message is out of date; the judge looks again. */
     boolean apply(String message) {
         Matcher lost = LOST_COLUMNS.matcher(message);
-        if (lost.find()) {
+        while (lost.find()) {
             List.of(lost.group(2).split(", ")).forEach(column -> allowNull(lost.group(1), column));
         }
         Matcher command = SYNC_COMMAND.matcher(message);

@@ -285,11 +285,12 @@ public final class SetCaptureWorker implements VerifiableWorker {
         return database.transaction(session -> {
             TableHolds.limitLockWaits(session);
             try {
-                session.any("SELECT "
+                // PostgreSQL rejects a cached statement whose result has changed its types.
+                session.any("SELECT 1 FROM (SELECT "
                         + table.rows().values().columns().stream()
                                 .map(column -> session.dialect().quote(column.name()))
                                 .collect(Collectors.joining(", "))
-                        + " FROM " + session.name(table.info().name()) + " LIMIT 0");
+                        + " FROM " + session.name(table.info().name()) + " LIMIT 0) probe");
                 return true;
             } catch (SQLException e) {
                 holds.hold(table, e);

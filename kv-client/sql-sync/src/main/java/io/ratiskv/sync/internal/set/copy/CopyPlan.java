@@ -140,6 +140,10 @@ public record CopyPlan(
                         || known.isEmpty()
                         || (past.followed().isEmpty() ? known : past.followed()).contains(name)) {
                     absent.add(name);
+                    if (isSkipped(follow, name, source.columnNames())) {
+                        problems.add("ddl generates the inbox or fences " + name + " only if the follower names"
+                                + " them; add 'to-tables: {" + name + ": " + name + "}', or exclude the table");
+                    }
                 } else {
                     notes.add("the new table " + name + " is not followed: "
                             + noTables(follow, catalog.schema(), List.of(name)));

@@ -77,7 +77,8 @@ final class LostParts {
         return losses.isEmpty()
                 ? Optional.empty()
                 : Optional.of("in set " + follow.source() + ", " + String.join("; ", losses)
-                        + ". If a restore is in progress, the follower continues after it. Otherwise apply the same change to the"
+                        + ". The cause is a migration, an exclusion in the capture, or a restore, after which the"
+                        + " follower continues. Apply the same change to the follower's exclusions or its"
                         + " target, or freeze the old data in this copy with 'kvctl sync resume FILE " + follow.name()
                         + " --discard', or in all copies of the capture's file with 'kvctl sync resume FILE "
                         + follow.source() + " --send'"

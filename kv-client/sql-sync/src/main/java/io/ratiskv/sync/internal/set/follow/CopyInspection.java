@@ -54,7 +54,7 @@ public record CopyInspection(KvClient db, Database database, FollowSetSettings f
                 (session, at) -> FollowerVerification.backlog(comparison, at, plan.definition()));
     }
 
-    Differences verify(LongConsumer compared) throws SQLException {
+    Differences verify(List<JobSettings> own, LongConsumer compared) throws SQLException {
         CopyState copy = database.autoCommit(session -> CopyState.of(session, follow));
         CopyState.Row row = database.transaction(copy::findIfCreated)
                 .orElseThrow(
@@ -65,7 +65,7 @@ public record CopyInspection(KvClient db, Database database, FollowSetSettings f
         }
         Optional<Marker> latest = Marker.latest(db, keys);
         FilledTables owned = FilledTables.read(db, follow.name()).upgraded(keys, sources);
-        CopyPlan plan = plan(sources, latest.map(Marker::omissions).orElse(List.of()), owned, List.of());
+        CopyPlan plan = plan(sources, latest.map(Marker::omissions).orElse(List.of()), owned, own);
         String obstacle = row.revision() == 0 ? "the follower has not finished a load" : row.problem();
         if (obstacle.isEmpty() && !plan.awaited().isEmpty()) {
             obstacle = waitingFor(plan);

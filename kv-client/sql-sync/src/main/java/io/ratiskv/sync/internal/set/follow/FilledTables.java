@@ -12,6 +12,7 @@ import io.ratiskv.sync.internal.set.SourceTable;
 import io.ratiskv.sync.internal.set.copy.CopiedTable;
 import io.ratiskv.sync.internal.set.copy.CopyPlan;
 import io.ratiskv.sync.internal.set.copy.SetPart;
+import io.ratiskv.sync.internal.settings.TableSelection;
 import io.ratiskv.sync.internal.sql.Incarnation;
 import io.ratiskv.sync.internal.sql.Json;
 import io.ratiskv.sync.internal.state.JobKeys;
@@ -38,8 +39,9 @@ record FilledTables(Map<String, Entry> tables) {
      * @param definition see {@link CopiedTable#definition}; empty unless the table is loaded and followed
      * @param folder that of its keys; empty if release 0.4 or 0.5 has written the entry
      * @param columns the source's columns that are written; empty unless the table is followed or being loaded
+     * @param origin see {@link SourceTable#created}; empty if it is not known, or the follower excludes the table
      */
-    record Entry(String target, String created, String definition, String folder, List<String> columns) {
+    record Entry(String target, String created, String definition, String folder, List<String> columns, String origin) {
         static Entry of(CopiedTable table, String definition) {
             return new Entry(
                     table.name().toString(),
@@ -48,7 +50,8 @@ record FilledTables(Map<String, Entry> tables) {
                     table.folder(),
                     table.mappings().stream()
                             .map(mapping -> mapping.source().name())
-                            .toList());
+                            .toList(),
+                    table.source().created());
         }
     }
 
@@ -71,7 +74,8 @@ record FilledTables(Map<String, Entry> tables) {
                                         Json.string(fields.getOrDefault("folder", "")),
                                         Json.array(fields.getOrDefault("columns", List.of())).stream()
                                                 .map(Json::string)
-                                                .toList()));
+                                                .toList(),
+                                        Json.string(fields.getOrDefault("origin", ""))));
                     });
         } catch (IllegalArgumentException e) {
             throw JobBlockedException.nameTaken(
@@ -93,7 +97,13 @@ record FilledTables(Map<String, Entry> tables) {
                     ? List.of()
                     : Stream.concat(source.columnNames().stream(), source.lost().stream())
                             .toList();
-            return new Entry(entry.target(), entry.created(), entry.definition(), keys.folder(name), columns);
+            return new Entry(
+                    entry.target(),
+                    entry.created(),
+                    entry.definition(),
+                    keys.folder(name),
+                    columns,
+                    source == null ? "" : source.created());
         });
         return new FilledTables(all);
     }
@@ -116,10 +126,17 @@ record FilledTables(Map<String, Entry> tables) {
     }
 
     /** Returns these tables after a load of the plan's. The others stay the follower's while they exist. */
-    FilledTables loaded(CopyPlan plan) {
+    FilledTables loaded(CopyPlan plan, TableSelection selection) {
         Map<String, Entry> all = new TreeMap<>();
-        tables.forEach((name, entry) ->
-                all.put(name, new Entry(entry.target(), entry.created(), "", entry.folder(), List.of())));
+        tables.forEach((name, entry) -> all.put(
+                name,
+                new Entry(
+                        entry.target(),
+                        entry.created(),
+                        "",
+                        entry.folder(),
+                        List.of(),
+                        selection.wouldSelect(name) ? entry.origin() : "")));
         all.values().removeIf(entry -> !plan.existing().contains(entry.target()));
         plan.tables().values().forEach(table -> all.put(table.source().name(), Entry.of(table, table.definition())));
         return new FilledTables(all);
@@ -145,9 +162,15 @@ record FilledTables(Map<String, Entry> tables) {
                 .filter(entry -> entry.target().equals(table.name().toString()));
     }
 
-    /** A followed table may be replaced by a restore. Any other that was replaced may now be the application's. */
+    /**
+     * A followed table may be replaced by a restore. Any other that was replaced may now be the application's, and a
+     * frozen one is no copy of a new table of its name.
+     */
     boolean owns(CopiedTable table) {
         return of(table)
+                .filter(entry -> !entry.columns().isEmpty()
+                        || entry.origin().isEmpty()
+                        || entry.origin().equals(table.source().created()))
                 .filter(entry -> !entry.definition().isEmpty()
                         || entry.created().equals(table.target().incarnation().created()))
                 .isPresent();
@@ -189,6 +212,8 @@ record FilledTables(Map<String, Entry> tables) {
                         entry.created(),
                         "definition",
                         entry.definition(),
+                        "origin",
+                        entry.origin(),
                         "folder",
                         entry.folder(),
                         "columns",

@@ -86,7 +86,7 @@ public final class SetFollower implements VerifiableWorker {
     private final KvClient db;
     private final FollowSetSettings follow;
 
-    /** The jobs that run beside this one, and so belong to the same user. */
+    /** The jobs of the same user. */
     private final Supplier<List<JobSettings>> own;
 
     private final SetKeys keys;
@@ -335,9 +335,9 @@ public final class SetFollower implements VerifiableWorker {
         if (reached.isEmpty()) {
             return row.revision() == 0 ? new Loading() : new Behind();
         }
-        if (!owned.equals(owned.loaded(plan))) {
+        if (!owned.equals(owned.loaded(plan, follow.tables()))) {
             // Another process may have claimed further tables meanwhile.
-            FilledTables.read(db, follow.name()).loaded(plan).write(db, follow.name());
+            FilledTables.read(db, follow.name()).loaded(plan, follow.tables()).write(db, follow.name());
         }
         reportCaptureProblem(copy);
         quiet.reset();
@@ -407,7 +407,7 @@ public final class SetFollower implements VerifiableWorker {
 
     @Override
     public Differences verify(LongConsumer compared) throws SQLException {
-        return inspector.verify(compared);
+        return inspector.verify(own.get(), compared);
     }
 
     @Override
