@@ -47,6 +47,8 @@
         <!-- Narayana uses the XADataSource of each driver. This module is never distributed. -->
         <dependency><groupId>org.mariadb.jdbc</groupId><artifactId>mariadb-java-client</artifactId><version>${mariadb-driver.version}</version></dependency>
         <dependency><groupId>com.mysql</groupId><artifactId>mysql-connector-j</artifactId><version>${mysql-driver.version}</version></dependency>
+        <!-- Encodes the rows of the workload that is derived from TPC-C. -->
+        <dependency><groupId>com.google.code.gson</groupId><artifactId>gson</artifactId></dependency>
         <!-- The ZooKeeper server needs these but does not declare them. -->
         <dependency><groupId>io.dropwizard.metrics</groupId><artifactId>metrics-core</artifactId><scope>runtime</scope></dependency>
         <dependency><groupId>org.xerial.snappy</groupId><artifactId>snappy-java</artifactId><scope>runtime</scope></dependency>

@@ -21,6 +21,7 @@ import io.ratiskv.jepsen.peers.store.RabbitStore;
 import io.ratiskv.jepsen.peers.store.RatisKvStore;
 import io.ratiskv.jepsen.peers.store.Store;
 import io.ratiskv.jepsen.peers.store.ZooKeeperStore;
+import io.ratiskv.jepsen.peers.tpcc.TpccCommand;
 import io.ratiskv.jepsen.peers.transfer.TransfersCommand;
 import io.ratiskv.testing.rabbitmq.RabbitInstallation;
 import java.nio.file.Path;
@@ -49,6 +50,7 @@ import picocli.CommandLine.ParseResult;
             BridgeCommand.class,
             OutboxCommand.class,
             SetsCommand.class,
+            TpccCommand.class,
             YoungCommand.class,
             TlsCommand.class,
             ValuesCommand.class,

@@ -44,6 +44,8 @@ class PeersCommandTest {
                 "outbox --databases=oracle  | --databases",
                 "sets --writers=0           | --writers must be at least 1",
                 "sets --measure=speed       | --measure",
+                "tpcc --threads=1,129       | --threads must be at most 128",
+                "tpcc --stores=etcd         | --stores accepts ours, postgresql",
                 "young --stores=previous    | needs --previous",
                 "young --stores=zookeeper   | --stores accepts ours, previous and etcd",
                 "--seconds=1 values         | Options must follow the command"

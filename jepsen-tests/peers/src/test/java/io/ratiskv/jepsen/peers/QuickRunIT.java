@@ -25,6 +25,7 @@ class QuickRunIT {
         "'--stores=ours,postgresql --workloads=add@4,transact@4 --rounds=1 --warm-up=0 --seconds=1', failed",
         "outbox --databases=postgresql --quick, relay heap MiB",
         "sets --databases=postgresql --quick, ratio to single tables",
+        "tpcc --quick, round trips",
         "young --stores=ours --idle=1 --periods=1 --seconds=1, % of a core per member",
         "values --quick, MiB/s",
         "keys --quick, store MiB/member",

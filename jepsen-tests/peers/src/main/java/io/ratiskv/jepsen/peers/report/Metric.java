@@ -39,6 +39,10 @@ public enum Metric {
     PREDICTED_P99("predicted p99 ms"),
     P999("p99.9 ms"),
     MAX("max ms"),
+    /** How often a transaction ran, on average. */
+    ATTEMPTS("attempts"),
+    /** The mean number of responses that a transaction waited for, one after another. */
+    ROUND_TRIPS("round trips"),
     /** The longest interval without a successful response. */
     STALL("longest stall ms"),
     /** The CPU time of all members together. */
