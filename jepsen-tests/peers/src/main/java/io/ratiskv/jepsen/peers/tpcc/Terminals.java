@@ -8,6 +8,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -92,7 +93,7 @@ final class Terminals {
             long start = System.nanoTime();
             try {
                 call(kind, terminal, inputs);
-            } catch (KvException | SQLException e) {
+            } catch (KvException | CompletionException | SQLException e) {
                 failed.incrementAndGet();
                 failure = Optional.of(e.toString());
             }
