@@ -196,6 +196,16 @@ class ContentionIT {
         }
     }
 
+    @Test
+    void a_deadline_ends_a_transaction_that_the_executor_of_the_application_never_starts() {
+        try (KvClient stuck = client().executor(task -> {}).build()) {
+            assertThat(stuck.async().withDeadline(Duration.ofMillis(20)).transact(tx -> true))
+                    .failsWithin(TIMEOUT)
+                    .withThrowableThat()
+                    .withCauseInstanceOf(UnavailableException.class);
+        }
+    }
+
     /** Starts transactions whose first attempts all conflict on the key, and whose later attempts run {@code retry}. */
     private List<CompletableFuture<Committed<Integer>>> collide(
             KvClient client, String key, int count, TransactionBody<Integer> retry) {

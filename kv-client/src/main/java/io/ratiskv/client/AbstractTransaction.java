@@ -197,7 +197,7 @@ public abstract class AbstractTransaction implements Transaction {
         }
         Bytes key = put.key();
         Op own = lastWrite(key);
-        Op earlier = own instanceof Add add ? asPut(add, stored(key)) : own;
+        Op earlier = own instanceof Add add ? asPut(computable(add), stored(key)) : own;
         if (earlier instanceof Delete && needsKey(put)) {
             throw notFound(key);
         }
@@ -254,7 +254,7 @@ public abstract class AbstractTransaction implements Transaction {
     private void checkReplacedAdd(Bytes key) {
         if (writes.get(key) instanceof Add add) {
             // The add is replaced, but must still be within its bounds.
-            sum(add, counted(add, stored(key)).map(KeyValue::value));
+            sum(computable(add), stored(key).map(KeyValue::value));
         }
     }
 
@@ -267,7 +267,10 @@ public abstract class AbstractTransaction implements Transaction {
         Bytes key = add.key();
         Op earlier = lastWrite(key);
         if (earlier instanceof Add first) {
-            write(key, combined(first, add).orElseGet(() -> addedTo(asPut(first, stored(key)), add)));
+            write(
+                    key,
+                    combined(first, add)
+                            .orElseGet(() -> addedTo(asPut(computable(first), stored(key)), computable(add))));
         } else if (earlier instanceof Put first) {
             write(key, addedTo(first, add));
         } else {
@@ -289,17 +292,7 @@ public abstract class AbstractTransaction implements Transaction {
         return own == null && deleted.contains(key) ? Delete.key(key) : own;
     }
 
-    /** Turns windowed adds into puts, because their window could end between a read of the sum and the commit. */
-    private void fixWindowedSums(KeyRange keys) {
-        for (Map.Entry<Bytes, Op> write : within(writes, keys).entrySet()) {
-            if (write.getValue() instanceof Add add && add.windowed()) {
-                write.setValue(asPut(add, stored(add.key())));
-            }
-        }
-    }
-
     private Read<Optional<KeyValue>> readKey(Bytes key) {
-        fixWindowedSums(KeyRange.key(key));
         Op own = lastWrite(key);
         boolean isReplaced = own instanceof Delete || (own instanceof Put put && !needsKey(put));
         List<Fetch> fetches = isReplaced ? List.of() : List.of(snapshot.request(Range.key(key)));
@@ -329,9 +322,6 @@ public abstract class AbstractTransaction implements Transaction {
 
     private Read<RangeResult> readRange(Range range, boolean conflicts) {
         requireSupported(range);
-        if (conflicts) {
-            fixWindowedSums(range.keys());
-        }
         NavigableMap<Bytes, Op> own = new TreeMap<>(within(writes, range.keys()));
         // Each buffered delete may hide one of the entries, so read that many more.
         long limit = range.limit() + Math.min(own.size(), Long.MAX_VALUE - range.limit());
@@ -437,14 +427,11 @@ public abstract class AbstractTransaction implements Transaction {
         if (own == null) {
             return stored.orElseThrow();
         }
-        if (own instanceof Add add && add.windowed() && !keyOnly) {
-            return entry(key, asPut(add, stored), stored, false);
-        }
         Bytes value;
         if (keyOnly) {
             value = Bytes.EMPTY;
         } else if (own instanceof Add add) {
-            value = sum(add, stored.map(KeyValue::value));
+            value = sum(computable(add), stored.map(KeyValue::value));
         } else {
             value = own instanceof Put put && !put.keepsValue()
                     ? put.value()
@@ -462,29 +449,31 @@ public abstract class AbstractTransaction implements Transaction {
     }
 
     /** Returns the put that has the effect of an add on this state of its key. */
-    private static Put asPut(Add add, Optional<KeyValue> stored) {
-        Optional<KeyValue> before = counted(add, stored);
+    private static Put asPut(Add add, Optional<KeyValue> before) {
         Put put = Put.of(add.key(), sum(add, before.map(KeyValue::value)));
-        return before.isEmpty() || (add.windowed() && isPermanent(before.get()))
-                ? add.ttl().map(put::withTtl).orElse(put)
-                : put.keepingLease();
+        return before.isPresent()
+                ? put.keepingLease()
+                : add.ttl().map(put::withTtl).orElse(put);
     }
 
-    /** Returns the state on which an add counts. The client does not know log time, and so uses its own clock. */
-    private static Optional<KeyValue> counted(Add add, Optional<KeyValue> state) {
-        return state.filter(key ->
-                !add.windowed() || key.expiresAt().map(Instant.now()::isBefore).orElse(true));
-    }
-
-    private static boolean isPermanent(KeyValue key) {
-        return key.lease() == 0 && key.expiresAt().isEmpty();
+    /** Refuses an add whose effect on the stored key depends on log time, which the client does not know. */
+    private static Add computable(Add add) {
+        if (add.windowed()) {
+            throw new InvalidArgumentException(
+                    "add.window",
+                    "this call needs the sum of the add to key " + add.key()
+                            + ", but only the commit decides whether its window has ended; bound the sum with atMost, or add"
+                            + " outside the transaction");
+        }
+        return add;
     }
 
     private Op addedTo(Put put, Add add) {
-        boolean readsKey = put.keepsValue() || (put.keepsLease() && add.windowed());
-        Optional<KeyValue> stored = readsKey ? Optional.of(requireStored(put.key())) : Optional.empty();
-        Put added = asPut(add, Optional.of(entry(put.key(), put, stored, false)));
-        return added.keepsLease() ? withValue(put, added.value(), false) : added;
+        Bytes value = put.keepsValue() ? requireStored(put.key()).value() : put.value();
+        Put added = withValue(put, sum(put.keepsLease() ? computable(add) : add, Optional.of(value)), false);
+        return add.windowed() && put.lease() == 0 && put.ttl().isEmpty()
+                ? added.withTtl(add.ttl().orElseThrow())
+                : added;
     }
 
     private static Put withValue(Put put, Bytes value, boolean keepsValue) {

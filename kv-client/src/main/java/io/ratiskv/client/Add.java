@@ -73,6 +73,9 @@ public record Add(Bytes key, long delta, long min, long max, Optional<Duration> 
      * differences: a key whose time to live has passed counts as absent even if it has not been deleted yet, and a
      * permanent key gets the time to live too. A key with a lease keeps that.
      *
+     * <p>A transaction does not know the sum before its commit, so it cannot read, put or delete the key after this add.
+     * Use {@link #atMost} there.
+     *
      * <p>Needs log format 8; below it, the write fails with {@link ProtocolMismatchException}.
      */
     public Add withWindow(Duration length) {

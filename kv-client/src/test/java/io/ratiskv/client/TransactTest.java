@@ -272,33 +272,25 @@ class TransactTest {
     }
 
     @Test
-    void a_window_survives_the_other_calls_on_its_key() {
+    void a_window_survives_the_other_calls_on_its_key_and_those_that_need_its_sum_are_refused() {
         Duration window = Duration.ofMinutes(1);
-        Map<Bytes, Instant> expiries = Map.of(Bytes.of("due"), Instant.EPOCH, Bytes.of("open"), Instant.MAX);
-        BufferedTransaction tx = new BufferedTransaction(
-                (wanted, optional) -> {
-                    Bytes key = wanted.get(0).keys().start();
-                    KeyValue five =
-                            new KeyValue(key, Bytes.of("5"), 1, 1, 1, 0, Optional.ofNullable(expiries.get(key)));
-                    return List.of(new RangeResult(
-                            1, List.of(five), false, Optional.empty(), OptionalLong.empty(), Duration.ZERO));
-                },
-                List.of());
-        tx.add("added", 1);
+        BufferedTransaction tx = new BufferedTransaction((wanted, optional) -> db.ranges(wanted), List.of());
+        tx.add("plain", 1);
         tx.put("reset", "0");
-        List.of("added", "blind", "due", "open", "reset")
-                .forEach(key -> tx.add(Add.of(key, 1).withWindow(window)));
-        tx.add("blind", 0);
+        List.of("calls", "calls", "reset").forEach(key -> tx.add(Add.of(key, 0).withWindow(window)));
 
-        assertThat(tx.get("due").orElseThrow().valueText()).isEqualTo("1");
-        assertThat(tx.range(Range.key("open")).entries().get(0).valueText()).isEqualTo("6");
+        List.<Runnable>of(
+                        () -> tx.get("calls"),
+                        () -> tx.range(Range.prefix("c")),
+                        () -> tx.delete("calls"),
+                        () -> tx.put("calls", "0"),
+                        () -> tx.add(Add.of("plain", 1).withWindow(window)))
+                .forEach(call -> assertThatThrownBy(call::run).isInstanceOf(InvalidArgumentException.class));
         assertThat(tx.writes())
                 .containsExactly(
-                        Put.of("added", "7").withTtl(window),
-                        Add.of("blind", 1).withWindow(window),
-                        Put.of("due", "1").withTtl(window),
-                        Put.of("open", "6").keepingLease(),
-                        Put.of("reset", "1").withTtl(window));
+                        Add.of("calls", 0).withWindow(window),
+                        Add.of("plain", 1),
+                        Put.of("reset", "0").withTtl(window));
     }
 
     @Test

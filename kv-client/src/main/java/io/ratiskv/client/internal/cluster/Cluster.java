@@ -235,6 +235,9 @@ public interface Cluster {
         return callbacks(CallbackKind.FUTURE);
     }
 
+    /** Like {@link #callbacks()}, but never the application's executor. */
+    Executor ownCallbacks();
+
     /** Returns the executor for a kind of application code. */
     Executor callbacks(CallbackKind kind);
 

@@ -1,6 +1,8 @@
 package io.ratiskv.client.internal.cluster;
 
+import io.ratiskv.client.Bytes;
 import io.ratiskv.client.KeyRange;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
@@ -8,6 +10,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.stream.Stream;
 
 /**
  * Makes competing transactions wait in their client, where they occupy nothing that other calls need. Those that read
@@ -24,7 +27,13 @@ public final class Turns {
     /** A member's default limit of the open requests of a connection. */
     private static final int REQUESTS_MAX = 1_024;
 
-    private final Semaphore reservations = new Semaphore(REQUESTS_MAX / 8, true);
+    private static final int RESERVATIONS_MAX = 192;
+    private static final int SHARES = 61;
+
+    private final Semaphore reservations = new Semaphore(RESERVATIONS_MAX, true);
+    private final List<Semaphore> shares = Stream.generate(() -> new Semaphore(RESERVATIONS_MAX / 3, true))
+            .limit(SHARES)
+            .toList();
     private final Semaphore commits;
     private final ReentrantLock lock = new ReentrantLock();
     /** Changed only under the lock. */
@@ -58,6 +67,11 @@ public final class Turns {
     /** Limits the open requests for reservations. */
     public Semaphore reservations() {
         return reservations;
+    }
+
+    /** Limits the part of {@link #reservations} for the transactions that only read this key, and so form no line. */
+    public Semaphore shareOf(Bytes key) {
+        return shares.get(Math.floorMod(key.hashCode(), SHARES));
     }
 
     /** Limits the commits without a reservation, which the leader may delay until a holder's calls have completed. */

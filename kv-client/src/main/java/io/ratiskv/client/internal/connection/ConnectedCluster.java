@@ -815,6 +815,11 @@ public final class ConnectedCluster implements Cluster {
     }
 
     @Override
+    public Executor ownCallbacks() {
+        return threads.callbacks(CallbackKind.FUTURE);
+    }
+
+    @Override
     public Executor callbacks(CallbackKind kind) {
         return requireNonNull(callbacks.get(kind));
     }

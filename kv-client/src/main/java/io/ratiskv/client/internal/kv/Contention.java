@@ -26,6 +26,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -64,6 +65,7 @@ public final class Contention implements AutoCloseable {
     private @Nullable Commit lost;
 
     private int conflicts;
+    private Bytes conflictKey = Bytes.EMPTY;
     private long begunNanos;
     private long bodyNanos;
 
@@ -128,6 +130,7 @@ public final class Contention implements AutoCloseable {
             hasReservation = false;
             return result;
         } catch (ConflictException conflict) {
+            conflictKey = conflict.key();
             keys.conflicted(commit, conflict.key(), hadReservation);
             keys.updatedBy(commit, read -> read.contains(conflict.key())).ifPresent(this::join);
             throw conflict;
@@ -215,27 +218,36 @@ public final class Contention implements AutoCloseable {
     private void request(ReservationClaim.Keys claimed, long sinceNanos, long endNanos) {
         id = newId();
         long holdNanos = Math.min(HOLD_MIN.toNanos() + 2 * bodyNanos, HOLD_MAX.toNanos());
-        ReservationClaim.Answer answer = ReservationClaim.Answer.REFUSED;
-        Semaphore requests = cluster.turns().reservations();
-        if (acquire(requests, endNanos - clock.getAsLong())) {
-            try {
-                long now = clock.getAsLong();
-                answer = reserve(new ReservationClaim(
-                        id,
-                        claimed,
-                        Duration.ofNanos(now - sinceNanos),
-                        Duration.ofNanos(endNanos - now),
-                        Duration.ofNanos(holdNanos)));
-            } finally {
-                requests.release();
-            }
-        }
+        Turns turns = cluster.turns();
+        Supplier<ReservationClaim.Answer> request = () -> withPermit(turns.reservations(), endNanos, () -> {
+            long now = clock.getAsLong();
+            return reserve(new ReservationClaim(
+                    id,
+                    claimed,
+                    Duration.ofNanos(now - sinceNanos),
+                    Duration.ofNanos(endNanos - now),
+                    Duration.ofNanos(holdNanos)));
+        });
+        ReservationClaim.Answer answer =
+                ticket != null ? request.get() : withPermit(turns.shareOf(conflictKey), endNanos, request);
         hasReservation = answer != ReservationClaim.Answer.REFUSED;
         hadReservation = hasReservation;
         wasContended = answer == ReservationClaim.Answer.CONTENDED;
         if (ticket != null) {
             // A body that hangs must not keep its place.
             cluster.after(holdNanos, ticket.expiry());
+        }
+    }
+
+    private ReservationClaim.Answer withPermit(
+            Semaphore permits, long endNanos, Supplier<ReservationClaim.Answer> request) {
+        if (!acquire(permits, endNanos - clock.getAsLong())) {
+            return ReservationClaim.Answer.REFUSED;
+        }
+        try {
+            return request.get();
+        } finally {
+            permits.release();
         }
     }
 

@@ -28,8 +28,8 @@ public final class QueuedTransactions {
                 .completeOnTimeout(false, options.deadline().toNanos() / 10 * 9, TimeUnit.NANOSECONDS);
         starts.thenAccept(inTime -> {
             if (!inTime) {
-                // The JDK's timer thread is shared, and must not wait for the application's executor.
-                cluster.after(0, () -> cluster.callbacks().execute(() -> result.completeExceptionally(late(options))));
+                // The application's executor may have the very backlog that has caused this.
+                cluster.ownCallbacks().execute(() -> result.completeExceptionally(late(options)));
             }
         });
         return result.completeAsync(

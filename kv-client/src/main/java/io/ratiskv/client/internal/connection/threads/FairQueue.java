@@ -27,13 +27,15 @@ public final class FairQueue {
         pool.execute(() -> next().run());
     }
 
-    private synchronized Runnable next() {
-        Map.Entry<Class<?>, Queue<Runnable>> first =
-                Map.Entry.copyOf(waiting.entrySet().iterator().next());
-        waiting.remove(first.getKey());
-        if (first.getValue().size() > 1) {
-            waiting.put(first.getKey(), first.getValue());
+    private Runnable next() {
+        synchronized (this) {
+            Map.Entry<Class<?>, Queue<Runnable>> first =
+                    Map.Entry.copyOf(waiting.entrySet().iterator().next());
+            waiting.remove(first.getKey());
+            if (first.getValue().size() > 1) {
+                waiting.put(first.getKey(), first.getValue());
+            }
+            return first.getValue().remove();
         }
-        return first.getValue().remove();
     }
 }
