@@ -29,7 +29,7 @@ public record Add(Bytes key, long delta, long min, long max, Optional<Duration> 
         if (min > max) {
             throw new InvalidArgumentException("add.min", "the lower bound " + min + " is above the upper " + max);
         }
-        Put.checkTtl("add.ttl", ttl);
+        Put.checkTtl(windowed ? "add.window" : "add.ttl", ttl);
         if (windowed && ttl.isEmpty()) {
             throw new InvalidArgumentException("add.ttl", "a windowed add needs the length of its window");
         }
