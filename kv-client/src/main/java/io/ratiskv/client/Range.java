@@ -397,4 +397,10 @@ public record Range(
                     waiters);
         }
     }
+
+    // A transaction looks up each of its reads several times, and the other components rarely tell ranges apart.
+    @Override
+    public int hashCode() {
+        return 31 * (31 * keys.start().hashCode() + keys.end().hashCode()) + Long.hashCode(31 * revision + limit);
+    }
 }
