@@ -18,14 +18,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Thread: the writer.
  */
 final class BoundedReadValidation {
-    /** Scanned keys after which the changes are tried. */
+    /** Scanned keys after which the changes are tried, and changes in memory up to which they are tried first. */
     private static final int FEW = 512;
-
-    /** Changes in memory that cost about as much to compare as one key costs to read from the store. */
-    private static final int CHANGES_PER_KEY = 64;
-
-    /** The same for a range, whose scan first makes the store write its buffered rows. */
-    private static final int CHANGES_PER_RANGE = 2_048;
 
     /** Revisions up to which reading the changes from history is likely to be cheaper than a long scan. */
     private static final long RECENT_REVISIONS = 10_000;
@@ -66,8 +60,8 @@ final class BoundedReadValidation {
 
     private byte @Nullable [] firstChanged(long revision) {
         boolean inMemory = readRevision >= recent.since();
-        boolean fewChanges = inMemory && recent.countSince(readRevision) + entryChanges.size() <= scanCost();
-        if (fewChanges && changesFit()) {
+        boolean fewChanges = inMemory && recent.countSince(readRevision) + entryChanges.size() <= FEW;
+        if (fewChanges && !reads.stream().allMatch(KeyInterval::isSingle) && changesFit()) {
             return byChanges();
         }
         try {
@@ -78,15 +72,6 @@ final class BoundedReadValidation {
             }
             return byChanges();
         }
-    }
-
-    /** Estimates the cost of a scan, in changes. */
-    private long scanCost() {
-        long cost = 0;
-        for (KeyInterval read : reads) {
-            cost += read.isSingle() ? CHANGES_PER_KEY : CHANGES_PER_RANGE;
-        }
-        return cost;
     }
 
     private byte @Nullable [] byScan(boolean preferChanges) {

@@ -14,7 +14,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -54,35 +53,6 @@ class ReadValidationTest {
 
         assertThat(conflict(List.of(ALL), read)).isEqualTo("k01023@" + mvcc.revision());
         assertThat(conflict(List.of(ALL), mvcc.revision())).isEqualTo("none");
-    }
-
-    @Test
-    void single_keys_are_validated_without_loading_them_and_with_the_result_of_a_restarted_member() {
-        long read = mvcc.revision();
-        put(3, 2);
-        delete(9, 1);
-        put("Aa", "has the hash of BB");
-        WriteTxn txn = mvcc.begin(HistoryLayout.WITH_CHANGES, ReadBound.ENFORCED);
-        long emptyBytes = txn.sizeBytes();
-
-        assertThat(txn.validate(singles("k00000", "k00001", "k00002"), read, 0)).isNull();
-        assertThat(txn.sizeBytes()).isEqualTo(emptyBytes);
-        assertFirstConflicts(read);
-
-        mvcc = MvccStore.load(store, 1 << 20, 1 << 20);
-        assertFirstConflicts(read);
-    }
-
-    private void assertFirstConflicts(long read) {
-        WriteTxn txn = mvcc.begin(HistoryLayout.WITH_CHANGES, ReadBound.ENFORCED);
-        assertThat(conflict(txn, singles("k00002", "BB", "absent"), read)).isEqualTo("none");
-        assertThat(conflict(txn, singles("k00002", "k00004", "k00003"), read)).isEqualTo("k00004@" + (read + 1));
-        assertThat(conflict(txn, singles("k00009"), read)).isEqualTo("k00009@" + (read + 2));
-        assertThat(conflict(txn, singles("BB", "Aa"), read)).isEqualTo("Aa@" + (read + 3));
-    }
-
-    private static List<KeyInterval> singles(String... keys) {
-        return Stream.of(keys).map(key -> KeyInterval.single(bytes(key))).toList();
     }
 
     @Test
@@ -196,10 +166,7 @@ class ReadValidationTest {
     }
 
     private String conflict(List<KeyInterval> reads, long readRevision) {
-        return conflict(mvcc.begin(HistoryLayout.WITH_CHANGES), reads, readRevision);
-    }
-
-    private static String conflict(WriteTxn txn, List<KeyInterval> reads, long readRevision) {
+        WriteTxn txn = mvcc.begin(HistoryLayout.WITH_CHANGES);
         txn.beginCommand();
         Conflict conflict = txn.validate(reads, readRevision, 0);
         return conflict == null
