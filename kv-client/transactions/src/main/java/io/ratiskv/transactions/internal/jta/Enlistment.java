@@ -82,7 +82,7 @@ public abstract sealed class Enlistment implements BranchDataSource.Source permi
         return IdGenerators.isCaller() ? database.pool().getConnection() : handle();
     }
 
-    /** Returns a connection that takes part, whoever the caller is. It need not be closed. */
+    /** Returns a connection that takes part, regardless of the caller. It need not be closed. */
     public final Connection handle() throws SQLException {
         checkUsable();
         return new Handle(this, physical()).proxy();
