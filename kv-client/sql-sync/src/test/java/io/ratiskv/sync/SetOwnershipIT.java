@@ -170,6 +170,41 @@ final class SetOwnershipIT {
     }
 
     @Test
+    void an_own_table_that_was_empty_when_the_source_gained_its_name_keeps_later_rows() throws Exception {
+        SyncedSet set = SyncedSet.shop(fixture, Engine.POSTGRESQL);
+        set.target.execute("CREATE TABLE memos (id INT PRIMARY KEY, mine TEXT)");
+        set.commit("CREATE TABLE memos (id INT PRIMARY KEY)", "INSERT INTO memos VALUES (1)");
+        set.copy().commit("DELETE FROM memos");
+        set.relay();
+        set.sync.repair(set.followSet(), compared -> {});
+
+        set.target.execute("INSERT INTO memos VALUES (2, 'mine')");
+        assertThatThrownBy(() -> set.sync.repair(set.followSet(), compared -> {}))
+                .hasMessageContaining("--take-over memos");
+        assertThat(set.target.rows("SELECT id FROM memos")).containsExactly("2");
+
+        set.sync.takeOver(set.followSet(), List.of("memos"), compared -> {});
+        set.target.execute("INSERT INTO memos VALUES (3, 'stray')");
+        set.sync.repair(set.followSet(), compared -> {});
+        assertThat(set.target.count("memos")).isZero();
+    }
+
+    @Test
+    void a_table_that_both_sides_have_created_again_keeps_its_own_rows() throws Exception {
+        String create = "CREATE TABLE vouchers (id INT PRIMARY KEY)";
+        SyncedSet set = SyncedSet.shop(fixture, Engine.POSTGRESQL).both(create).copy();
+
+        set.both("DROP TABLE vouchers", create).target.execute("INSERT INTO vouchers VALUES (88)");
+        set.source.execute("INSERT INTO vouchers VALUES (2)");
+        set.resume();
+
+        assertThat(set.rejection()).contains("--take-over vouchers");
+        assertThat(set.target.rows("SELECT id FROM vouchers")).containsExactly("88");
+        set.sync.takeOver(set.followSet(), List.of("vouchers"), compared -> {});
+        set.assertEqual(List.of("vouchers"));
+    }
+
+    @Test
     void inboxes_and_fences_are_skipped_unless_they_are_named_or_already_followed() throws Exception {
         SyncedSet set = SyncedSet.shop(fixture, Engine.POSTGRESQL);
         FollowSet whole = set.followSet();

@@ -1,5 +1,6 @@
 package io.ratiskv.sync.internal.set.follow;
 
+import io.ratiskv.client.Bytes;
 import io.ratiskv.client.KeyValue;
 import io.ratiskv.client.KvClient;
 import io.ratiskv.client.Put;
@@ -25,6 +26,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /** Makes sure that the follower of a set writes only its own database and tables, and only from its own source. */
@@ -93,9 +95,16 @@ record CopyOwnership(KvClient db, Database database, FollowSetSettings follow, S
      * A load deletes the rows without a key, so a wrong table or schema would destroy data.
      *
      * @param named the tables that the operator's command names, as the source does
+     * @param repaired the folders of the tables that will be compared although they are unchanged
      */
     FilledTables claim(
-            CopyPlan plan, FilledTables owned, CopyState.Row row, Marker marker, boolean takesOver, Set<String> named)
+            CopyPlan plan,
+            FilledTables owned,
+            CopyState.Row row,
+            Marker marker,
+            boolean takesOver,
+            Set<String> named,
+            Set<String> repaired)
             throws SQLException {
         for (String name : named) {
             if (plan.tables().values().stream()
@@ -106,7 +115,17 @@ record CopyOwnership(KvClient db, Database database, FollowSetSettings follow, S
             }
         }
         List<CopiedTable> unowned = unowned(plan, owned, Optional.of(row));
-        if (unowned.isEmpty()) {
+        List<CopiedTable> taken = new ArrayList<>(unowned);
+        List<CopiedTable> foreign = new ArrayList<>();
+        for (CopiedTable table : doubtful(plan, owned, row, repaired)) {
+            if (named.contains(table.source().name())) {
+                taken.add(table);
+            } else if (hasUnknownRows(table, row, marker)) {
+                foreign.add(table);
+            }
+        }
+        refuse(foreign, table -> true);
+        if (taken.isEmpty()) {
             return owned;
         }
         List<CopiedTable> guarded = unowned.stream()
@@ -115,7 +134,13 @@ record CopyOwnership(KvClient db, Database database, FollowSetSettings follow, S
                                 && !named.contains(table.source().name())))
                 .toList();
         requireNoForeignRows(plan, owned, guarded, Optional.of(row), Optional.of(marker));
-        FilledTables claimed = owned.claiming(unowned);
+        FilledTables claimed = owned.claiming(
+                taken,
+                table -> guarded.contains(table)
+                        && needsNaming(table, owned, Optional.of(row))
+                        && TableSelection.setting(
+                                        follow.columns(), table.source().name())
+                                .isEmpty());
         claimed.write(db, follow.name());
         // A table that was migrated for the copy cannot be told from an empty one of the application.
         if (row.revision() > 0) {
@@ -131,16 +156,59 @@ record CopyOwnership(KvClient db, Database database, FollowSetSettings follow, S
         return claimed;
     }
 
+    /** Returns the owned tables that are about to be compared, but may be the application's after all. */
+    private List<CopiedTable> doubtful(CopyPlan plan, FilledTables owned, CopyState.Row row, Set<String> repaired) {
+        List<CopiedTable> changed = owned.changed(plan, row.definition());
+        boolean areBothRestored = plan.tables().values().stream().allMatch(owned::isRecreated);
+        return plan.tables().values().stream()
+                .filter(table -> owned.owns(table) && !isInSettings(table))
+                .filter(table -> repaired.contains(table.folder()) || changed.contains(table))
+                .filter(table -> owned.isPresumed(table) || (owned.isRecreated(table) && !areBothRestored))
+                .toList();
+    }
+
+    /** Returns whether the source has a row's key neither at the copy's position, nor at the marker, nor now. */
+    private boolean hasUnknownRows(CopiedTable table, CopyState.Row row, Marker marker) throws SQLException {
+        TableComparison.Scan scan = table.comparison(db, database).scan(marker.revision());
+        List<Long> revisions = List.of(marker.revision(), writtenRevision(row, marker), 0L);
+        while (!scan.areRowsDone()) {
+            Set<Bytes> unknown = new HashSet<>(scan.next());
+            for (long revision : revisions) {
+                StoreCalls.forEach(db, List.copyOf(unknown), revision, (key, value) -> {
+                    if (value != null) {
+                        unknown.remove(key);
+                    }
+                });
+            }
+            if (!unknown.isEmpty()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Returns the copy's revision if the store still has it, and otherwise the marker's. */
+    private long writtenRevision(CopyState.Row row, Marker marker) {
+        return row.revision() > 0
+                        && row.revision() <= marker.revision()
+                        && Marker.at(db, keys, row.revision()).filter(row::isAt).isPresent()
+                ? row.revision()
+                : marker.revision();
+    }
+
+    private boolean isInSettings(CopiedTable table) {
+        return !follow.tables().included().isEmpty()
+                || TableSelection.setting(follow.targets(), table.source().name())
+                        .isPresent();
+    }
+
     /** Returns whether the table has joined the copy after its first load, and without a word from its user. */
     private boolean needsNaming(CopiedTable table, FilledTables owned, Optional<CopyState.Row> row) {
         String name = table.source().name();
         boolean wasLoaded = !owned.followed().isEmpty()
                 || (!owned.tables().isEmpty()
                         && row.filter(found -> found.revision() > 0).isPresent());
-        return wasLoaded
-                && !owned.followed().contains(name)
-                && follow.tables().included().isEmpty()
-                && TableSelection.setting(follow.targets(), name).isEmpty();
+        return wasLoaded && !owned.followed().contains(name) && !isInSettings(table);
     }
 
     static List<CopiedTable> unowned(CopyPlan plan, FilledTables owned, Optional<CopyState.Row> row) {
@@ -172,9 +240,13 @@ record CopyOwnership(KvClient db, Database database, FollowSetSettings follow, S
                 foreign.add(table);
             }
         }
+        refuse(foreign, table -> needsNaming(table, owned, row));
+    }
+
+    private void refuse(List<CopiedTable> foreign, Predicate<CopiedTable> needsNaming) {
         if (!foreign.isEmpty()) {
             String options = foreign.stream()
-                    .filter(table -> needsNaming(table, owned, row))
+                    .filter(needsNaming)
                     .map(table -> " --take-over " + table.source().name())
                     .collect(Collectors.joining());
             throw new JobBlockedException((foreign.size() == 1 ? "table " : "each of the tables ")
@@ -191,8 +263,7 @@ record CopyOwnership(KvClient db, Database database, FollowSetSettings follow, S
             return false;
         }
         // The keys of a table that is gone no longer change, so they also serve if the history has been compacted.
-        long revision =
-                Marker.at(db, keys, row.revision()).filter(row::isAt).isPresent() ? row.revision() : latest.revision();
+        long revision = writtenRevision(row, latest);
         Set<String> former = new HashSet<>();
         FilledTables.read(db, follow.name()).tables().forEach((name, entry) -> {
             if (!plan.existing().contains(entry.target())) {

@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -40,9 +41,17 @@ record FilledTables(Map<String, Entry> tables) {
      * @param folder that of its keys; empty if release 0.4 or 0.5 has written the entry
      * @param columns the source's columns that are written; empty unless the table is followed or being loaded
      * @param origin see {@link SourceTable#created}; empty if it is not known, or the follower excludes the table
+     * @param isPresumed whether the table was taken only because it was empty, although it has columns of its own
      */
-    record Entry(String target, String created, String definition, String folder, List<String> columns, String origin) {
-        static Entry of(CopiedTable table, String definition) {
+    record Entry(
+            String target,
+            String created,
+            String definition,
+            String folder,
+            List<String> columns,
+            String origin,
+            boolean isPresumed) {
+        static Entry of(CopiedTable table, String definition, boolean isPresumed) {
             return new Entry(
                     table.name().toString(),
                     table.target().incarnation().created(),
@@ -51,7 +60,8 @@ record FilledTables(Map<String, Entry> tables) {
                     table.mappings().stream()
                             .map(mapping -> mapping.source().name())
                             .toList(),
-                    table.source().created());
+                    table.source().created(),
+                    isPresumed);
         }
     }
 
@@ -75,7 +85,8 @@ record FilledTables(Map<String, Entry> tables) {
                                         Json.array(fields.getOrDefault("columns", List.of())).stream()
                                                 .map(Json::string)
                                                 .toList(),
-                                        Json.string(fields.getOrDefault("origin", ""))));
+                                        Json.string(fields.getOrDefault("origin", "")),
+                                        Boolean.TRUE.equals(fields.get("presumed"))));
                     });
         } catch (IllegalArgumentException e) {
             throw JobBlockedException.nameTaken(
@@ -103,7 +114,8 @@ record FilledTables(Map<String, Entry> tables) {
                     entry.definition(),
                     keys.folder(name),
                     columns,
-                    source == null ? "" : source.created());
+                    source == null ? "" : source.created(),
+                    false);
         });
         return new FilledTables(all);
     }
@@ -136,16 +148,20 @@ record FilledTables(Map<String, Entry> tables) {
                         "",
                         entry.folder(),
                         List.of(),
-                        selection.wouldSelect(name) ? entry.origin() : "")));
+                        selection.wouldSelect(name) ? entry.origin() : "",
+                        entry.isPresumed())));
         all.values().removeIf(entry -> !plan.existing().contains(entry.target()));
-        plan.tables().values().forEach(table -> all.put(table.source().name(), Entry.of(table, table.definition())));
+        plan.tables()
+                .values()
+                .forEach(table ->
+                        all.put(table.source().name(), Entry.of(table, table.definition(), isPresumed(table))));
         return new FilledTables(all);
     }
 
     /** Returns these tables and further ones that are about to be loaded. */
-    FilledTables claiming(Collection<CopiedTable> further) {
+    FilledTables claiming(Collection<CopiedTable> further, Predicate<CopiedTable> isPresumed) {
         Map<String, Entry> all = new TreeMap<>(tables);
-        further.forEach(table -> all.put(table.source().name(), Entry.of(table, "")));
+        further.forEach(table -> all.put(table.source().name(), Entry.of(table, "", isPresumed.test(table))));
         return new FilledTables(all);
     }
 
@@ -160,6 +176,21 @@ record FilledTables(Map<String, Entry> tables) {
     Optional<Entry> of(CopiedTable table) {
         return Optional.ofNullable(tables.get(table.source().name()))
                 .filter(entry -> entry.target().equals(table.name().toString()));
+    }
+
+    boolean isPresumed(CopiedTable table) {
+        return !table.isWhollyWritten() && of(table).filter(Entry::isPresumed).isPresent();
+    }
+
+    /** Returns whether both sides have created the table again since it was filled. */
+    boolean isRecreated(CopiedTable table) {
+        return of(table)
+                .filter(entry -> !entry.origin().isEmpty()
+                        && !entry.origin().equals(table.source().created())
+                        && !entry.created().equals(table.target().incarnation().created())
+                        // On MySQL, a migration that gives the rows new keys also counts as a creation.
+                        && entry.columns().containsAll(table.source().key()))
+                .isPresent();
     }
 
     /**
@@ -214,6 +245,8 @@ record FilledTables(Map<String, Entry> tables) {
                         entry.definition(),
                         "origin",
                         entry.origin(),
+                        "presumed",
+                        entry.isPresumed(),
                         "folder",
                         entry.folder(),
                         "columns",

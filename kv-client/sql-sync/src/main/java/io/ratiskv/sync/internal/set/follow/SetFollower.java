@@ -321,7 +321,8 @@ public final class SetFollower implements VerifiableWorker {
         if (!isRepair && CopyOwnership.isReplaced(plan, owned) && !quiet.hasPassed(plan.definition())) {
             return new Loading();
         }
-        owned = ownership.claim(plan, owned, row, marker, takesOver, named);
+        Set<String> repaired = isRepair ? plan.tables().keySet() : wrong;
+        owned = ownership.claim(plan, owned, row, marker, takesOver, named, repaired);
         if (!(state instanceof Blocked)) {
             // The problem of an earlier process would end every wait until this one has caught up.
             reportCaptureProblem(copy);
@@ -330,8 +331,7 @@ public final class SetFollower implements VerifiableWorker {
             showLoading();
             writer.preload(copy, plan, marker);
         }
-        Optional<Marker> reached =
-                writer.moveToLatest(copy, plan, owned, isRepair ? plan.tables().keySet() : wrong, this::showLoading);
+        Optional<Marker> reached = writer.moveToLatest(copy, plan, owned, repaired, this::showLoading);
         if (reached.isEmpty()) {
             return row.revision() == 0 ? new Loading() : new Behind();
         }
