@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.ratiskv.client.Bytes;
 import io.ratiskv.client.Committed;
+import io.ratiskv.client.KeyRange;
 import io.ratiskv.client.KvClient;
 import io.ratiskv.client.KvClientBuilder;
 import io.ratiskv.client.Range;
@@ -15,14 +16,18 @@ import io.ratiskv.server.testing.EmbeddedMember;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -161,7 +166,7 @@ class ContentionIT {
     }
 
     @Test
-    void only_an_explicit_deadline_includes_the_wait_for_a_thread_and_other_code_overtakes_a_backlog() {
+    void only_an_explicit_deadline_includes_the_wait_for_a_thread() {
         Semaphore steps = new Semaphore(0);
         AtomicInteger begun = new AtomicInteger();
         try (KvClient hasty = client().deadline(Duration.ofMillis(10)).build()) {
@@ -184,16 +189,78 @@ class ContentionIT {
                         .withThrowableThat()
                         .withCauseInstanceOf(UnavailableException.class);
 
-                CompletableFuture<Boolean> unrelated =
-                        hasty.async().withDeadline(TIMEOUT).transact(tx -> true);
-                steps.release(2);
-                assertThat(unrelated).succeedsWithin(TIMEOUT);
             } finally {
                 steps.release(10_000);
             }
             assertThat(results(backlog)).containsOnly(true);
             assertThat(begun).hasValue(10_000);
         }
+    }
+
+    @Test
+    void asynchronous_waiters_hold_no_thread_and_fail_when_their_client_closes() {
+        db.put("hot", "0");
+        db.put("cold", "0");
+        ExecutorService pool = Executors.newFixedThreadPool(48);
+        try (KvClient shared = client().executor(pool).build()) {
+            Function<String, CompletableFuture<Integer>> call = key -> {
+                AtomicInteger attempts = new AtomicInteger();
+                return shared.async().transact(tx -> {
+                    int next = increment(tx, key);
+                    if (attempts.incrementAndGet() > 1) {
+                        released.join();
+                    } else if (key.equals("hot")) {
+                        db.put(key, "0");
+                    }
+                    return next;
+                });
+            };
+            List<CompletableFuture<Integer>> hot =
+                    Stream.generate(() -> call.apply("hot")).limit(60).toList();
+
+            assertThat(call.apply("cold")).succeedsWithin(TIMEOUT.dividedBy(2)).isEqualTo(1);
+
+            shared.close(Duration.ZERO);
+            released.complete(true);
+            hot.forEach(
+                    waiter -> assertThat(waiter).failsWithin(TIMEOUT).withThrowableOfType(ExecutionException.class));
+        } finally {
+            pool.shutdown();
+        }
+    }
+
+    @Test
+    void every_attempt_has_the_context_that_the_executor_takes_from_the_caller() {
+        db.put("context", "0");
+        Map<Thread, Thread> submitters = new ConcurrentHashMap<>();
+        Executor propagating = task -> {
+            Thread thread = new Thread(task);
+            submitters.put(thread, Thread.currentThread());
+            thread.start();
+        };
+        try (KvClient own = client().executor(propagating).build()) {
+            assertThat(results(Stream.generate(() -> own.async().transact(tx -> {
+                                increment(tx, "context");
+                                return submitters.get(Thread.currentThread());
+                            }))
+                            .limit(20)
+                            .toList()))
+                    .containsOnly(Thread.currentThread());
+        }
+    }
+
+    @Test
+    void a_put_into_a_deleted_range_counts_as_one_operation() {
+        List.of("table/0", "table/old").forEach(key -> db.put(key, "old"));
+
+        db.transactWithoutResult(tx -> {
+            tx.deleteRange(KeyRange.prefix("table/"));
+            IntStream.range(0, 4_095).forEach(i -> tx.put("table/" + i, "new"));
+        });
+
+        assertThat(db.scan(Range.prefix("table/")))
+                .hasSize(4_095)
+                .allMatch(entry -> entry.valueText().equals("new"));
     }
 
     @Test

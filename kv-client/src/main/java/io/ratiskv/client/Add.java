@@ -71,7 +71,8 @@ public record Add(Bytes key, long delta, long min, long max, Optional<Duration> 
     /**
      * Counts within a fixed window, as a rate limit does. Like {@link #withTtl}, which it replaces, with two
      * differences: a key whose time to live has passed counts as absent even if it has not been deleted yet, and a
-     * permanent key gets the time to live too. A key with a lease keeps that.
+     * permanent key gets the time to live too, counting from 0 if the sum would pass a bound. A leased key keeps its
+     * lease.
      *
      * <p>A transaction does not know the sum before its commit, so it cannot read, put or delete the key after this add.
      * Use {@link #atMost} there.

@@ -184,7 +184,7 @@ public interface AsyncKv {
 
     /**
      * See {@link Kv#transact}. The body runs on the client's executor and may block. A deadline from
-     * {@link #withDeadline} includes the wait for a thread; the client's default deadline does not.
+     * {@link #withDeadline} includes the time in the client's queues; the client's default deadline does not.
      */
     <T> CompletableFuture<T> transact(TransactionBody<T> body);
 

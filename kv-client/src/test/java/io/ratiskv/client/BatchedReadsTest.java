@@ -92,6 +92,27 @@ class BatchedReadsTest {
     }
 
     @Test
+    void a_compaction_between_two_requests_restarts_the_read_unless_it_names_its_revision() {
+        List<String> keys = fill(2);
+        store.serveFurther(0);
+        AtomicInteger calls = new AtomicInteger();
+        try (KvClient observed = client().observer(operation -> {
+                    if (calls.incrementAndGet() % 4 == 2) {
+                        member.next(
+                                BodyCase.RANGE, Action.error(Error.newBuilder().setCode(ErrorCode.COMPACTED)));
+                    }
+                    return (attempts, failure) -> {};
+                })
+                .build()) {
+            assertThat(observed.getAll(keys)).hasSize(2);
+            assertThat(observed.async().getAll(keys).join()).hasSize(2);
+            assertThat(calls).hasValue(8);
+            Range fixed = Range.all().atRevision(db.put("a", "").revision());
+            assertThatThrownBy(() -> observed.ranges(List.of(fixed, fixed))).isInstanceOf(CompactedException.class);
+        }
+    }
+
+    @Test
     void a_transaction_fetches_no_key_twice() {
         List<String> keys = fill(3);
         db.transactWithoutResult(tx -> {

@@ -39,9 +39,9 @@ import io.ratiskv.client.internal.cluster.Call;
 import io.ratiskv.client.internal.cluster.CallOptions;
 import io.ratiskv.client.internal.cluster.Cluster;
 import io.ratiskv.client.internal.cluster.LeaseRef;
+import io.ratiskv.client.internal.kv.AsyncTransaction;
 import io.ratiskv.client.internal.kv.BatchRead;
 import io.ratiskv.client.internal.kv.PageSize;
-import io.ratiskv.client.internal.kv.QueuedTransactions;
 import io.ratiskv.client.internal.lease.ClientLeases;
 import io.ratiskv.client.internal.lease.KeptLease;
 import io.ratiskv.client.internal.queue.ClientAsyncQueues;
@@ -177,10 +177,7 @@ final class AsyncClient implements AsyncKvClient {
 
     @Override
     public <T> CompletableFuture<T> transact(TransactionBody<T> body) {
-        CallOptions traced = options.inCallersTrace();
-        return hasOwnDeadline
-                ? QueuedTransactions.timedFromNow(cluster, traced, body)
-                : QueuedTransactions.timedFromStart(cluster, traced, body);
+        return new AsyncTransaction<>(cluster, options.inCallersTrace(), body, hasOwnDeadline).start();
     }
 
     @Override

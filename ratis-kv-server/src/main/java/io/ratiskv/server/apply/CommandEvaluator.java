@@ -107,7 +107,7 @@ final class CommandEvaluator {
     private AddResponse add(AddRequest request) {
         byte[] key = request.getKey().toByteArray();
         KeyVersion current = txn.get(key);
-        if (request.getWindowed() && current != null && expiringKeys.isDue(current.expiry())) {
+        if (request.getWindowed() && current != null && startsAgain(request, current)) {
             current = null;
         }
         long sum = Sums.of(request, current);
@@ -121,6 +121,12 @@ final class CommandEvaluator {
                 .setRevision(txn.runningRevision())
                 .setValue(sum)
                 .build();
+    }
+
+    /** A rejection sets no expiry, so a permanent key at its bound would reject every later add too. */
+    private boolean startsAgain(AddRequest request, KeyVersion current) {
+        return expiringKeys.isDue(current.expiry())
+                || (current.expiry() == null && current.lease() == 0 && Sums.passesBound(request, current));
     }
 
     private DeleteRangeResponse deleteRange(DeleteRangeRequest request) {

@@ -37,6 +37,11 @@ final class Sums {
         return sum;
     }
 
+    static boolean passesBound(AddRequest add, KeyVersion current) {
+        long sum = of(add.toBuilder().clearMin().clearMax().build(), current);
+        return (add.hasMin() && sum < add.getMin()) || (add.hasMax() && sum > add.getMax());
+    }
+
     static ByteBuffer text(long sum) {
         return ByteBuffer.wrap(Long.toString(sum).getBytes(US_ASCII));
     }

@@ -169,6 +169,17 @@ class AddAndExpiryTest {
     }
 
     @Test
+    void a_windowed_add_restarts_a_permanent_key_at_its_bound_but_not_a_leased_one() {
+        Command add = command("txn { success { add { key: 'n' delta: 1 max: 5 ttl_ms: 100 windowed: true } } }");
+        apply(put("n", "5"), add);
+        assertThat(get("n").orElseThrow().value()).asString(UTF_8).isEqualTo("1");
+        assertThat(get("n").orElseThrow().expiresAtMillis()).isEqualTo(WALL + 100);
+
+        apply(QueueRequests.grant(7, 2_000), command("put { key: 'n' value: '5' lease: 7 }"), add);
+        assertThat(get("n").orElseThrow().value()).asString(UTF_8).isEqualTo("5");
+    }
+
+    @Test
     void a_windowed_add_gives_a_permanent_key_an_expiry_and_keeps_a_lease() {
         String add = "txn { success { add { key: 'n' delta: 1 ttl_ms: 100 windowed: true } } }";
         apply(put("n", "3"), command(add));

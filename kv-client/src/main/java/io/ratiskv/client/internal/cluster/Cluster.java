@@ -78,8 +78,8 @@ public interface Cluster {
 
     Turns turns();
 
-    /** Returns the executor for the asynchronous transactions that run this code of the application. */
-    Executor transactions(Class<?> body);
+    /** Returns whether the executor runs a task alike, whichever thread submits it and in whatever order. */
+    boolean maySplitTasks();
 
     /** Reads a range, and assembles the whole result. */
     Call<RangeResult> range(Range range, CallOptions options);

@@ -6,8 +6,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.Stream;
@@ -39,8 +44,16 @@ public final class Turns {
     /** Changed only under the lock. */
     private final Map<KeyRange, Line> lines = new ConcurrentHashMap<>();
 
+    /** Continues suspended transactions outside the lock, and without recursion. Its thread ends when idle. */
+    private final Executor resumer =
+            new ThreadPoolExecutor(0, 1, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), task -> {
+                Thread thread = new Thread(task, "kv-client-turns");
+                thread.setDaemon(true);
+                return thread;
+            });
+
     private static final class Line {
-        /** The tickets whose threads are blocked, by arrival. Empty while a place is free. */
+        /** The tickets that wait for a place, by arrival. Empty while a place is free. */
         final NavigableMap<Long, Ticket> waiting = new TreeMap<>();
 
         long arrivals;
@@ -101,6 +114,7 @@ public final class Turns {
         private final Line line;
         private final long arrival;
         private final Condition called = lock.newCondition();
+        private Runnable wake = called::signal;
         private boolean hasPlace;
         private long entries;
 
@@ -139,10 +153,36 @@ public final class Turns {
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
             }
-            if (line.waiting.remove(arrival) != null) {
-                return Entry.TIMED_OUT;
+            return endWait();
+        }
+
+        private Entry endWait() {
+            lock.lock();
+            try {
+                if (line.waiting.remove(arrival) != null) {
+                    return Entry.TIMED_OUT;
+                }
+                return hasPlace ? Entry.PLACED : Entry.EARLY;
+            } finally {
+                lock.unlock();
             }
-            return hasPlace ? Entry.PLACED : Entry.EARLY;
+        }
+
+        /** Like {@link #enter}, without blocking. Afterwards, {@code enter} must not be asked to wait. */
+        public CompletableFuture<Entry> enterLater(long waitNanos) {
+            lock.lock();
+            try {
+                if (enter(0) == Entry.PLACED) {
+                    return CompletableFuture.completedFuture(Entry.PLACED);
+                }
+                CompletableFuture<Boolean> call = new CompletableFuture<>();
+                line.waiting.put(arrival, this);
+                wake = () -> call.complete(true);
+                return call.completeOnTimeout(false, waitNanos, TimeUnit.NANOSECONDS)
+                        .thenApplyAsync(ended -> endWait(), resumer);
+            } finally {
+                lock.unlock();
+            }
         }
 
         /** Returns a task that passes the place on, unless the transaction has entered again by then. */
@@ -174,7 +214,7 @@ public final class Turns {
                 passOn();
                 line.readersInARow = wasReader ? line.readersInARow + 1 : 0;
                 if (line.readersInARow >= READERS_IN_A_ROW && !line.waiting.isEmpty()) {
-                    line.waiting.pollLastEntry().getValue().called.signal();
+                    line.waiting.pollLastEntry().getValue().wake.run();
                 }
                 if (--line.tickets == 0) {
                     lines.remove(keys);
@@ -194,7 +234,7 @@ public final class Turns {
             } else {
                 Ticket next = line.waiting.pollFirstEntry().getValue();
                 next.hasPlace = true;
-                next.called.signal();
+                next.wake.run();
             }
         }
     }

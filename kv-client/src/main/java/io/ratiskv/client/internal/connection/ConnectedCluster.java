@@ -82,7 +82,6 @@ import io.ratiskv.client.internal.connection.session.UnknownOutcomeResolver;
 import io.ratiskv.client.internal.connection.session.UnresolvedWrites;
 import io.ratiskv.client.internal.connection.threads.CallersExecutor;
 import io.ratiskv.client.internal.connection.threads.ClientThreads;
-import io.ratiskv.client.internal.connection.threads.FairQueue;
 import io.ratiskv.client.internal.connection.transport.Dialer;
 import io.ratiskv.client.internal.connection.transport.Endpoint;
 import io.ratiskv.client.internal.connection.transport.Greeting;
@@ -162,7 +161,6 @@ public final class ConnectedCluster implements Cluster {
     private final Calls calls;
     private final HotKeys hotKeys = new HotKeys();
     private final Turns turns;
-    private final FairQueue queuedTransactions;
     private final ReadFloor floor = new ReadFloor();
     private final AtomicBoolean closing = new AtomicBoolean();
 
@@ -198,7 +196,6 @@ public final class ConnectedCluster implements Cluster {
             callbacks.put(kind, given.orElse(own));
         }
         this.turns = new Turns(settings.inFlightMax());
-        this.queuedTransactions = new FairQueue(threads.callbacks(CallbackKind.TRANSACTION));
         this.watches = new Watches(network);
         SessionOpener opener = new SessionOpener(network, identity, settings.sessionRetention());
         this.keeper = new SessionKeeper(identity, opener, unresolved, this::windowTight);
@@ -308,11 +305,8 @@ public final class ConnectedCluster implements Cluster {
     }
 
     @Override
-    public Executor transactions(Class<?> body) {
-        // The application's executor may depend on the order of its tasks, or give each the context of its caller.
-        return settings.executor().isPresent()
-                ? callbacks(CallbackKind.TRANSACTION)
-                : task -> queuedTransactions.execute(body, task);
+    public boolean maySplitTasks() {
+        return settings.executor().map(CallersExecutor::isPlainPool).orElse(true);
     }
 
     @Override

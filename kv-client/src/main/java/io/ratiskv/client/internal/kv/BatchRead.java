@@ -1,5 +1,6 @@
 package io.ratiskv.client.internal.kv;
 
+import io.ratiskv.client.CompactedException;
 import io.ratiskv.client.Range;
 import io.ratiskv.client.RangeResult;
 import io.ratiskv.client.TooLargeException;
@@ -31,6 +32,7 @@ public final class BatchRead {
     private CallOptions options;
     private boolean combines;
     private boolean wasTooLarge;
+    private boolean wasCompacted;
 
     /** @param optional follow the wanted ranges in the result, as far as that takes no additional request */
     public BatchRead(Cluster cluster, CallOptions options, List<Range> wanted, List<Range> optional) {
@@ -80,7 +82,7 @@ public final class BatchRead {
 
     private List<Call<List<RangeResult>>> send() {
         int next = results.size();
-        if (next > 0) {
+        if (next > 0 || wasCompacted) {
             long leftNanos = endNanos - System.nanoTime();
             if (leftNanos <= 0) {
                 throw new UnavailableException(
@@ -133,6 +135,13 @@ public final class BatchRead {
                 results.addAll(served);
                 combines = served.size() > 1;
             }
+        } catch (CompactedException e) {
+            if (results.isEmpty() || ranges.get(0).revision() != 0) {
+                throw e;
+            }
+            // The caller has not chosen the revision, so a newer one serves as well.
+            results.clear();
+            wasCompacted = true;
         } catch (TooLargeException e) {
             if (wasTooLarge || ranges.size() == 1) {
                 throw e;

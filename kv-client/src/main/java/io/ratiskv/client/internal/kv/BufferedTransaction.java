@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.ratiskv.client.AbstractTransaction;
 import io.ratiskv.client.CompactedException;
+import io.ratiskv.client.Delete;
 import io.ratiskv.client.KeyRange;
 import io.ratiskv.client.KeyValue;
 import io.ratiskv.client.KvException;
@@ -36,11 +37,12 @@ public final class BufferedTransaction extends AbstractTransaction {
         List<RangeResult> read(List<Range> wanted, List<Range> optional);
     }
 
-    /** The members' limit on the reads of a commit. */
-    private static final int READS_MAX = 4_096;
+    /** The members' limit on the reads of a commit, and on its writes. */
+    private static final int OPERATIONS_MAX = 4_096;
 
     private final Store store;
     private final Set<KeyRange> reads = new LinkedHashSet<>();
+    private final Set<Op> rangeDeletes = new LinkedHashSet<>();
 
     private final List<Message> messages = new ArrayList<>();
     private final List<Settlement> settlements = new ArrayList<>();
@@ -127,6 +129,16 @@ public final class BufferedTransaction extends AbstractTransaction {
     }
 
     @Override
+    public void deleteRange(KeyRange keys) {
+        underTransactionLock(() -> {
+            super.deleteRange(keys);
+            if (!keys.isSingleKey()) {
+                rangeDeletes.add(Delete.of(keys));
+            }
+        });
+    }
+
+    @Override
     protected void dependOn(KeyRange keys, List<KeyValue> stored) {
         checkOpen();
         reads.add(keys);
@@ -163,6 +175,12 @@ public final class BufferedTransaction extends AbstractTransaction {
      */
     public Optional<Commit> commit() {
         List<Op> shallHappen = writes();
+        if (shallHappen.size() > OPERATIONS_MAX) {
+            // Instead of the gaps between the written keys, delete the whole ranges first.
+            shallHappen.removeIf(
+                    write -> write instanceof Delete delete && !delete.range().isSingleKey());
+            shallHappen.addAll(0, rangeDeletes);
+        }
         return shallHappen.isEmpty()
                 ? Optional.empty()
                 : Optional.of(new Commit(snapshotRevision().orElse(0), readsToValidate(), shallHappen));
@@ -170,12 +188,12 @@ public final class BufferedTransaction extends AbstractTransaction {
 
     /** Beyond the limit, omits the keys that a range already covers. */
     private List<KeyRange> readsToValidate() {
-        if (reads.size() <= READS_MAX) {
+        if (reads.size() <= OPERATIONS_MAX) {
             return List.copyOf(reads);
         }
         List<KeyRange> ranges = reads.stream()
                 .filter(read -> !read.isSingleKey())
-                .limit(READS_MAX)
+                .limit(OPERATIONS_MAX)
                 .toList();
         return reads.stream()
                 .filter(read -> !read.isSingleKey() || ranges.stream().noneMatch(range -> range.contains(read.start())))

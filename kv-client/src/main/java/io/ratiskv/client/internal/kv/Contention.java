@@ -1,5 +1,7 @@
 package io.ratiskv.client.internal.kv;
 
+import static java.util.Objects.requireNonNull;
+
 import io.ratiskv.client.Bytes;
 import io.ratiskv.client.CommitResult;
 import io.ratiskv.client.ConflictException;
@@ -20,6 +22,7 @@ import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
@@ -64,6 +67,11 @@ public final class Contention implements AutoCloseable {
     /** The commit of the latest attempt, once it has one. */
     private @Nullable Commit lost;
 
+    private boolean suspends;
+    /** How the wait without a thread has ended, until the next attempt. */
+    private Turns.@Nullable Entry called;
+
+    private long suspendedNanos;
     private int conflicts;
     private Bytes conflictKey = Bytes.EMPTY;
     private long begunNanos;
@@ -80,6 +88,26 @@ public final class Contention implements AutoCloseable {
         this.clock = clock;
         this.park = park;
         this.begunNanos = clock.getAsLong();
+    }
+
+    /** @param newSuspends whether the transaction waits in a line only between attempts, and without a thread */
+    void begin(boolean newSuspends) {
+        suspends = newSuspends;
+        begunNanos = clock.getAsLong();
+    }
+
+    boolean mustSuspend() {
+        return suspends && ticket != null && lost != null && ticket.enter(0) != Turns.Entry.PLACED;
+    }
+
+    CompletableFuture<Void> whenCalled(long waitNanos) {
+        Turns.Ticket own = requireNonNull(ticket);
+        suspendedNanos = clock.getAsLong();
+        return own.enterLater(waitNanos).thenAccept(entry -> {
+            called = entry;
+            // All threads of the executor may be waiting for this place.
+            cluster.after(HOLD_MIN.toNanos(), own.expiry());
+        });
     }
 
     /** Waits for its turn if the transaction starts with keys for which the same code has just had to wait. */
@@ -112,7 +140,7 @@ public final class Contention implements AutoCloseable {
         }
         // Afterwards the body runs anyway, because it may not write. Jitter spreads the reads of a burst.
         long lineNanos = (long) (waitNanos * ThreadLocalRandom.current().nextDouble(0.6, 0.9));
-        if (join(hot.get(0)).enter(lineNanos) == Turns.Entry.PLACED) {
+        if (join(hot.get(0)).enter(suspends ? 0 : lineNanos) == Turns.Entry.PLACED) {
             request(keys.toUpdate(hot), before, before + waitNanos);
         }
         begunNanos += clock.getAsLong() - before;
@@ -197,11 +225,16 @@ public final class Contention implements AutoCloseable {
         if (backsOff) {
             backOff(waitNanos);
         }
-        Turns.Entry entry = ticket == null || failed == null ? Turns.Entry.PLACED : ticket.enter(waitNanos / 8 * 7);
+        Turns.Entry entry =
+                ticket == null || failed == null ? Turns.Entry.PLACED : ticket.enter(suspends ? 0 : waitNanos / 8 * 7);
+        long sinceNanos = called == null ? before : suspendedNanos;
+        // One that was called has its turn even if its place has expired while it waited for a thread.
+        entry = called == null || entry == Turns.Entry.PLACED ? entry : called;
+        called = null;
         if (failed != null && entry == Turns.Entry.PLACED) {
             // Leaves time for an attempt without a reservation.
             long endNanos = before + waitNanos - (before + waitNanos - clock.getAsLong()) / 4;
-            request(keys.toRepeat(failed), before, endNanos);
+            request(keys.toRepeat(failed), sinceNanos, endNanos);
             if (!backsOff && !hasReservation) {
                 backOff(endNanos - clock.getAsLong());
             }

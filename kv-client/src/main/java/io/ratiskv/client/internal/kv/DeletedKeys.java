@@ -34,7 +34,7 @@ public final class DeletedKeys {
         return without(keys, ranges.values());
     }
 
-    /** Returns the deleted ranges without the keys that were written later, since a commit changes a key only once. */
+    /** Returns the deleted ranges without the keys that were written later, since a txn changes a key only once. */
     public List<KeyRange> except(Function<KeyRange, Set<Bytes>> writtenIn) {
         List<KeyRange> parts = new ArrayList<>();
         for (KeyRange range : ranges.values()) {

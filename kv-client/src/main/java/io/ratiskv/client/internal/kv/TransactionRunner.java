@@ -16,9 +16,11 @@ import io.ratiskv.client.internal.support.TransactionThread;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /** Runs a transaction's body until it commits, or the deadline of all attempts together has passed. */
 public final class TransactionRunner<T> {
@@ -26,8 +28,12 @@ public final class TransactionRunner<T> {
     private final CallOptions options;
     private final TransactionBody<T> body;
     private final LongSupplier clock;
-    private final LongConsumer park;
-    private final long endNanos;
+    private final Contention contention;
+    private long endNanos;
+    private int attempt;
+    private List<Range> fetched = List.of();
+    private @Nullable RejectedException overtaken;
+    private @Nullable ConflictException lastConflict;
 
     public TransactionRunner(Cluster cluster, CallOptions options, TransactionBody<T> body) {
         this(cluster, options, body, System::nanoTime, LockSupport::parkNanos);
@@ -43,32 +49,60 @@ public final class TransactionRunner<T> {
         this.options = options;
         this.body = body;
         this.clock = clock;
-        this.park = park;
+        this.contention = new Contention(cluster, LabeledBody.codeOf(body), clock, park);
         this.endNanos = clock.getAsLong() + options.deadline().toNanos();
     }
 
     public Committed<T> run() {
-        TransactionThread.called();
-        try (Contention contention = new Contention(cluster, LabeledBody.codeOf(body), clock, park)) {
-            return TransactionThread.run(null, () -> attempts(contention));
+        try (contention) {
+            return proceed(false).orElseThrow();
         }
     }
 
-    private Committed<T> attempts(Contention contention) {
-        ConflictException lastConflict = null;
-        List<Range> fetched = List.of();
-        for (int attempt = 1; ; attempt++) {
+    /** @param suspends whether to return nothing instead of waiting in a line; continue {@link #whenCalled} */
+    Optional<Committed<T>> proceed(boolean suspends) {
+        TransactionThread.called();
+        contention.begin(suspends);
+        return TransactionThread.run(null, this::attempts);
+    }
+
+    CompletableFuture<Void> whenCalled(long waitNanos) {
+        return contention.whenCalled(waitNanos);
+    }
+
+    void extendDeadline(long nanos) {
+        endNanos += nanos;
+    }
+
+    void close() {
+        contention.close();
+    }
+
+    /** Returns the failure of a transaction that could not proceed in time. */
+    RuntimeException late() {
+        return overtaken != null
+                ? overtaken
+                : new UnavailableException(
+                        "the transaction was not run, because no thread became free in time for its deadline of "
+                                + options.deadline().toMillis() + " ms; start fewer at once, or use a longer deadline",
+                        List.of(),
+                        null);
+    }
+
+    private Optional<Committed<T>> attempts() {
+        do {
+            if (overtaken != null) {
+                awaitRetry(overtaken);
+            }
+            attempt++;
             long history = cluster.historyChanges();
             BufferedTransaction tx = new BufferedTransaction(
-                    (wanted, optional) ->
-                            TransactionThread.run(null, () -> read(wanted, optional, history, contention)),
-                    fetched);
-            RejectedException overtaken;
+                    (wanted, optional) -> TransactionThread.run(null, () -> read(wanted, optional, history)), fetched);
             try {
                 T value = TransactionThread.run(LabeledBody.codeOf(body), () -> runBody(tx));
                 tx.close();
                 try {
-                    return new Committed<>(value, commit(tx, history, contention), attempt);
+                    return Optional.of(new Committed<>(value, commit(tx, history), attempt));
                 } catch (ConflictException | CompactedException late) {
                     overtaken = late;
                 }
@@ -91,8 +125,8 @@ public final class TransactionRunner<T> {
             if (overtaken instanceof ConflictException conflict) {
                 lastConflict = conflict;
             }
-            awaitRetry(contention, overtaken);
-        }
+        } while (!hasTimeFor(contention.bodyNanos()) || !contention.mustSuspend());
+        return Optional.empty();
     }
 
     private T runBody(BufferedTransaction tx) {
@@ -105,13 +139,13 @@ public final class TransactionRunner<T> {
         }
     }
 
-    private List<RangeResult> read(List<Range> wanted, List<Range> optional, long history, Contention contention) {
+    private List<RangeResult> read(List<Range> wanted, List<Range> optional, long history) {
         // Leaves time for an attempt without a reservation.
         contention.beforeRead(wanted, spareNanos(0) / 4 * 3);
         return new BatchRead(cluster, remaining(history), wanted, optional).await();
     }
 
-    private long commit(BufferedTransaction tx, long history, Contention contention) {
+    private long commit(BufferedTransaction tx, long history) {
         Optional<Commit> commit = tx.commit();
         if (commit.isEmpty()) {
             return tx.snapshotRevision().orElse(0);
@@ -134,7 +168,7 @@ public final class TransactionRunner<T> {
                 .withHistoryChanges(history);
     }
 
-    private void awaitRetry(Contention contention, RejectedException reason) {
+    private void awaitRetry(RejectedException reason) {
         long attemptNanos = contention.bodyNanos();
         if (!hasTimeFor(attemptNanos)) {
             throw reason;

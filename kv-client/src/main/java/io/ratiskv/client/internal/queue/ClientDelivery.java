@@ -12,6 +12,7 @@ import io.ratiskv.client.Txn;
 import io.ratiskv.client.TxnResult;
 import io.ratiskv.client.internal.cluster.Call;
 import io.ratiskv.client.internal.cluster.CallOptions;
+import io.ratiskv.client.internal.cluster.CallbackKind;
 import io.ratiskv.client.internal.cluster.Cluster;
 import io.ratiskv.client.internal.kv.BufferedTransaction;
 import io.ratiskv.client.internal.kv.TransactionRunner;
@@ -171,7 +172,7 @@ final class ClientDelivery implements Delivery {
         public CompletableFuture<Void> commit(Consumer<Transaction> work) {
             CallOptions traced = options.inCallersTrace();
             return CompletableFuture.runAsync(
-                    () -> ClientDelivery.this.commit(work, traced), cluster.transactions(work.getClass()));
+                    () -> ClientDelivery.this.commit(work, traced), cluster.callbacks(CallbackKind.TRANSACTION));
         }
     }
 }

@@ -212,9 +212,7 @@ public final class Errors {
             case "commit.reads" ->
                 " (the keys and ranges that a transaction reads); nothing was applied."
                         + " Read a range instead of its keys, or use peek";
-            case "commit.writes" ->
-                " (the writes, messages and settlements of a transaction, where a write into a deleted range"
-                        + " counts twice); nothing was applied";
+            case "commit.writes" -> " (the writes, messages and settlements of a transaction); nothing was applied";
             default -> "";
         };
     }

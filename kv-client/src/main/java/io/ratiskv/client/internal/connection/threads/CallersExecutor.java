@@ -1,7 +1,9 @@
 package io.ratiskv.client.internal.connection.threads;
 
 import java.util.concurrent.Executor;
+import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadPoolExecutor;
 
 /**
  * Shields the client's threads from the application's executor, which may block, reject tasks, or run them on the
@@ -19,6 +21,13 @@ public final class CallersExecutor implements Executor {
         this.theirs = theirs;
         this.threads = threads;
         this.own = own;
+    }
+
+    /** Any other executor may run its tasks in order, or give each the context of its submitter, such as a user. */
+    public static boolean isPlainPool(Executor executor) {
+        return executor.getClass() == ForkJoinPool.class
+                || (executor.getClass() == ThreadPoolExecutor.class
+                        && ((ThreadPoolExecutor) executor).getCorePoolSize() > 1);
     }
 
     /** Never blocks the network thread on the application's executor. */
