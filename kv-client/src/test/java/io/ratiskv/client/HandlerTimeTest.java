@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
@@ -53,6 +54,33 @@ class HandlerTimeTest extends QueueFixture {
                 .untilAsserted(() ->
                         assertThat(settlements(Kind.EXTEND)).anyMatch(extension -> extension.getMillis() > 3_500_000));
         assertThat(settlements(Kind.EXTEND)).allMatch(extension -> extension.getMillis() <= 3_600_000);
+    }
+
+    @Test
+    void a_delivery_is_extended_while_the_application_uses_all_calls_in_flight() throws InterruptedException {
+        shortenHandlerTime();
+        send("a");
+        CountDownLatch busy = new CountDownLatch(1);
+        one.script(request -> {
+            if (request.hasPut()) {
+                busy.countDown();
+                return Action.LOSE_REQUEST;
+            }
+            return request.hasPeek() && busy.getCount() > 0 ? Action.error(ErrorCode.OVERLOADED) : Action.SERVE;
+        });
+        KvClient client = untimed(one).inFlightMax(1).build();
+        try {
+            client.queues()
+                    .take(Consume.from("jobs").extendUpTo(Duration.ofHours(1)))
+                    .next();
+            var stuck = CompletableFuture.runAsync(() -> client.put("import", "1"), task -> new Thread(task).start());
+            eventually()
+                    .untilAsserted(() -> assertThat(settlements(Kind.EXTEND))
+                            .anyMatch(extension -> extension.getMillis() > 3_500_000));
+            assertThat(stuck).isNotDone();
+        } finally {
+            client.close(Duration.ZERO);
+        }
     }
 
     @Test

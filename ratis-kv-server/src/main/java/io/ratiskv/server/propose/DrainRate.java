@@ -4,13 +4,17 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Estimates the rate at which writes settle when more are waiting than fit into one entry, and from it the queueing
- * delay of a new write. Entries that emptied the queue are not counted.
+ * delay of a new write and the cost that heavy clients may have in flight.
+ * Entries that emptied the queue are not counted.
  *
  * <p>Thread: any.
  */
 final class DrainRate {
-    /** The fixed cost of a command, expressed as the number of bytes that cost the same. */
-    private static final long COMMAND_WEIGHT = 1_024;
+    /** With less in flight, the fixed cost of entries would reduce the throughput. */
+    static final long BUDGET_MIN = 1_024 * PendingWrite.OPERATION_COST;
+
+    /** The delay that heavy clients may cause in the log, beyond the two round trips that keep it busy. */
+    private static final long DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(15);
 
     /**
      * The number of entries needed for an estimate. After that, its reciprocal is the newest entry's weight in both
@@ -36,19 +40,31 @@ final class DrainRate {
     private long lastSettledNanos;
     private long longestWaitNanos;
     private long longestSinceNanos;
+    private long roundTripNanos;
 
-    static long weight(long bytes, int commands) {
-        return bytes + commands * COMMAND_WEIGHT;
+    /** The latency of an entry at which the log is busy, but has no queue to speak of. */
+    synchronized long targetNanos() {
+        return 2 * roundTripNanos + DELAY_NANOS;
+    }
+
+    /** The weight that settles within {@link #targetNanos}. */
+    synchronized long budget() {
+        return Math.max(BUDGET_MIN, seen < MEMORY ? 0 : (long) (weight / Math.max(1, nanos) * targetNanos()));
     }
 
     /**
      * An entry of this weight is settled.
      *
      * @param full whether writes were left over when it was closed
+     * @param small whether it is known to have taken little work
      */
-    synchronized void settled(long entryWeight, long begunNanos, long nowNanos, boolean full) {
+    synchronized void settled(long entryWeight, long begunNanos, long nowNanos, boolean full, boolean small) {
         // Entries are in flight concurrently, so each is charged only the time since the previous one settled.
         long from = settledBefore && lastSettledNanos - begunNanos > 0 ? lastSettledNanos : begunNanos;
+        // Only a small entry that had the log to itself shows that round trips have become longer.
+        boolean unloaded = from == begunNanos && small;
+        long excess = nowNanos - begunNanos - roundTripNanos;
+        roundTripNanos += excess < 0 ? excess : unloaded ? excess / MEMORY : 0;
         settledBefore = true;
         lastSettledNanos = nowNanos;
         if (full) {

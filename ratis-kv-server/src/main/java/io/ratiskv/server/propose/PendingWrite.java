@@ -1,9 +1,13 @@
 package io.ratiskv.server.propose;
 
+import io.ratiskv.protocol.Operation;
+import io.ratiskv.protocol.Renewals;
+import io.ratiskv.protocol.TxnRequest;
 import io.ratiskv.server.command.Command;
 import io.ratiskv.server.consensus.Admission;
 import io.ratiskv.server.consensus.Refusal;
 import io.ratiskv.server.consensus.RequestOrigin;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -13,6 +17,20 @@ final class PendingWrite {
     private static final Logger LOG = LoggerFactory.getLogger(PendingWrite.class);
     // A command inside a batch: tag and length.
     private static final int COMMAND_OVERHEAD_BYTES = 8;
+
+    /** The fixed cost of a command or operation, expressed as the number of bytes that cost the same. */
+    static final long OPERATION_COST = 1_024;
+
+    final Object client;
+    final boolean renews;
+    /** Estimates the work of replicating and applying it. */
+    final long cost;
+
+    boolean deletesRange;
+    /** Whether its client was heavy when it left the {@link FairQueue}. */
+    boolean heavy;
+    /** Whether its entry took long enough to delay others. */
+    boolean slow;
 
     final Command command;
     /** Its size inside a batch. */
@@ -32,6 +50,25 @@ final class PendingWrite {
         this.bytes = command.getSerializedSize() + COMMAND_OVERHEAD_BYTES;
         this.deadlineNanos = deadlineNanos;
         this.reply = reply;
+        this.client = reply.sender();
+        this.renews = command.hasLeaseKeepAlive() || Renewals.include(command.getTxn());
+        this.deletesRange = !command.getDeleteRange().getRangeEnd().isEmpty();
+        int operations = inspect(command.getTxn()) + inspect(command.getCommit().getWritesList());
+        this.cost = bytes + OPERATION_COST * Math.max(1, operations);
+    }
+
+    private int inspect(TxnRequest txn) {
+        return Math.max(inspect(txn.getSuccessList()), inspect(txn.getFailureList()));
+    }
+
+    /** Counts the operations, and notes a range delete among them. */
+    private int inspect(List<Operation> operations) {
+        int count = 0;
+        for (Operation operation : operations) {
+            deletesRange |= !operation.getDeleteRange().getRangeEnd().isEmpty();
+            count += operation.hasTxn() ? inspect(operation.getTxn()) : 1;
+        }
+        return count;
     }
 
     /** Nanosecond clocks wrap: only differences compare. */

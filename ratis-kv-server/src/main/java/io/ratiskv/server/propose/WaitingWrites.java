@@ -1,23 +1,31 @@
 package io.ratiskv.server.propose;
 
 import io.ratiskv.server.runtime.Earliest;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 
 /**
- * Queues submitted writes in order until they are proposed, and enforces the limit on all pending writes, including
- * proposed ones.
+ * Queues submitted writes until they are proposed, renewals ahead of the others and both fairly between clients. It
+ * enforces the limit on all pending writes, including proposed ones.
  *
  * <p>Thread: any. The lock is held only briefly, so deadlines expire on time even while a proposal blocks.
  */
 final class WaitingWrites {
+    /** Clients with few writes may exceed the limits by this part of them, and renewals by twice as much. */
+    private static final int RESERVE_PART = 16;
+
     private final long bytesMax;
     private final int commandsMax;
-    private final ArrayDeque<PendingWrite> queue = new ArrayDeque<>();
+    private final FairQueue renewals = new FairQueue();
+    private final FairQueue others = new FairQueue();
     private long pendingBytes;
     private int pendingCommands;
     private long waitingBytes;
+    private int waitingCommands;
+    private boolean heldBack;
+    /** The last batch had no room for a write beside its renewals, so the next one has none of them. */
+    private boolean crowdedOut;
 
     WaitingWrites(long bytesMax, int commandsMax) {
         this.bytesMax = bytesMax;
@@ -26,59 +34,93 @@ final class WaitingWrites {
 
     /** Queues the write, or returns false if that would exceed a limit. */
     synchronized boolean offer(PendingWrite write) {
-        if (pendingCommands >= commandsMax || pendingBytes + write.bytes > bytesMax) {
+        long ownCost = queueOf(write).pendingCost(write.client) + write.cost;
+        boolean modest = ownCost <= bytesMax / RESERVE_PART / (others.clients() + 1);
+        int reserves = write.renews ? 2 : modest ? 1 : 0;
+        if (pendingCommands >= commandsMax + commandsMax / RESERVE_PART * reserves
+                || pendingBytes + write.bytes > bytesMax + bytesMax / RESERVE_PART * reserves) {
             return false;
         }
         pendingCommands++;
         pendingBytes += write.bytes;
+        waitingCommands++;
         waitingBytes += write.bytes;
-        queue.add(write);
+        heldBack &= queueOf(write).backlog(write.client) > 0;
+        queueOf(write).add(write);
         return true;
     }
 
+    private FairQueue queueOf(PendingWrite write) {
+        return write.renews ? renewals : others;
+    }
+
     /**
-     * Returns the next batch in submission order: as many writes as fit, and at least one if any is waiting. They
-     * remain pending.
+     * Returns the next batch, whose writes remain pending. Renewals take up to half of it. It is empty if all waiting
+     * writes are {@linkplain #isHeldBack held back}.
+     *
+     * @param budget see {@link FairQueue#drainTo}
      */
-    synchronized List<PendingWrite> poll(int batchBytesMax, int batchCommandsMax) {
-        List<PendingWrite> batch = new ArrayList<>(Math.min(queue.size(), batchCommandsMax));
-        long bytes = 0;
-        while (batch.size() < batchCommandsMax) {
-            PendingWrite next = queue.peek();
-            if (next == null || (!batch.isEmpty() && bytes + next.bytes > batchBytesMax)) {
-                break;
-            }
-            bytes += next.bytes;
-            batch.add(queue.remove());
+    synchronized List<PendingWrite> poll(int batchBytesMax, int batchCommandsMax, long budget) {
+        List<PendingWrite> batch = new ArrayList<>(Math.min(waitingCommands, batchCommandsMax));
+        long before = waitingBytes;
+        if (!crowdedOut) {
+            renewals.drainTo(w -> take(w, batch, before - batchBytesMax / 2, batchCommandsMax / 2), budget);
         }
-        waitingBytes -= bytes;
+        int first = batch.size();
+        boolean full = others.drainTo(w -> take(w, batch, before - batchBytesMax, batchCommandsMax), budget);
+        boolean retry = crowdedOut && batch.isEmpty();
+        crowdedOut = full && batch.size() == first;
+        heldBack = batch.isEmpty() && !retry;
         return batch;
     }
 
-    /** Removes the writes whose deadline has expired, and releases them from the pending limits. */
-    synchronized List<PendingWrite> removeExpired(long nowNanos) {
-        if (queue.isEmpty()) {
-            return List.of();
+    private boolean take(PendingWrite write, List<PendingWrite> batch, long waitingBytesMin, int sizeMax) {
+        if (!batch.isEmpty() && (batch.size() >= sizeMax || waitingBytes - write.bytes < waitingBytesMin)) {
+            return false;
         }
-        List<PendingWrite> expired = new ArrayList<>();
-        queue.removeIf(w -> w.expired(nowNanos) && expired.add(w));
-        expired.forEach(w -> waitingBytes -= w.bytes);
-        release(expired);
-        return expired;
+        waitingCommands--;
+        waitingBytes -= write.bytes;
+        return batch.add(write);
+    }
+
+    /** Whether a poll is pointless until an entry settles or another client writes. */
+    synchronized boolean isHeldBack() {
+        return heldBack;
+    }
+
+    /** See {@link FairQueue#backlog}. */
+    synchronized long backlog(Object client) {
+        return others.backlog(client);
+    }
+
+    /** Removes the writes whose deadline has expired, and releases them from the pending limits. */
+    List<PendingWrite> removeExpired(long nowNanos) {
+        return removeIf(w -> w.expired(nowNanos));
+    }
+
+    /** Removes all waiting writes, and releases them from the pending limits. */
+    List<PendingWrite> removeAll() {
+        return removeIf(w -> true);
+    }
+
+    private synchronized List<PendingWrite> removeIf(Predicate<PendingWrite> condition) {
+        List<PendingWrite> removed = new ArrayList<>();
+        renewals.removeIf(condition, removed);
+        others.removeIf(condition, removed);
+        for (PendingWrite w : removed) {
+            waitingBytes -= w.bytes;
+            pendingBytes -= w.bytes;
+        }
+        waitingCommands -= removed.size();
+        pendingCommands -= removed.size();
+        heldBack = false;
+        return removed;
     }
 
     /** Adds the deadlines of those that wait. */
     synchronized void addDeadlines(Earliest due) {
-        queue.forEach(w -> due.add(w.deadlineNanos));
-    }
-
-    /** Removes all waiting writes, and releases them from the pending limits. */
-    synchronized List<PendingWrite> removeAll() {
-        List<PendingWrite> all = new ArrayList<>(queue);
-        queue.clear();
-        waitingBytes = 0;
-        release(all);
-        return all;
+        renewals.waiting().forEach(w -> due.add(w.deadlineNanos));
+        others.waiting().forEach(w -> due.add(w.deadlineNanos));
     }
 
     /** Releases previously polled writes from the pending limits. */
@@ -86,20 +128,22 @@ final class WaitingWrites {
         pendingCommands -= writes.size();
         for (PendingWrite w : writes) {
             pendingBytes -= w.bytes;
+            queueOf(w).release(w);
         }
+        heldBack = false;
     }
 
     /** Whether at least this much is waiting to be proposed. */
     synchronized boolean holds(int commands, long bytes) {
-        return queue.size() >= commands || waitingBytes >= bytes;
+        return waitingCommands >= commands || waitingBytes >= bytes;
     }
 
     synchronized int size() {
-        return queue.size();
+        return waitingCommands;
     }
 
     synchronized boolean isEmpty() {
-        return queue.isEmpty();
+        return waitingCommands == 0;
     }
 
     synchronized long pendingBytes() {

@@ -123,8 +123,8 @@ public final class WriteBatcher implements AutoCloseable {
     /**
      * Submits one write. If it cannot be accepted, it is refused immediately on the caller's thread with
      * {@code TOO_LARGE}, {@code OVERLOADED}, {@code UNSUPPORTED_COMMAND} or {@code SHUTTING_DOWN}. A write is also
-     * refused as {@code OVERLOADED} if it would queue for more than a quarter of its timeout, or for more than a
-     * twentieth under sustained overload.
+     * refused as {@code OVERLOADED} if its own client's backlog would delay it for more than a quarter of its timeout,
+     * or for more than a twentieth under sustained overload.
      *
      * @param deadlineNanos when the caller stops waiting, on this batcher's clock
      */
@@ -242,8 +242,9 @@ public final class WriteBatcher implements AutoCloseable {
                 alarm.by(nanoTime.getAsLong());
                 return;
             }
+            long now = nanoTime.getAsLong();
             List<PendingWrite> batch = admitted(deadlines.shed(
-                    waiting.poll(limits.batch().bytesMax(), limits.batch().commandsMax()), nanoTime.getAsLong()));
+                    waiting.poll(limits.batch().bytesMax(), limits.batch().commandsMax(), intake.budget(now)), now));
             if (!batch.isEmpty()) {
                 propose(status, batch);
             }
@@ -281,7 +282,7 @@ public final class WriteBatcher implements AutoCloseable {
 
     private boolean worthAnEntry() {
         int count = waiting.size();
-        if (count == 0) {
+        if (count == 0 || waiting.isHeldBack()) {
             return false;
         }
         if (waiting.holds(

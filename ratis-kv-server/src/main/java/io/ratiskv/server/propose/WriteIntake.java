@@ -4,10 +4,12 @@ import io.ratiskv.server.consensus.Refusal;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Admission control of the write path: accepts the writes that may be proposed and can complete in time, and refuses
- * the others. It estimates a write's queueing delay from the entries that have settled ({@link DrainRate}).
+ * the others. It estimates a write's queueing delay from its client's backlog and from the entries that have
+ * settled ({@link DrainRate}), so a client is not refused for the backlog of another.
  *
  * <p>Thread: any; never blocks.
  */
@@ -22,10 +24,18 @@ final class WriteIntake {
      */
     private static final int STANDING_SHARE_OF_DEADLINE = 20;
 
+    /** A client has the log to itself if no other has written for this long. */
+    private static final long ALONE_AFTER_NANOS = Duration.ofSeconds(5).toNanos();
+
+    /** The multiple of the target latency that is tolerated of such a client, and of range deletes. */
+    private static final int TOLERANCE = 8;
+
     private final BatchLimits limits;
     private final FormatGate gate;
     private final WaitingWrites waiting;
     private final DrainRate drain = new DrainRate();
+    private volatile @Nullable Object lastClient;
+    private volatile long aloneFromNanos;
 
     /** @param waiting where admitted writes wait */
     WriteIntake(BatchLimits limits, FormatGate gate, WaitingWrites waiting) {
@@ -47,9 +57,13 @@ final class WriteIntake {
             return Optional.of(Refusal.tooLarge(
                     "command", "the command is larger than a log entry may be", limits.entryBytesMax(), write.bytes));
         }
-        if (!isTakenInTime(write)) {
+        if (!write.client.equals(lastClient)) {
+            aloneFromNanos = write.submittedNanos + (lastClient == null ? 0 : ALONE_AFTER_NANOS);
+            lastClient = write.client;
+        }
+        if (!write.renews && !isTakenInTime(write)) {
             return Optional.of(Refusal.overloaded(
-                    "more writes are waiting on this member than can complete in time", 0, retryDelay()));
+                    "more writes are waiting on this member than can complete in time", 0, retryDelay(write)));
         }
         if (!waiting.offer(write)) {
             return Optional.of(Refusal.overloaded(
@@ -66,8 +80,16 @@ final class WriteIntake {
      * @param full whether writes were left over when it was closed
      */
     void settled(List<PendingWrite> batch, long begunNanos, long nowNanos, boolean full) {
-        long bytes = batch.stream().mapToLong(w -> w.bytes).sum();
-        drain.settled(DrainRate.weight(bytes, batch.size()), begunNanos, nowNanos, full);
+        boolean slow = nowNanos - begunNanos > TOLERANCE * drain.targetNanos();
+        batch.forEach(w -> w.slow = slow);
+        long cost = batch.stream().mapToLong(w -> w.cost).sum();
+        boolean small = cost <= FairQueue.LIGHT_COST_MAX && batch.stream().noneMatch(w -> w.deletesRange);
+        drain.settled(cost, begunNanos, nowNanos, full, small);
+    }
+
+    /** The cost that heavy clients may have in flight. */
+    long budget(long nowNanos) {
+        return drain.budget() * (nowNanos - aloneFromNanos >= 0 ? TOLERANCE : 1);
     }
 
     // A write that would complete after its caller has stopped waiting only makes other writes miss their deadlines.
@@ -76,19 +98,19 @@ final class WriteIntake {
             return true; // It will be in the next entry.
         }
         long timeNanos = write.deadlineNanos - write.submittedNanos;
-        long waitNanos = expectedWaitNanos();
+        long waitNanos = expectedWaitNanos(write);
         // The queue was too long for a write with this timeout, and no entry has emptied it since.
         boolean stands = drain.longestWaitNanos() > timeNanos / WAIT_SHARE_OF_DEADLINE;
         return waitNanos <= timeNanos / (stands ? STANDING_SHARE_OF_DEADLINE : WAIT_SHARE_OF_DEADLINE);
     }
 
-    private long expectedWaitNanos() {
-        return drain.nanosFor(DrainRate.weight(waiting.pendingBytes(), waiting.pendingCommands()));
+    private long expectedWaitNanos(PendingWrite write) {
+        return drain.nanosFor(waiting.backlog(write.client));
     }
 
-    // The time until the current queue has drained. An earlier retry would be refused again, which also costs time.
-    private Duration retryDelay() {
-        Duration expected = Duration.ofNanos(expectedWaitNanos());
+    // The time until the client's backlog has drained. An earlier retry would be refused again, which also costs time.
+    private Duration retryDelay(PendingWrite write) {
+        Duration expected = Duration.ofNanos(expectedWaitNanos(write));
         return expected.compareTo(limits.retryAfter()) > 0 ? expected : limits.retryAfter();
     }
 }

@@ -12,6 +12,11 @@ public interface WriteReply {
     /** Committed and applied: an encoded {@code Response} without request id. */
     void answered(byte[] response);
 
+    /** Identifies the client for fair queuing. By default, that is the member itself. */
+    default Object sender() {
+        return WriteReply.class;
+    }
+
     /** Whose write it is. */
     default RequestOrigin origin() {
         return RequestOrigin.UNKNOWN;

@@ -16,6 +16,7 @@ import io.ratiskv.protocol.ErrorCode;
 import io.ratiskv.protocol.Hello;
 import io.ratiskv.protocol.Introduction;
 import io.ratiskv.protocol.Protocol;
+import io.ratiskv.protocol.Renewals;
 import io.ratiskv.protocol.Request;
 import io.ratiskv.protocol.Response;
 import io.ratiskv.protocol.Topology;
@@ -517,7 +518,7 @@ final class Connection extends ChannelInboundHandlerAdapter
             refuse(request, UnknownFields.refusal(request));
             return;
         }
-        if (!requests.open()) {
+        if (!requests.open(Renewals.include(request))) {
             refuse(
                     request,
                     Refusal.overloaded(

@@ -27,9 +27,9 @@ final class OpenRequests {
         this.max = max;
     }
 
-    /** Takes a slot for a request, and returns false if none is free. */
-    boolean open() {
-        if (places.get() >= max) {
+    /** Takes a slot for a request, and returns false if none is free. Renewals have an eighth more. */
+    boolean open(boolean renewal) {
+        if (places.get() - (renewal ? max / 8 : 0) >= max) {
             return false;
         }
         opened.incrementAndGet();

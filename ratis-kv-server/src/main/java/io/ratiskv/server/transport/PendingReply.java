@@ -79,6 +79,11 @@ final class PendingReply implements WriteReply, RequestOrigin {
     }
 
     @Override
+    public Object sender() {
+        return connection;
+    }
+
+    @Override
     public RequestOrigin origin() {
         return this;
     }

@@ -34,7 +34,17 @@ public final class Outcomes {
 
     /** A reply that notes its outcome under {@code name}. */
     public WriteReply of(String name) {
+        return of(name, "");
+    }
+
+    /** Likewise, for a write of this client. */
+    public WriteReply of(String name, String client) {
         return new WriteReply() {
+            @Override
+            public Object sender() {
+                return client;
+            }
+
             @Override
             public void answered(byte[] response) {
                 note(name, "answered " + keyIn(response));

@@ -26,7 +26,7 @@ class WriteDeadlinesTest {
     @Test
     void queued_calls_fail_as_not_executed_and_calls_in_flight_with_an_unknown_outcome() {
         waits("in flight", SOON);
-        InFlightWindow.Flight flight = window.open(waiting.poll(1 << 20, 100), clock.getAsLong());
+        InFlightWindow.Flight flight = window.open(waiting.poll(1 << 20, 100, DrainRate.BUDGET_MIN), clock.getAsLong());
         waits("waits", SOON);
         waits("patient", LATER);
         clock.advance(SOON);
@@ -44,7 +44,7 @@ class WriteDeadlinesTest {
         waits("late", SOON);
         waits("in time", LATER);
         clock.advance(SOON);
-        List<PendingWrite> polled = waiting.poll(1 << 20, 100);
+        List<PendingWrite> polled = waiting.poll(1 << 20, 100, DrainRate.BUDGET_MIN);
 
         assertThat(deadlines.shed(polled, clock.getAsLong())).containsExactly(polled.get(1));
         assertThat(outcomes.received("late")).containsExactly("DEADLINE_EXCEEDED");
@@ -56,7 +56,7 @@ class WriteDeadlinesTest {
     void the_timer_is_set_to_the_earliest_deadline_of_the_unanswered_writes() {
         waits("late", SOON);
         waits("patient", LATER);
-        window.open(waiting.poll(1 << 20, 1), clock.getAsLong());
+        window.open(waiting.poll(1 << 20, 1, DrainRate.BUDGET_MIN), clock.getAsLong());
         assertThat(due()).containsExactly(SOON);
 
         clock.advance(SOON);
@@ -71,7 +71,7 @@ class WriteDeadlinesTest {
         waits("patient", LATER);
         waits("hasty", SOON);
 
-        WriteDeadlines.setAlarm(waiting.poll(1 << 20, 100), alarm);
+        WriteDeadlines.setAlarm(waiting.poll(1 << 20, 100, DrainRate.BUDGET_MIN), alarm);
         WriteDeadlines.setAlarm(List.of(), alarm);
         assertThat(alarms).containsExactly(SOON);
     }

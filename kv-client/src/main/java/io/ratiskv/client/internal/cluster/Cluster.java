@@ -176,6 +176,9 @@ public interface Cluster {
     /** Lists the messages after this id. */
     Call<List<QueuedMessage>> peek(String queue, long afterId, int limit, CallOptions options);
 
+    /** Peeks at the first message from this id on, and ignores the limit on calls in flight. */
+    Call<List<QueuedMessage>> peekToExtend(String queue, long id, CallOptions options);
+
     /** Lists the topics after this name. */
     Call<Page<Topic>> topics(String after, CallOptions options);
 

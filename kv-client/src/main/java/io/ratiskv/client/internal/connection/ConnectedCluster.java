@@ -41,6 +41,7 @@ import io.ratiskv.client.Resolution;
 import io.ratiskv.client.RevisionTimes;
 import io.ratiskv.client.RevokeResult;
 import io.ratiskv.client.ServerFaultException;
+import io.ratiskv.client.Settlement;
 import io.ratiskv.client.StateHash;
 import io.ratiskv.client.Txn;
 import io.ratiskv.client.TxnResult;
@@ -110,6 +111,7 @@ import io.ratiskv.protocol.QueueListRequest;
 import io.ratiskv.protocol.QueueListResponse;
 import io.ratiskv.protocol.QueueStatusRequest;
 import io.ratiskv.protocol.RangeRequest;
+import io.ratiskv.protocol.Renewals;
 import io.ratiskv.protocol.Request;
 import io.ratiskv.protocol.ReservationRequest;
 import io.ratiskv.protocol.ResolveRequest;
@@ -221,6 +223,10 @@ public final class ConnectedCluster implements Cluster {
 
     @Override
     public Call<TxnResult> txn(Txn txn, CallOptions options) {
+        // Like a lease, a delivery must not expire because the application is busy.
+        if (txn.success().stream().allMatch(Settlement.class::isInstance) && Renewals.include(Requests.txn(txn))) {
+            return calls.writeUnlimited(builder -> builder.setTxn(Requests.txn(txn)), TxnResult.class, options);
+        }
         return calls.write(
                 builder -> builder.setTxn(Requests.txn(txn)).setReservationId(reservationId(txn)),
                 TxnResult.class,
@@ -628,16 +634,23 @@ public final class ConnectedCluster implements Cluster {
 
     @Override
     public Call<List<QueuedMessage>> peek(String queue, long afterId, int limit, CallOptions options) {
-        return calls.ask(
-                request -> request.setPeek(PeekRequest.newBuilder()
-                        .setQueue(queue)
-                        .setAfterId(afterId)
-                        .setLimit(limit)),
-                Route.LEADER,
-                frames -> Calls.only(frames, Response::hasPeek).getPeek().getMessagesList().stream()
-                        .map(QueueMessages::queued)
-                        .toList(),
-                options);
+        return calls.ask(peekRequest(queue, afterId, limit), Route.LEADER, ConnectedCluster::peeked, options);
+    }
+
+    @Override
+    public Call<List<QueuedMessage>> peekToExtend(String queue, long id, CallOptions options) {
+        return calls.askUnlimited(peekRequest(queue, id - 1, 1), Route.LEADER, ConnectedCluster::peeked, options);
+    }
+
+    private static Consumer<Request.Builder> peekRequest(String queue, long afterId, int limit) {
+        return request -> request.setPeek(
+                PeekRequest.newBuilder().setQueue(queue).setAfterId(afterId).setLimit(limit));
+    }
+
+    private static List<QueuedMessage> peeked(List<Response> frames) {
+        return Calls.only(frames, Response::hasPeek).getPeek().getMessagesList().stream()
+                .map(QueueMessages::queued)
+                .toList();
     }
 
     @Override

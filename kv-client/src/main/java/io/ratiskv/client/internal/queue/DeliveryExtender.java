@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Non-blocking, and thread-safe under the consumer's lock, which it shares.
  */
 final class DeliveryExtender {
-    /** Leaves most of the client's calls in flight to the application. */
+    /** Extensions overtake other requests, so this leaves most of the connection to the application. */
     private static final int IN_FLIGHT_MAX = 256;
 
     /** How long a handler time that was looked up stays valid. */
@@ -115,7 +115,7 @@ final class DeliveryExtender {
     /** Returns the message as the members see it; empty if no consumer holds it, or if they do not respond. */
     private CompletableFuture<Optional<QueuedMessage>> peek(HeldMessage held) {
         long id = held.message.id();
-        return cluster.peek(consume.queue(), id - 1, 1, options)
+        return cluster.peekToExtend(consume.queue(), id, options)
                 .handle((found, failure) -> failure != null
                         ? Optional.empty()
                         : found.stream()

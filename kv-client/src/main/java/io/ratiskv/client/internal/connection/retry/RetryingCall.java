@@ -14,6 +14,7 @@ import io.ratiskv.client.internal.connection.transport.Outgoing;
 import io.ratiskv.protocol.Error;
 import io.ratiskv.protocol.ErrorCode;
 import io.ratiskv.protocol.QuotaErrors;
+import io.ratiskv.protocol.Renewals;
 import io.ratiskv.protocol.Request;
 import io.ratiskv.protocol.Response;
 import io.ratiskv.protocol.WriteId;
@@ -403,7 +404,7 @@ public final class RetryingCall {
 
     /** Returns whether it overtakes other requests on its connection. */
     boolean isUrgent() {
-        return template.hasLeaseKeepAlive();
+        return Renewals.include(template);
     }
 
     /** Returns the request for one attempt, with the remaining time. */

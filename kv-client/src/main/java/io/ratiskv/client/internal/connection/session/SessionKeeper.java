@@ -11,6 +11,7 @@ import io.ratiskv.client.internal.connection.codec.Failure;
 import io.ratiskv.client.internal.connection.codec.Responses;
 import io.ratiskv.protocol.ErrorCode;
 import io.ratiskv.protocol.OpenSessionResponse;
+import io.ratiskv.protocol.Renewals;
 import io.ratiskv.protocol.Response;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -103,7 +104,11 @@ public final class SessionKeeper {
     }
 
     public void submit(Write write) {
-        waiting.add(write);
+        if (Renewals.include(write.request())) {
+            waiting.addFirst(write);
+        } else {
+            waiting.add(write);
+        }
         pump();
         write.awaitUnlessSent();
     }

@@ -34,6 +34,9 @@ public final class Connection extends ChannelInboundHandlerAdapter {
     /** The request id of the greeting, which precedes all other requests. */
     static final long HELLO_ID = 1;
 
+    /** This part of the requests that a member allows in flight is kept for urgent ones. */
+    private static final int URGENT_PART = 128;
+
     // A running process responds to a ping immediately, however long its other work takes.
     private static final long PING_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
     // A member keeps its connections during a short pause, such as a garbage collection.
@@ -487,7 +490,9 @@ public final class Connection extends ChannelInboundHandlerAdapter {
         if (to == null || writer == null) {
             return;
         }
-        while (!waiting.isEmpty() && hasCapacity() && to.channel().isWritable()) {
+        while (!waiting.isEmpty()
+                && hasCapacity(waiting.element())
+                && to.channel().isWritable()) {
             Exchange exchange = waiting.remove();
             long id = open.nextId();
             Outgoing request = exchange.request(id);
@@ -503,8 +508,9 @@ public final class Connection extends ChannelInboundHandlerAdapter {
         }
     }
 
-    private boolean hasCapacity() {
-        return limits.inFlightMax() == 0 || open.size() - streams < limits.inFlightMax();
+    private boolean hasCapacity(Exchange next) {
+        int reserved = next.isUrgent() ? 0 : limits.inFlightMax() / URGENT_PART;
+        return limits.inFlightMax() == 0 || open.size() - streams < limits.inFlightMax() - reserved;
     }
 
     private void ended(Exchange exchange) {
