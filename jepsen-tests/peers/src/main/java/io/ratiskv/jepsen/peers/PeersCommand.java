@@ -5,7 +5,6 @@ import io.ratiskv.jepsen.peers.harness.Benchmark;
 import io.ratiskv.jepsen.peers.harness.Machine;
 import io.ratiskv.jepsen.peers.harness.Timing;
 import io.ratiskv.jepsen.peers.latency.LatencyCommand;
-import io.ratiskv.jepsen.peers.latency.OverloadCommand;
 import io.ratiskv.jepsen.peers.outbox.OutboxCommand;
 import io.ratiskv.jepsen.peers.report.Sample;
 import io.ratiskv.jepsen.peers.report.Table;

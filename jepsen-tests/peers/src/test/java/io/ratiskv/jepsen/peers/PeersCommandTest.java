@@ -34,7 +34,7 @@ class PeersCommandTest {
                 "-o xml                     | --output",
                 "keyz                       | Unmatched argument",
                 "keys --keys=1000000,1      | --keys must be at least 1,000",
-                "overload --clients=0       | --clients must be at least 1",
+                "overload --seconds=0       | --seconds must be at least 1",
                 "latency --seconds=0        | --seconds must be at least",
                 "latency slow-dusk          | unknown disturbance",
                 "transfers --managers=other | --managers accepts ours and narayana",

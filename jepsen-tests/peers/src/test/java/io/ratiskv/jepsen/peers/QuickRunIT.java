@@ -32,7 +32,7 @@ class QuickRunIT {
         "memory --quick, heap bytes each",
         "plan --quick, predicted ops/s",
         "latency collection --quick, longest stall ms",
-        "overload --clients=3 --quick, rejected %",
+        "overload --stores=ours --keys=1000 --warm-up=0 --seconds=1, lock lost",
         "tls --workloads=put@4 --quick, change %"
     })
     void a_benchmark_prints_its_table(String command, String column) {

@@ -1,5 +1,5 @@
 /**
- * Benchmarks of how background work, slow members and overload affect latency. Start with
+ * Benchmarks of how background work and slow members affect latency. Start with
  * {@link io.ratiskv.jepsen.peers.latency.LatencyCommand}.
  *
  * <p>Invariant: a disturbance is compared with the measurement just before it, on the same cluster at the same rate.

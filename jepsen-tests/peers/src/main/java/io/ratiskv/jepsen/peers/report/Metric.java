@@ -29,8 +29,6 @@ public enum Metric {
     SECOND_PER_SECOND("ops/s of the second"),
     CHANGE("change %"),
     STANDARD_ERROR("standard error"),
-    /** Responses per second that arrived within the caller's deadline. */
-    GOODPUT("in time/s"),
     MEBIBYTES("MiB/s"),
     P50("p50 ms"),
     P50_TO_ETCD("p50 to etcd's"),
@@ -65,9 +63,12 @@ public enum Metric {
     GAP("gap s"),
     /** The same for a client that was idle when the leader failed. */
     IDLE_GAP("idle gap s"),
-    REJECTED("rejected %"),
-    /** Operations that neither succeeded in time nor were rejected: late, unsent, or with an unknown outcome. */
-    LOST("late or lost %"),
+    EVENT_P99("watch p99 ms"),
+    MESSAGE_P99("message p99 ms"),
+    NEIGHBOR_KEYS("neighbor's keys/s"),
+    NEIGHBOR_FAILED("neighbor's failures"),
+    ELECTIONS("elections"),
+    LOCKS_LOST("lock lost"),
     COUNT("count"),
     HEAP_BYTES("heap bytes each"),
     OFF_HEAP_BYTES("off-heap bytes each"),

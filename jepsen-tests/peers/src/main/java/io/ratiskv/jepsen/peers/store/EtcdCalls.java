@@ -34,6 +34,13 @@ final class EtcdCalls {
             MethodDescriptor.MethodType.BIDI_STREAMING,
             EtcdApi.WatchRequest.parser(),
             EtcdApi.WatchResponse.parser());
+    static final MethodDescriptor<EtcdApi.LeaseGrantRequest, EtcdApi.LeaseResponse> GRANT =
+            unary("etcdserverpb.Lease/LeaseGrant", EtcdApi.LeaseGrantRequest.parser(), EtcdApi.LeaseResponse.parser());
+    /** A stream, which is used for a single request. */
+    static final MethodDescriptor<EtcdApi.LeaseKeepAliveRequest, EtcdApi.LeaseResponse> KEEP_ALIVE = unary(
+            "etcdserverpb.Lease/LeaseKeepAlive",
+            EtcdApi.LeaseKeepAliveRequest.parser(),
+            EtcdApi.LeaseResponse.parser());
 
     private EtcdCalls() {}
 

@@ -168,6 +168,11 @@ final class EtcdCluster implements StoreCluster {
     }
 
     @Override
+    public Tenant tenant() {
+        return new EtcdTenant(endpoint(awaitLeader()));
+    }
+
+    @Override
     public void close() {
         channels.forEach(ManagedChannel::shutdownNow);
         StoreCluster.super.close();

@@ -69,6 +69,11 @@ final class GatewayCluster implements StoreCluster {
     }
 
     @Override
+    public Tenant tenant() {
+        return new EtcdTenant(gateways.get(awaitLeader()).endpoint());
+    }
+
+    @Override
     public void close() {
         channels.forEach(ManagedChannel::shutdownNow);
         gateways.forEach(GatewayProcess::close);

@@ -80,6 +80,15 @@ final class RatisKvCluster implements StoreCluster {
     }
 
     @Override
+    public Tenant tenant() {
+        return new RatisKvTenant(
+                Clients.builder(cluster.endpoints(), "tenant")
+                        .attemptTimeout(ATTEMPT_TIMEOUT)
+                        .build(),
+                cluster.endpoints().split(",", 2)[0]);
+    }
+
+    @Override
     public void close() {
         cluster.close();
     }

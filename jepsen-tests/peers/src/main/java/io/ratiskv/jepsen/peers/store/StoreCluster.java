@@ -44,6 +44,11 @@ public interface StoreCluster extends AutoCloseable {
      */
     Target connect(Data data, Access access) throws Exception;
 
+    /** Opens a further client. */
+    default Tenant tenant() {
+        throw new UnsupportedOperationException("this store has no leases");
+    }
+
     /** Selects the members that clients connect to. */
     enum Access {
         /** {@link #CONNECTIONS} connections to the leader, which is best for writes and linearizable reads. */
