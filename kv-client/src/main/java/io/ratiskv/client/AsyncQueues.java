@@ -63,6 +63,11 @@ public interface AsyncQueues {
     /** See {@link Queues#deleteWithMessages}. */
     CompletableFuture<Long> deleteWithMessages(String queue);
 
+    /** See {@link Queues#deleteWithDeadLetterQueue}. */
+    default CompletableFuture<Long> deleteWithDeadLetterQueue(String queue, boolean withMessages) {
+        throw new UnsupportedOperationException("deleteWithDeadLetterQueue");
+    }
+
     /** See {@link Queues#bind(String, String)}. */
     CompletableFuture<Boolean> bind(String topic, String queue);
 

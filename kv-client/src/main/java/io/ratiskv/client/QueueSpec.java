@@ -32,6 +32,7 @@ import java.util.function.Consumer;
  * @param backoff the delays after failures; empty to keep the queue's value, initially {@link Backoff#DEFAULT}
  * @param timeToLive the time to live of messages that have none of their own; zero for unlimited; empty to keep the
  *     queue's value, initially unlimited
+ * @param lease the id of the {@linkplain #withLease lease} with which the queue ends; 0 to keep the queue's, initially none
  */
 public record QueueSpec(
         String name,
@@ -45,7 +46,8 @@ public record QueueSpec(
         boolean holdsGroups,
         Overflow overflow,
         Optional<Backoff> backoff,
-        Optional<Duration> timeToLive) {
+        Optional<Duration> timeToLive,
+        long lease) {
     /**
      * Exponential backoff: after its n-th failure a message waits for {@code first * multiplier ^ (n - 1)}, but no
      * longer than {@code max}.
@@ -82,6 +84,36 @@ public record QueueSpec(
         requireNonNull(overflow, "overflow");
         requireNonNull(backoff, "backoff");
         requireNonNull(timeToLive, "timeToLive");
+    }
+
+    /** Creates settings without a lease. */
+    public QueueSpec(
+            String name,
+            int messagesMax,
+            long bytesMax,
+            int failuresMax,
+            Duration handlerTime,
+            Duration dedupeTime,
+            String deadLetterQueue,
+            boolean keepsExpired,
+            boolean holdsGroups,
+            Overflow overflow,
+            Optional<Backoff> backoff,
+            Optional<Duration> timeToLive) {
+        this(
+                name,
+                messagesMax,
+                bytesMax,
+                failuresMax,
+                handlerTime,
+                dedupeTime,
+                deadLetterQueue,
+                keepsExpired,
+                holdsGroups,
+                overflow,
+                backoff,
+                timeToLive,
+                0);
     }
 
     /** Creates settings without a backoff or a time to live. */
@@ -200,6 +232,16 @@ public record QueueSpec(
         return with(draft -> draft.timeToLive = Optional.of(newTimeToLive));
     }
 
+    /**
+     * Makes the queue temporary: when the lease ends, the queue is deleted with its messages, its bindings and the
+     * default dead-letter queue that it has created. Declaring or defining it fails with {@link InvalidArgumentException}
+     * if the queue exists without this lease. Requires log format 8.
+     */
+    public QueueSpec withLease(long id) {
+        QueueBounds.within("queue.define.lease", id, 1, Long.MAX_VALUE);
+        return with(draft -> draft.lease = id);
+    }
+
     private QueueSpec with(Consumer<Draft> change) {
         Draft draft = new Draft(this);
         change.accept(draft);
@@ -220,6 +262,7 @@ public record QueueSpec(
         private Overflow overflow;
         private Optional<Backoff> backoff;
         private Optional<Duration> timeToLive;
+        private long lease;
 
         Draft(QueueSpec spec) {
             name = spec.name;
@@ -234,6 +277,7 @@ public record QueueSpec(
             overflow = spec.overflow;
             backoff = spec.backoff;
             timeToLive = spec.timeToLive;
+            lease = spec.lease;
         }
 
         QueueSpec done() {
@@ -249,7 +293,8 @@ public record QueueSpec(
                     holdsGroups,
                     overflow,
                     backoff,
-                    timeToLive);
+                    timeToLive,
+                    lease);
         }
     }
 }

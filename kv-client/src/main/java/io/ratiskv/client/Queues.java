@@ -90,6 +90,16 @@ public interface Queues {
     long deleteWithMessages(String queue);
 
     /**
+     * Deletes a queue and its dead-letter queue, and returns the number of deleted messages. A dead-letter queue remains
+     * if another queue uses it, or if it has a dead-letter queue of its own. Requires log format 8.
+     *
+     * @throws QueueNotEmptyException if either contains messages and {@code withMessages} is false; neither is deleted
+     */
+    default long deleteWithDeadLetterQueue(String queue, boolean withMessages) {
+        throw new UnsupportedOperationException("deleteWithDeadLetterQueue");
+    }
+
+    /**
      * Binds a queue to a topic, so that it receives a copy of every message sent to the topic from now on
      * ({@link Message#toTopic}). A topic exists as long as a queue is bound to it.
      *

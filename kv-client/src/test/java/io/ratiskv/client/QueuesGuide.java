@@ -3,6 +3,7 @@ package io.ratiskv.client;
 import io.ratiskv.client.recipes.JdbcInbox;
 import java.sql.Connection;
 import java.time.Duration;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Flow;
 import javax.sql.DataSource;
@@ -93,5 +94,12 @@ final class QueuesGuide {
 
     private static void reserve(Connection sql, String item) {
         System.out.println(sql + item);
+    }
+
+    static void temporary(KvClient db) {
+        Lease instance = db.leases().grant(Duration.ofSeconds(30));
+        String queue = "prices." + UUID.randomUUID();
+        db.queues().declare(QueueSpec.of(queue).withLease(instance.id()));
+        db.queues().bind("prices", queue);
     }
 }

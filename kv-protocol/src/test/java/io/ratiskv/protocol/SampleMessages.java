@@ -93,6 +93,8 @@ final class SampleMessages {
             "TakeResponse.deliverable",
             "QueueCounters.evicted",
             "QueueRequest.if_absent",
+            "QueueRequest.with_dead_letter_queue",
+            "QueueSpec.lease",
             "QueueSpec.backoff",
             "QueueSpec.time_to_live_ms",
             "QueueStatus.dead_letters_used_thousandths",

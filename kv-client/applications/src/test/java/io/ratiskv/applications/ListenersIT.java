@@ -17,12 +17,14 @@ import io.ratiskv.client.Transaction;
 import io.ratiskv.spring.KvAutoConfiguration;
 import io.ratiskv.spring.KvClientCustomizer;
 import io.ratiskv.spring.KvListener;
+import io.ratiskv.spring.KvQueueRecreatedEvent;
 import io.ratiskv.spring.KvRoutingKey;
 import io.ratiskv.spring.KvSetupException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -45,6 +47,7 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.context.annotation.Scope;
 import org.springframework.context.annotation.ScopedProxyMode;
+import org.springframework.context.event.EventListener;
 import org.springframework.scheduling.annotation.Async;
 import org.springframework.scheduling.annotation.EnableAsync;
 import reactor.core.publisher.Mono;
@@ -350,6 +353,40 @@ class ListenersIT extends SharedCluster {
         assertThat(reasons(db, "long")).isEmpty();
         assertThat(db.get("batch/3").orElseThrow().valueText()).isEqualTo("a,b,c");
         assertThat(db.get("routed/order.paid").orElseThrow().valueText()).isEqualTo("7");
+    }
+
+    static class Broadcasts {
+        private final List<String> seen = new CopyOnWriteArrayList<>();
+
+        @Bean
+        static QueueSpec podQueue() {
+            return QueueSpec.of("pod").failuresMax(3);
+        }
+
+        @KvListener(queue = "pod", temporary = true, topic = "broadcasts")
+        void handle(String body) {
+            seen.add(body);
+        }
+
+        @EventListener
+        void recreated(KvQueueRecreatedEvent event) {
+            seen.add("recreated " + event.queue());
+        }
+    }
+
+    @Test
+    void a_temporary_queue_is_created_again_after_its_lease_is_lost_and_ends_with_the_application(KvClient db) {
+        run(Broadcasts.class, application -> {
+            List<String> seen = application.getBean(Broadcasts.class).seen;
+            db.leases().revoke(db.queues().details("pod").info().spec().lease());
+            await().until(() -> seen.contains("recreated pod"));
+            db.queues().send(Message.toTopic("broadcasts").body("hello"));
+            await().until(() -> seen.contains("hello"));
+            assertThat(db.queues().details("pod").info().spec().failuresMax()).isEqualTo(3);
+        });
+
+        assertThat(db.queues().find("pod")).isEmpty();
+        assertThat(db.queues().find("pod.dead")).isEmpty();
     }
 
     static class Hanging {

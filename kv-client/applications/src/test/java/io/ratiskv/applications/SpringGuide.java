@@ -12,17 +12,21 @@ import io.ratiskv.spring.KvErrorHandler.Action;
 import io.ratiskv.spring.KvFeignConfiguration;
 import io.ratiskv.spring.KvHeader;
 import io.ratiskv.spring.KvListener;
+import io.ratiskv.spring.KvQueueRecreatedEvent;
 import io.ratiskv.spring.KvTemplate;
 import io.ratiskv.spring.KvTransactional;
 import java.math.BigDecimal;
 import java.time.Duration;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.springframework.boot.test.context.SpringBootTest;
 import org.springframework.cloud.openfeign.FeignClient;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.event.EventListener;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.stereotype.Component;
 import org.springframework.stereotype.Service;
@@ -186,5 +190,19 @@ final class SpringGuide {
 
     interface Orders {
         void add(Order order);
+    }
+
+    static class Broadcasts {
+        private final Map<String, String> cached = new ConcurrentHashMap<>();
+
+        @KvListener(queue = "prices.${random.uuid}", temporary = true, topic = "prices")
+        void priceChanged(String product) {
+            cached.remove(product);
+        }
+
+        @EventListener(KvQueueRecreatedEvent.class)
+        void missedChanges() {
+            cached.clear();
+        }
     }
 }

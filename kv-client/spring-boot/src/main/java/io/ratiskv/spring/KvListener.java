@@ -56,6 +56,19 @@ public @interface KvListener {
      */
     boolean declare() default false;
 
+    /**
+     * Whether the queue belongs to this instance of the application, and so needs a name that no other instance uses. It
+     * is created at startup, and deleted with its messages at shutdown or 15 seconds after a crash. If a running instance
+     * loses it, it is created again; see {@link KvQueueRecreatedEvent}. Requires log format 8.
+     */
+    boolean temporary() default false;
+
+    /** A topic to which the queue is bound at startup; none by default. */
+    String topic() default "";
+
+    /** The {@linkplain io.ratiskv.client.Binding patterns} of routing keys for {@link #topic}; by default, all match. */
+    String[] patterns() default {};
+
     /** The number of messages, or batches, that are processed concurrently: 1 to 1,000. */
     int workers() default 1;
 

@@ -151,7 +151,12 @@ public final class CommandNeeds {
             case RESUME -> named(Verb.MANAGE, queue.getResume());
             case PURGE -> named(Verb.MANAGE, queue.getPurge());
             case REDRIVE -> named(Verb.MANAGE, queue.getRedrive());
-            case DELETE -> named(Verb.MANAGE, queue.getDelete());
+            case DELETE -> {
+                named(Verb.MANAGE, queue.getDelete());
+                if (queue.getWithDeadLetterQueue()) {
+                    facts.ownDeadLetterQueue(queue.getDelete()).ifPresent(letters -> named(Verb.MANAGE, letters));
+                }
+            }
             case BIND -> {
                 named(Verb.MANAGE, queue.getBind().getQueue());
                 named(Verb.RECEIVE, queue.getBind().getTopic());

@@ -1,6 +1,7 @@
 package io.ratiskv.server.access;
 
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Provides the facts from the state that a permission check needs and the request does not contain. */
@@ -37,6 +38,11 @@ public interface StateFacts {
     /** The topics whose permission a user needs to read this queue, because the user of a binding lacks it. */
     default List<String> withheldTopics(String queue) {
         return List.of();
+    }
+
+    /** The dead-letter queue that would be deleted with this queue. */
+    default Optional<String> ownDeadLetterQueue(String queue) {
+        return Optional.empty();
     }
 
     /** Whether the manager of a topic may remove its bindings, which older log formats refuse. */

@@ -16,6 +16,7 @@ import io.ratiskv.server.lease.LeaseTable;
 import io.ratiskv.server.queue.QueueTable;
 import io.ratiskv.server.queue.QueueView;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -181,6 +182,11 @@ final class AccessCommands implements StateFacts {
     @Override
     public List<String> withheldTopics(String queue) {
         return queues.view().withheldTopics(queue);
+    }
+
+    @Override
+    public Optional<String> ownDeadLetterQueue(String queue) {
+        return queues.ownDeadLetterQueue(queue);
     }
 
     @Override

@@ -16,6 +16,7 @@ import io.ratiskv.server.access.Permissions;
 import io.ratiskv.server.command.LogFormat;
 import io.ratiskv.server.queue.NewMessage;
 import io.ratiskv.server.queue.QueueChanges;
+import io.ratiskv.server.queue.QueueRefusedException;
 import io.ratiskv.server.queue.QueueSettings;
 import io.ratiskv.server.queue.QueueTable;
 import io.ratiskv.server.queue.SentMessage;
@@ -59,7 +60,7 @@ final class QueueCommands {
     void begin(long millis) {
         nowMillis = millis;
         running = null;
-        queues.useFormat6(storeFormat.getAsInt() >= LogFormat.GROUPED_SUSPECTS);
+        queues.useFormat(storeFormat.getAsInt());
     }
 
     void expire() {
@@ -171,7 +172,10 @@ final class QueueCommands {
                 moved(
                         queues.redrive(request.getRedrive(), request.getFirstId(), request.getLastId(), nowMillis),
                         response);
-            case DELETE -> moved(queues.delete(request.getDelete(), request.getForce()), response);
+            case DELETE ->
+                moved(
+                        queues.delete(request.getDelete(), request.getForce(), request.getWithDeadLetterQueue()),
+                        response);
             case BIND -> response.setCreated(bind(request.getBind(), owner, hash));
             case UNBIND ->
                 queues.unbind(
@@ -220,6 +224,14 @@ final class QueueCommands {
 
     private boolean define(QueueSpec spec, boolean ifAbsent) {
         QueueSettings known = queues.view().routes().settingsOf(spec.getName());
+        if (spec.getLease() != 0 && (known == null || known.lease() != spec.getLease())) {
+            if (!leaseExists.test(spec.getLease())) {
+                throw new Rejection(Rejections.leaseNotFound(spec.getLease()));
+            }
+            if (known != null) {
+                throw QueueRefusedException.otherLease(known);
+            }
+        }
         if (ifAbsent && known != null) {
             return false;
         }

@@ -51,7 +51,8 @@ final class QueueDefinitions {
                                 spec.getBackoff().getMaxMs(),
                                 spec.getBackoff().getMultiplierThousandths())
                         : keptBackoff,
-                spec.hasTimeToLiveMs() ? spec.getTimeToLiveMs() : keptTimeToLive);
+                spec.hasTimeToLiveMs() ? spec.getTimeToLiveMs() : keptTimeToLive,
+                known == null ? spec.getLease() : known.lease());
     }
 
     /**

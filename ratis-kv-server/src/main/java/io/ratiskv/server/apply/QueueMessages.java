@@ -47,6 +47,7 @@ final class QueueMessages {
     private static QueueSpec spec(QueueSettings settings) {
         QueueSpec.Builder spec = QueueSpec.newBuilder()
                 .setName(settings.name())
+                .setLease(settings.lease())
                 .setDeadLetterQueue(settings.deadLetterQueue())
                 .setMessagesMax(settings.messagesMax())
                 .setBytesMax(settings.bytesMax())

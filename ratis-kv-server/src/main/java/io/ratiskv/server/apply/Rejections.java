@@ -87,6 +87,8 @@ final class Rejections {
                             case QUEUE_NOT_EMPTY -> ErrorCode.QUEUE_NOT_EMPTY;
                             case DUPLICATE_MESSAGE -> ErrorCode.DUPLICATE_MESSAGE;
                             case DELIVERY_GONE -> ErrorCode.DELIVERY_GONE;
+                            case TOO_LARGE -> ErrorCode.TOO_LARGE;
+                            case OTHER_LEASE -> ErrorCode.INVALID_ARGUMENT;
                             case TOO_MANY -> ErrorCode.TOO_MANY_IN_QUEUES;
                         })
                 .setField(e.subject())

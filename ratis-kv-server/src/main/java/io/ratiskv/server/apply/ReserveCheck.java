@@ -91,7 +91,7 @@ final class ReserveCheck {
 
     private void consume(ConsumerRequest request, long user) {
         if (request.getPrefetch() > 0 && !queues.isConsumer(request.getId())) {
-            new Limit(ErrorCode.TOO_MANY_IN_QUEUES, "consumers", QueueBounds.CONSUMERS_MAX)
+            new Limit(ErrorCode.TOO_MANY_IN_QUEUES, "consumers", QueueBounds.consumersMax(storeFormat.getAsInt()))
                     .require(
                             1,
                             queues.consumerCount(),
@@ -108,7 +108,7 @@ final class ReserveCheck {
         QueueSettings settings = QueueDefinitions.settings(spec, known, true);
         boolean addsLetters =
                 !settings.holdsDeadLetters() && queues.routes().settingsOf(settings.deadLetterQueue()) == null;
-        new Limit(ErrorCode.TOO_MANY_IN_QUEUES, "queues", QueueBounds.QUEUES_MAX)
+        new Limit(ErrorCode.TOO_MANY_IN_QUEUES, "queues", QueueBounds.queuesMax(storeFormat.getAsInt()))
                 .require(
                         (known == null ? 1 : 0) + (addsLetters ? 1 : 0),
                         queues.queueCount(),
@@ -135,7 +135,7 @@ final class ReserveCheck {
         boolean filters = !pattern.isEmpty() && !pattern.equals("#");
         if (filters
                 && !queues.patternsOf(binding.getTopic(), binding.getQueue()).contains(pattern)) {
-            new Limit(ErrorCode.TOO_MANY_IN_QUEUES, "patterns", QueueBounds.PATTERNS_MAX)
+            new Limit(ErrorCode.TOO_MANY_IN_QUEUES, "patterns", QueueBounds.patternsMax(storeFormat.getAsInt()))
                     .require(1, queues.patternCount(), () -> queues.countPatterns(managedBy(user)));
         }
     }

@@ -112,7 +112,8 @@ final class AuditedActions {
             case RESUME -> about(change, queue.getResume(), "");
             case PURGE -> about(change, queue.getPurge(), "");
             case REDRIVE -> about(change, queue.getRedrive(), "");
-            case DELETE -> about(change, queue.getDelete(), "");
+            case DELETE ->
+                about(change, queue.getDelete(), queue.getWithDeadLetterQueue() ? "with_dead_letter_queue" : "");
             case BIND ->
                 about(change, queue.getBind().getQueue(), queue.getBind().getTopic());
             case RECEIVE -> about(change, queue.getReceive().getQueue(), "");

@@ -98,6 +98,9 @@ public final class LogFormat {
     /** The first format with adds that count within a window. */
     public static final int WINDOWED_ADDS = 8;
 
+    /** The first format with queues that end with a lease, and that are deleted with their dead-letter queue. */
+    public static final int LEASED_QUEUES = 8;
+
     /** The first with queues. */
     private static final int QUEUES = 4;
 
@@ -109,7 +112,7 @@ public final class LogFormat {
     /** The format that this command needs. */
     public static int neededBy(Command command) {
         if (IdempotentCommands.hasKeyOutsideTransaction(command)) {
-            return KEYED_COMMANDS;
+            return Math.max(KEYED_COMMANDS, usesLeasedQueues(command.getQueue()) ? LEASED_QUEUES : OLDEST);
         }
         return Math.max(command.getUser() == 0 ? OLDEST : ACCESS, neededByBody(command));
     }
@@ -158,7 +161,14 @@ public final class LogFormat {
         return request.hasSetQuota() ? BOUNDED_APPLY : ACCESS;
     }
 
+    private static boolean usesLeasedQueues(QueueRequest request) {
+        return request.getDefine().getLease() != 0 || request.getWithDeadLetterQueue();
+    }
+
     private static int neededBy(QueueRequest request) {
+        if (usesLeasedQueues(request)) {
+            return LEASED_QUEUES;
+        }
         if (request.hasAcceptRestore()) {
             return ACCEPTED_RESTORES;
         }

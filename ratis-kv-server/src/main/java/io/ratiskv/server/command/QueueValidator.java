@@ -243,6 +243,9 @@ final class QueueValidator {
         if (problem == null && (spec.getDedupeMs() < 0 || spec.getDedupeMs() > DEDUPE_MILLIS_MAX)) {
             problem = Problem.invalid("dedupe_ms", "must be 0 to " + DEDUPE_MILLIS_MAX + ", is " + spec.getDedupeMs());
         }
+        if (problem == null) {
+            problem = Problem.ifNegative("lease", spec.getLease());
+        }
         if (problem == null && spec.hasBackoff()) {
             problem = Problem.in("backoff", backoff(spec.getBackoff()));
         }

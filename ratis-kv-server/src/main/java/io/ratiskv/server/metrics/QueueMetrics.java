@@ -91,7 +91,7 @@ public final class QueueMetrics implements MultiCollector {
                 Metric.Kind.COUNTER,
                 "",
                 "Messages of all queues and topics that were deleted without an acknowledgement, by reason: unrouted,"
-                        + " expired, evicted, purged, queue_deleted, no_dead_letter_queue."),
+                        + " expired, evicted, purged, queue_deleted, lease_ended, no_dead_letter_queue."),
         UNROUTED(
                 "topic",
                 "unrouted",

@@ -35,10 +35,10 @@ final class ConsumerTable {
     }
 
     /** Registers a consumer, or changes the prefetch of one that is registered. */
-    void open(Consumer asked) {
+    void open(Consumer asked, int consumersMax) {
         Consumer known = byId.get(asked.id);
-        if (known == null && byId.size() >= QueueBounds.CONSUMERS_MAX) {
-            throw QueueRefusedException.tooMany("consumers", QueueBounds.CONSUMERS_MAX);
+        if (known == null && byId.size() >= consumersMax) {
+            throw QueueRefusedException.tooMany("consumers", consumersMax);
         }
         if (known == null) {
             add(asked);

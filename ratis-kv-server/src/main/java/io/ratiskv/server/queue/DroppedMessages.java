@@ -23,6 +23,7 @@ public final class DroppedMessages {
         EVICTED,
         PURGED,
         QUEUE_DELETED,
+        LEASE_ENDED,
         /** It became a dead letter in a queue that has no dead-letter queue. */
         NO_DEAD_LETTER_QUEUE
     }

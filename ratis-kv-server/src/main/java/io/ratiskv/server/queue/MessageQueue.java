@@ -30,6 +30,9 @@ final class MessageQueue {
 
     final QueueCounters counters = new QueueCounters();
 
+    /** The topics to which it is bound. */
+    final NavigableSet<String> topics = new TreeSet<>();
+
     /** The deliverable messages: those without a group, and the first of each group that is not held. */
     private final NavigableSet<QueuedMessage> deliverable = new TreeSet<>(QueuedMessage.BY_PRIORITY);
 
@@ -78,6 +81,11 @@ final class MessageQueue {
     /** All messages, those that are out included. */
     int messages() {
         return waitingInMemory() + cold.messages() + out.size();
+    }
+
+    /** See {@link QueueDirectory#end}. */
+    boolean hasEnded() {
+        return settings.lease() == QueueSettings.ENDED;
     }
 
     int waitingInMemory() {

@@ -106,7 +106,9 @@ final class MessageTable {
     @Nullable
     QueuedMessage delivered(long token) {
         QueuedMessage message = out.get(token);
-        return message == null || (message.consumer != null && message.consumer.hasEnded()) ? null : message;
+        return message == null || message.queue.hasEnded() || (message.consumer != null && message.consumer.hasEnded())
+                ? null
+                : message;
     }
 
     /** The consumer has changed in another way. */

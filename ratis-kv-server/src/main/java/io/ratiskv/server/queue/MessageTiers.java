@@ -169,7 +169,7 @@ final class MessageTiers {
         }
         if (waitingInMemory - (coldMessages - coldBefore) > headsMax) {
             // Half of an equal share, so that the next saves need not visit all queues again.
-            int share = headsMax / 2 / queues.size();
+            int share = headsMax / 2 / Math.max(1, queues.size());
             queues.after("").forEach(queue -> shrink(queue, share, coldMax, store));
         }
     }

@@ -45,9 +45,7 @@ public final class OpenDeliveries {
 
     synchronized void remove(QueuedMessage message) {
         byToken.remove(message.token);
-        if (message.copy > 0) {
-            tokensOfSharedBodies.remove(message.token);
-        }
+        tokensOfSharedBodies.remove(message.token);
     }
 
     synchronized @Nullable QueuedMessage get(long token) {

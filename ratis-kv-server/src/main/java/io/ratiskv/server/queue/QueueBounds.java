@@ -4,6 +4,12 @@ package io.ratiskv.server.queue;
  * Limits on the replicated state of queues. They are the same in every build, because refusals are part of the state.
  */
 public final class QueueBounds {
+    /** From this log format on, the methods below replace five of the constants, for 2,000 pods with 20 queues each. */
+    private static final int RAISED_SINCE = 8;
+
+    /** The copies that one command may reach by sends to more than {@link #QUEUES_OF_TOPIC_MAX} queues. */
+    static final int COPIES_PER_COMMAND_MAX = 100_000;
+
     public static final int QUEUES_MAX = 10_000;
     public static final int CONSUMERS_MAX = 10_000;
     public static final int TOPICS_MAX = 10_000;
@@ -72,6 +78,26 @@ public final class QueueBounds {
     private static final int ID_CHARS_PER_WEIGHT = 100;
 
     private QueueBounds() {}
+
+    public static int queuesMax(int format) {
+        return format < RAISED_SINCE ? QUEUES_MAX : 100_000;
+    }
+
+    public static int consumersMax(int format) {
+        return format < RAISED_SINCE ? CONSUMERS_MAX : 100_000;
+    }
+
+    public static int patternsMax(int format) {
+        return format < RAISED_SINCE ? PATTERNS_MAX : 100_000;
+    }
+
+    public static int queuesOfTopicMax(int format) {
+        return format < RAISED_SINCE ? QUEUES_OF_TOPIC_MAX : 4_096;
+    }
+
+    public static int patternsOfTopicMax(int format) {
+        return format < RAISED_SINCE ? PATTERNS_OF_TOPIC_MAX : 16_384;
+    }
 
     /**
      * How many ids one counts as against {@code queue.max-messages} if this text is kept for it. Changes no entry's

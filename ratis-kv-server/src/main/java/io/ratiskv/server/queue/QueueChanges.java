@@ -26,6 +26,7 @@ public final class QueueChanges {
     private final Set<List<String>> messageIds = new LinkedHashSet<>();
     private final Map<String, Growth> growths = new TreeMap<>();
     private long next;
+    private int copies;
 
     QueueChanges(
             QueueDirectory queues,
@@ -73,6 +74,14 @@ public final class QueueChanges {
         if (to.isEmpty()) {
             discard(message);
             return new SentMessage(0, 0);
+        }
+        copies += to.size() > QueueBounds.QUEUES_OF_TOPIC_MAX ? to.size() : 0;
+        if (copies > QueueBounds.COPIES_PER_COMMAND_MAX) {
+            throw new QueueRefusedException(
+                    Reason.TOO_LARGE,
+                    "copies",
+                    QueueBounds.COPIES_PER_COMMAND_MAX,
+                    "the commit makes more than " + QueueBounds.COPIES_PER_COMMAND_MAX + " copies of messages");
         }
         for (MessageQueue queue : to) {
             requireNew(message.messageId(), queue);

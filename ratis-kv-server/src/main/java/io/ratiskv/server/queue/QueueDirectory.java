@@ -2,6 +2,7 @@ package io.ratiskv.server.queue;
 
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -31,6 +32,11 @@ final class QueueDirectory {
 
     /** The keys of {@link #sources} that are the name of no queue. */
     private final Set<String> reserved = new TreeSet<>();
+
+    private final Map<Long, NavigableMap<String, MessageQueue>> byLease = new TreeMap<>();
+
+    /** By number; see {@link #end}. */
+    private final NavigableMap<Long, MessageQueue> ended = new TreeMap<>();
 
     private boolean allPaused;
 
@@ -153,28 +159,71 @@ final class QueueDirectory {
     }
 
     void add(MessageQueue queue) {
-        byName.put(queue.id.name(), queue);
         byNumber.put(queue.id.number(), queue);
+        if (queue.hasEnded()) {
+            ended.put(queue.id.number(), queue);
+            return;
+        }
+        if (queue.settings.lease() != 0) {
+            byLease.computeIfAbsent(queue.settings.lease(), any -> new TreeMap<>())
+                    .put(queue.id.name(), queue);
+        }
+        byName.put(queue.id.name(), queue);
         countSource(queue.settings, 1);
         updateReserved(queue.id.name());
         routes.update(queue);
     }
 
+    /** Ascending by name. */
+    List<MessageQueue> ofLease(long lease) {
+        return List.copyOf(
+                byLease.getOrDefault(lease, Collections.emptyNavigableMap()).values());
+    }
+
+    boolean hasOneSource(String deadLetterQueue) {
+        return sources.getOrDefault(deadLetterQueue, 0) == 1;
+    }
+
+    /** Frees the name of a queue at once. Only its number finds it, until later entries have dropped its messages. */
+    void end(MessageQueue queue) {
+        freeName(queue);
+        queue.settings = queue.settings.ended();
+        add(queue);
+        rows.changed(queue);
+    }
+
+    @Nullable
+    MessageQueue firstEnded() {
+        return ended.isEmpty() ? null : ended.firstEntry().getValue();
+    }
+
     void remove(MessageQueue queue) {
-        byName.remove(queue.id.name());
+        if (ended.remove(queue.id.number()) == null) {
+            freeName(queue);
+        }
         byNumber.remove(queue.id.number());
+        rows.gone(queue);
+        tiers.deleted(queue);
+    }
+
+    private void freeName(MessageQueue queue) {
+        byName.remove(queue.id.name());
+        byLease.computeIfPresent(queue.settings.lease(), (lease, others) -> {
+            others.remove(queue.id.name());
+            return others.isEmpty() ? null : others;
+        });
         countSource(queue.settings, -1);
         updateReserved(queue.id.name());
         changed.remove(queue.id.name());
         backlog.remove(queue.id.name());
         routes.deleted(queue.id.name());
-        rows.gone(queue);
-        tiers.deleted(queue);
     }
 
     /** Its consumers may get messages, or what it holds is another. */
     void changed(MessageQueue queue) {
-        changed.put(queue.id.name(), queue);
+        if (!queue.hasEnded()) {
+            changed.put(queue.id.name(), queue);
+        }
     }
 
     void updateBacklog(MessageQueue queue) {

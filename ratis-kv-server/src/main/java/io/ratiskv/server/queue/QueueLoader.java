@@ -93,7 +93,9 @@ final class QueueLoader {
         DataInputStream row = stream(place);
         try {
             row.skipNBytes(2 * Long.BYTES);
-            row.skipNBytes(row.readUnsignedShort() + 2L + Integer.BYTES);
+            row.skipNBytes(row.readUnsignedShort());
+            readCopy(row);
+            row.skipNBytes(1L + Integer.BYTES);
             row.skipNBytes(row.readUnsignedShort() + (long) AFTER_GROUP_BYTES);
             return place.length - row.available();
         } catch (IOException e) {
@@ -150,8 +152,10 @@ final class QueueLoader {
         queue.paused = row.readBoolean();
         queue.lastServed = row.readLong();
         long timeToLiveMillis = row.available() > 0 ? row.readLong() : 0;
-        Backoff backoff = row.available() > 0 ? new Backoff(row.readLong(), row.readLong(), row.readInt()) : null;
-        queue.settings = settings.with(backoff, timeToLiveMillis);
+        // A lease alone is shorter than a backoff.
+        Backoff backoff =
+                row.available() > Long.BYTES ? new Backoff(row.readLong(), row.readLong(), row.readInt()) : null;
+        queue.settings = settings.with(backoff, timeToLiveMillis, row.available() > 0 ? row.readLong() : 0);
         return queue;
     }
 
@@ -212,7 +216,7 @@ final class QueueLoader {
             throws IOException {
         QueueId away = new QueueId(row.readLong(), row.readUTF());
         QueueId sentTo = away.number() == 0 ? queue.id : origin.apply(away);
-        int copy = row.readByte();
+        int copy = readCopy(row);
         int bytes = row.readInt();
         int priority = row.readByte();
         String group = row.readUTF();
@@ -231,6 +235,11 @@ final class QueueLoader {
         message.crashes = row.available() > 0 ? row.readByte() : 0;
         message.sender = row.available() > 0 ? row.readLong() : QueuedMessage.NO_SENDER;
         return message;
+    }
+
+    private static int readCopy(DataInputStream row) throws IOException {
+        int copy = row.readByte();
+        return copy == QueueRows.WIDE_COPY ? row.readShort() : copy;
     }
 
     private static KnownIds.Key idIn(long queue, byte[] key) {

@@ -16,6 +16,10 @@ public final class QueueRefusedException extends RuntimeException {
         DUPLICATE_MESSAGE,
         /** The token is not the newest of its message: that was taken back, or is settled. */
         DELIVERY_GONE,
+        /** The queue or its dead-letter queue exists, and would not end when the definition says. */
+        OTHER_LEASE,
+        /** The command makes too many copies of messages. */
+        TOO_LARGE,
         /** Queues, consumers or known message ids: {@link #limit}. */
         TOO_MANY
     }
@@ -33,6 +37,16 @@ public final class QueueRefusedException extends RuntimeException {
 
     static QueueRefusedException notFound(String queue) {
         return new QueueRefusedException(Reason.QUEUE_NOT_FOUND, queue, 0, "queue " + queue + " does not exist");
+    }
+
+    /** Refuses a definition whose lease is not that of this existing queue. */
+    public static QueueRefusedException otherLease(QueueSettings existing) {
+        String has = existing.lease() == 0 ? "without a lease" : "and ends with lease " + existing.lease();
+        return new QueueRefusedException(
+                Reason.OTHER_LEASE,
+                "queue.define.lease",
+                0,
+                "queue " + existing.name() + " exists " + has + ": use another name, or delete it first");
     }
 
     static QueueRefusedException deliveryGone(long token) {

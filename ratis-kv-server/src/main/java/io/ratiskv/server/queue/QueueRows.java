@@ -53,6 +53,9 @@ final class QueueRows {
     /** The first byte of the row of a binding that lists owners. */
     static final byte WITH_OWNERS = 1;
 
+    /** Precedes the number of a copy that needs two bytes. From log format 8 on. */
+    static final byte WIDE_COPY = -1;
+
     /** Precedes the digest of a message id in the key of its row; never occurs in UTF-8. */
     static final byte DIGEST_MARK = (byte) 0xFF;
 
@@ -321,15 +324,18 @@ final class QueueRows {
             row.writeBoolean(settings.deadHoldsGroup());
             row.writeBoolean(queue.paused);
             row.writeLong(queue.lastServed);
-            // Settings of log format 5 are appended only if they are used.
+            // Settings of log formats 5 and 8 are appended only if they are used.
             Backoff backoff = settings.backoff();
-            if (backoff != null || settings.timeToLiveMillis() > 0) {
+            if (backoff != null || settings.timeToLiveMillis() > 0 || settings.lease() != 0) {
                 row.writeLong(settings.timeToLiveMillis());
             }
             if (backoff != null) {
                 row.writeLong(backoff.firstMillis());
                 row.writeLong(backoff.maxMillis());
                 row.writeInt(backoff.multiplierThousandths());
+            }
+            if (settings.lease() != 0) {
+                row.writeLong(settings.lease());
             }
         });
     }
@@ -349,7 +355,12 @@ final class QueueRows {
             row.writeLong(message.queue.id.number());
             row.writeLong(away ? message.sentTo.number() : 0);
             row.writeUTF(away ? message.sentTo.name() : "");
-            row.writeByte(message.copy);
+            if (message.copy > Byte.MAX_VALUE) {
+                row.writeByte(WIDE_COPY);
+                row.writeShort(message.copy);
+            } else {
+                row.writeByte(message.copy);
+            }
             row.writeInt(message.bytes);
             row.writeByte(message.priority);
             row.writeUTF(message.group);

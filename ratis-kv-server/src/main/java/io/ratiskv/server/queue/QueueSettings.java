@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param deadHoldsGroup whether a group waits until its dead letters are redriven or deleted
  * @param backoff the delays after failures; null if never set, so that the default applies
  * @param timeToLiveMillis for messages that arrive without one; 0 for unlimited
+ * @param lease the lease with which the queue ends; 0 for none
  */
 public record QueueSettings(
         String name,
@@ -31,7 +32,11 @@ public record QueueSettings(
         Overflow overflow,
         boolean deadHoldsGroup,
         @Nullable Backoff backoff,
-        long timeToLiveMillis) {
+        long timeToLiveMillis,
+        long lease) {
+    /** Replaces the lease of a queue that is deleted, but whose messages are still to be dropped. */
+    static final long ENDED = -1;
+
     /** The limits of a dead-letter queue for which none were set. */
     public static final int NO_MESSAGE_LIMIT = Integer.MAX_VALUE;
 
@@ -61,11 +66,12 @@ public record QueueSettings(
                 overflow,
                 deadHoldsGroup,
                 null,
+                0,
                 0);
     }
 
-    /** A copy with the settings of log format 5. */
-    public QueueSettings with(@Nullable Backoff newBackoff, long newTimeToLiveMillis) {
+    /** A copy with the settings of log formats 5 and 8. */
+    public QueueSettings with(@Nullable Backoff newBackoff, long newTimeToLiveMillis, long newLease) {
         return new QueueSettings(
                 name,
                 deadLetterQueue,
@@ -78,7 +84,8 @@ public record QueueSettings(
                 overflow,
                 deadHoldsGroup,
                 newBackoff,
-                newTimeToLiveMillis);
+                newTimeToLiveMillis,
+                newLease);
     }
 
     /** What becomes of messages whose time to live is over. */
@@ -141,6 +148,12 @@ public record QueueSettings(
                 Overflow.REFUSE,
                 false,
                 backoff,
-                0);
+                0,
+                deadLetterQueue.equals(name + ".dead") ? lease : 0);
+    }
+
+    /** The settings after the lease has ended, with which no message moves to another queue. */
+    QueueSettings ended() {
+        return new QueueSettings(name, "", 0, 0, 0, 0, 0, Expiry.DELETE, Overflow.REFUSE, false, null, 0, ENDED);
     }
 }

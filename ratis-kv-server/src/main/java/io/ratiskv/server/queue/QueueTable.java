@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongConsumer;
 import java.util.function.LongUnaryOperator;
@@ -37,6 +38,9 @@ public final class QueueTable {
     final MessageTable messages;
     final WithheldQueues withheld;
     private final QueueView view;
+
+    /** The log format of the store. Set before each command, and therefore not stored. */
+    private int format;
 
     /** Tests put something weaker in its place. */
     HandOut handOut;
@@ -87,16 +91,20 @@ public final class QueueTable {
      * A new queue, or other settings for one that is there. Its dead-letter queue is made if it is not there.
      *
      * @return whether it is new
-     * @throws QueueRefusedException {@code TOO_MANY}
+     * @throws QueueRefusedException {@code TOO_MANY} or {@code OTHER_LEASE}
      */
     public boolean define(QueueSettings settings) {
         MessageQueue known = queues.find(settings.name());
+        MessageQueue letters = queues.find(settings.deadLetterQueue());
+        if (letters != null && letters.settings.lease() != 0 && letters.settings.lease() != settings.lease()) {
+            throw QueueRefusedException.otherLease(letters.settings);
+        }
         boolean addsLetters = !settings.holdsDeadLetters() && needsPlace(settings.deadLetterQueue());
         int more = (needsPlace(settings.name()) ? 1 : 0) + (addsLetters ? 1 : 0);
         int taken = queues.size() + (budget.isFormat6 ? queues.reservedCount() : 0);
         // Below log format 6, the new dead-letter queue of an existing queue is not limited.
-        if (more > 0 && (known == null || budget.isFormat6) && taken + more > QueueBounds.QUEUES_MAX) {
-            throw QueueRefusedException.tooMany("queues", QueueBounds.QUEUES_MAX);
+        if (more > 0 && (known == null || budget.isFormat6) && taken + more > QueueBounds.queuesMax(format)) {
+            throw QueueRefusedException.tooMany("queues", QueueBounds.queuesMax(format));
         }
         MessageQueue queue = known != null ? known : queues.create(settings);
         queues.redefine(queue, settings);
@@ -195,31 +203,64 @@ public final class QueueTable {
      *
      * @param force with its messages, those that are out included. If there are more than one command may delete, the
      *     queue is paused and stays until the next call
+     * @param withLetters also the queue that {@link #ownDeadLetterQueue} returns
      * @throws QueueRefusedException {@code QUEUE_NOT_EMPTY}
      */
-    public Moved delete(String name, boolean force) {
-        MessageQueue queue = queues.require(name);
-        if (queue.messages() > 0 && !force) {
-            throw new QueueRefusedException(
-                    Reason.QUEUE_NOT_EMPTY,
-                    name,
-                    0,
-                    "queue " + name + " has " + queue.messages() + " messages: purge it first, or force it");
+    public Moved delete(String name, boolean force, boolean withLetters) {
+        List<MessageQueue> all = new ArrayList<>(List.of(queues.require(name)));
+        if (withLetters) {
+            ownDeadLetterQueue(name).map(queues::require).ifPresent(all::add);
         }
+        int dropped = 0;
+        for (MessageQueue queue : all) {
+            if (queue.messages() > 0 && !force) {
+                throw new QueueRefusedException(
+                        Reason.QUEUE_NOT_EMPTY,
+                        queue.id.name(),
+                        0,
+                        "queue " + queue.id.name() + " has " + queue.messages()
+                                + " messages: purge it first, or force it");
+            }
+            Moved some = dropSome(queue, DroppedMessages.Reason.QUEUE_DELETED);
+            dropped += some.messages();
+            if (queue.messages() > 0) {
+                pause(name, true);
+                return new Moved(dropped, some.nextId());
+            }
+        }
+        for (MessageQueue queue : all) {
+            List.copyOf(queue.allConsumers()).forEach(this::end);
+            unbindAll(queue);
+            remove(queue);
+            withheld.messagesChanged(queue);
+        }
+        return new Moved(dropped, 0);
+    }
+
+    /** The dead-letter queue of a queue, unless another queue uses it or it is an ordinary queue. */
+    public Optional<String> ownDeadLetterQueue(String name) {
+        return Optional.ofNullable(queues.find(name))
+                .map(queue -> queues.find(queue.settings.deadLetterQueue()))
+                .filter(letters -> letters.settings.holdsDeadLetters())
+                .map(letters -> letters.id.name())
+                .filter(queues::hasOneSource);
+    }
+
+    private Moved dropSome(MessageQueue queue, DroppedMessages.Reason reason) {
         Some some = Some.of(queue.all(0), Long.MAX_VALUE);
         some.messages().forEach(tiers::warm);
-        some.messages().forEach(message -> messages.drop(message, DroppedMessages.Reason.QUEUE_DELETED));
-        if (queue.messages() > 0) {
-            pause(name, true);
-            return new Moved(some.messages().size(), some.nextId());
-        }
-        List.copyOf(queue.allConsumers()).forEach(this::end);
-        topics.topicsOf(queue).forEach(topic -> unbind(topic, name, ""));
+        some.messages().forEach(message -> messages.drop(message, reason));
+        return new Moved(some.messages().size(), some.nextId());
+    }
+
+    private void unbindAll(MessageQueue queue) {
+        topics.topicsOf(queue).forEach(topic -> unbind(topic, queue.id.name(), ""));
+    }
+
+    private void remove(MessageQueue queue) {
         consumers.forgetEnded(queue);
         leakedHolds.forget(queue);
         queues.remove(queue);
-        withheld.messagesChanged(queue);
-        return new Moved(some.messages().size(), 0);
     }
 
     /**
@@ -234,7 +275,7 @@ public final class QueueTable {
         WithheldQueues.Key key = new WithheldQueues.Key(topic, queue, pattern.isEmpty() ? TopicBindings.ALL : pattern);
         MessageQueue bound = queues.require(queue);
         withheld.requireRoom(key);
-        boolean isNew = topics.bind(topic, bound, key.pattern(), owner);
+        boolean isNew = topics.bind(topic, bound, key.pattern(), owner, format);
         if (owner == BindingOwner.UNKNOWN) {
             withheld.bindingsChanged(topic, queue);
         } else {
@@ -280,7 +321,7 @@ public final class QueueTable {
     public void open(long id, String queue, long lease, int prefetch, int workers, String name, long nowMillis) {
         int allowed = budget.isBounded() ? consumers.allowedPrefetch(id, prefetch) : prefetch;
         Consumer consumer = new Consumer(id, queues.require(queue), lease, workers, allowed, name);
-        consumers.open(consumer);
+        consumers.open(consumer, QueueBounds.consumersMax(format));
         queues.changed(consumer.queue);
         // A registered consumer keeps its queue, whichever queue the request names.
         Consumer registered = Objects.requireNonNull(consumers.find(id));
@@ -313,8 +354,14 @@ public final class QueueTable {
         }
     }
 
-    /** The consumers of a lease that has ended are dead. */
+    /** Ends the queues and the consumers of a lease. Later entries drop the messages of the queues. */
     public void leaseEnded(long lease, long nowMillis) {
+        for (MessageQueue queue : queues.ofLease(lease)) {
+            List.copyOf(queue.allConsumers()).forEach(consumer -> end(consumer, 0, nowMillis));
+            unbindAll(queue);
+            queues.end(queue);
+            withheld.messagesChanged(queue);
+        }
         consumers.ofLease(lease).forEach(consumer -> end(consumer, consumer.workers, nowMillis));
     }
 
@@ -348,15 +395,29 @@ public final class QueueTable {
         while (consumers.hasEnded() && budget.mayTakeBack()) {
             budget.countTakenBack(messages.takeBackAll(consumers.takeEnded(), nowMillis));
         }
+        dropEnded();
         queues.resumeBacklog();
     }
 
+    private void dropEnded() {
+        int work = 0;
+        for (MessageQueue queue = queues.firstEnded();
+                queue != null && work < QueueBounds.DUE_PER_ENTRY_MAX;
+                queue = queues.firstEnded()) {
+            work += 1 + dropSome(queue, DroppedMessages.Reason.LEASE_ENDED).messages();
+            if (queue.messages() == 0) {
+                remove(queue);
+            }
+        }
+    }
+
     /**
-     * Selects the rules for {@linkplain Consumer#accepts suspects} and for the limit of queues. Called before each
+     * Selects the rules for {@linkplain Consumer#accepts suspects} and for the limits. Called before each
      * entry and each command.
      */
-    public void useFormat6(boolean isFormat6) {
-        budget.isFormat6 = isFormat6;
+    public void useFormat(int storeFormat) {
+        format = storeFormat;
+        budget.isFormat6 = storeFormat >= 6;
     }
 
     /** Sets the wall-clock time that is stored with the messages of this entry; 0 for none. It decides nothing. */
@@ -381,7 +442,8 @@ public final class QueueTable {
      * Log time at which a message is due; 0 if an entry has left work for the next; {@link #NEVER} if nothing is due.
      */
     public long nextWakeMillis() {
-        boolean unfinished = budget.isBounded() && (consumers.hasEnded() || queues.hasBacklog());
+        boolean unfinished =
+                budget.isBounded() && (consumers.hasEnded() || queues.hasBacklog() || queues.firstEnded() != null);
         return unfinished ? 0 : messages.nextWakeMillis();
     }
 

@@ -38,7 +38,7 @@ final class QueuedMessage {
     /**
      * 0: the body is its own. Else which copy of a topic's message it is, from 1 on: they share the body of the first.
      */
-    final byte copy;
+    final short copy;
 
     /** Empty: of none. */
     final String group;
@@ -85,7 +85,7 @@ final class QueuedMessage {
         this.queue = queue;
         this.sentTo = sentTo;
         this.id = id;
-        this.copy = (byte) copy;
+        this.copy = (short) copy;
         this.bytes = bytes;
         this.priority = (byte) priority;
         this.group = group;

@@ -27,14 +27,14 @@ final class TopicTable {
      * @param owner see {@link BindingOwner}
      * @return whether the queue did not have this pattern before
      */
-    boolean bind(String topic, MessageQueue queue, String pattern, long owner) {
+    boolean bind(String topic, MessageQueue queue, String pattern, long owner, int format) {
         TopicBindings bound = bindingsOf(topic);
         if (!topics.containsKey(topic) && topics.size() >= QueueBounds.TOPICS_MAX) {
             throw QueueRefusedException.tooMany("topics", QueueBounds.TOPICS_MAX);
         }
         NavigableMap<String, Long> patterns = bound.ownersOf(queue.id.name());
-        if (patterns.isEmpty() && bound.queues().size() >= QueueBounds.QUEUES_OF_TOPIC_MAX) {
-            throw QueueRefusedException.tooMany("queues of topic " + topic, QueueBounds.QUEUES_OF_TOPIC_MAX);
+        if (patterns.isEmpty() && bound.queues().size() >= QueueBounds.queuesOfTopicMax(format)) {
+            throw QueueRefusedException.tooMany("queues of topic " + topic, QueueBounds.queuesOfTopicMax(format));
         }
         Long known = patterns.putIfAbsent(pattern, owner);
         if (known != null) {
@@ -45,11 +45,11 @@ final class TopicTable {
             }
             return false;
         }
-        if (bound.size() >= QueueBounds.PATTERNS_OF_TOPIC_MAX) {
-            throw QueueRefusedException.tooMany("patterns of topic " + topic, QueueBounds.PATTERNS_OF_TOPIC_MAX);
+        if (bound.size() >= QueueBounds.patternsOfTopicMax(format)) {
+            throw QueueRefusedException.tooMany("patterns of topic " + topic, QueueBounds.patternsOfTopicMax(format));
         }
-        if (!pattern.equals(TopicBindings.ALL) && filters >= QueueBounds.PATTERNS_MAX) {
-            throw QueueRefusedException.tooMany("patterns", QueueBounds.PATTERNS_MAX);
+        if (!pattern.equals(TopicBindings.ALL) && filters >= QueueBounds.patternsMax(format)) {
+            throw QueueRefusedException.tooMany("patterns", QueueBounds.patternsMax(format));
         }
         change(topic, queue, patterns);
         return true;
@@ -117,15 +117,18 @@ final class TopicTable {
 
     /** Gives the queue exactly these patterns, each with its owner. */
     void restore(String topic, MessageQueue queue, Map<String, Long> patterns) {
-        TopicBindings before = bindingsOf(topic);
-        TopicBindings after = before.with(queue.id.name(), patterns);
-        filters += filtersIn(patterns.keySet()) - filtersIn(before.patternsOf(queue.id.name()));
-        if (after.size() == 0) {
-            topics.remove(topic);
+        TopicBindings bound = topics.computeIfAbsent(topic, any -> new TopicBindings());
+        filters += filtersIn(patterns.keySet()) - filtersIn(bound.patternsOf(queue.id.name()));
+        bound.set(queue.id.name(), patterns);
+        if (patterns.isEmpty()) {
+            queue.topics.remove(topic);
         } else {
-            topics.put(topic, after);
+            queue.topics.add(topic);
         }
-        routes.bound(topic, after);
+        if (bound.size() == 0) {
+            topics.remove(topic);
+        }
+        routes.bound(topic, bound);
     }
 
     private static int filtersIn(Collection<String> patterns) {
@@ -138,10 +141,7 @@ final class TopicTable {
 
     /** Those to which the queue is bound, by name. */
     List<String> topicsOf(MessageQueue queue) {
-        return topics.entrySet().stream()
-                .filter(topic -> !topic.getValue().patternsOf(queue.id.name()).isEmpty())
-                .map(Map.Entry::getKey)
-                .toList();
+        return List.copyOf(queue.topics);
     }
 
     /** Those after a name, in order. */

@@ -146,7 +146,8 @@ final class WithheldQueues {
 
     /** Notes that the queue may have lost its last message. */
     void messagesChanged(MessageQueue queue) {
-        NavigableSet<Key> keys = queue.messages() == 0 ? awaitingEmpty.remove(queue.id.name()) : null;
+        NavigableSet<Key> keys =
+                queue.messages() == 0 || queue.hasEnded() ? awaitingEmpty.remove(queue.id.name()) : null;
         if (keys != null) {
             due.addAll(keys);
         }

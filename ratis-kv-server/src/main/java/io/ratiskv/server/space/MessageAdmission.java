@@ -291,6 +291,8 @@ public final class MessageAdmission {
             what = "a required binding, an add or a key's time to live";
         } else if (needed == LogFormat.WINDOWED_ADDS && (command.hasTxn() || command.hasCommit())) {
             what = "an add with a window";
+        } else if (needed == LogFormat.LEASED_QUEUES && command.hasQueue()) {
+            what = request.hasDefine() ? "a queue with a lease" : "deleting a queue with its dead-letter queue";
         } else if (request.hasDefineTopic()) {
             what = "a topic definition";
         } else if (command.getAccess().hasSetPassword() || command.getAccess().hasDiscardRetainedPassword()) {

@@ -185,14 +185,15 @@ class QueueStoriesTest {
     }
 
     @Test
-    void binding_more_than_64_queues_to_a_topic_is_refused_with_the_topic_name() {
-        for (int i = 0; i < 64; i++) {
+    @Tag("extended")
+    void binding_more_than_4096_queues_to_a_topic_is_refused_with_the_topic_name() {
+        for (int i = 0; i < 4_096; i++) {
             run(define(QueueSpec.newBuilder().setName("copy" + i)), bind("news", "copy" + i));
         }
         Error refused = run(bind("news", QUEUE)).getError();
         assertThat(refused.getCode()).isEqualTo(ErrorCode.TOO_MANY_IN_QUEUES);
         assertThat(refused.getField()).isEqualTo("queues of topic news");
-        assertThat(refused.getLimit()).isEqualTo(64);
+        assertThat(refused.getLimit()).isEqualTo(4_096);
     }
 
     @Test

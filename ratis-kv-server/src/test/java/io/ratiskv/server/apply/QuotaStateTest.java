@@ -189,6 +189,7 @@ class QuotaStateTest {
 
     @Test
     void one_user_gets_nine_tenths_of_the_queues_and_others_get_the_rest() {
+        format = 7; // Its limits are reached sooner.
         // Each has a dead-letter queue.
         assertLastIsRefused(4_501, i -> command("queue { define { name: 'a" + i + "' } }"), "queues");
         assertThat(apply(ANN, command("queue { define { name: 'a0' failures_max: 2 } }")))
@@ -201,6 +202,7 @@ class QuotaStateTest {
     @Test
     @Tag("extended")
     void one_user_gets_nine_tenths_of_the_topics_patterns_and_consumers() {
+        format = 7;
         apply(ANN, command("queue { define { name: 'a' } }"), command("lease_grant { id: 1 ttl_ms: 60000 }"));
         apply(BOB, command("queue { define { name: 'b' } }"), command("lease_grant { id: 2 ttl_ms: 60000 }"));
 

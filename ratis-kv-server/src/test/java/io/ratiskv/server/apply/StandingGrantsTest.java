@@ -616,4 +616,20 @@ class StandingGrantsTest {
                                 .build())
                 .get(0));
     }
+
+    @Test
+    void a_user_needs_its_own_lease_for_a_queue_and_the_permission_for_a_dead_letter_queue_that_it_deletes() {
+        start(LogFormat.VERSION);
+        succeed("bob", "lease_grant { id: 5 ttl_ms: 60000 }");
+        succeed("admin", "queue { define { name: 'a.copy' dead_letter_queue: 'audit' } }");
+
+        assertThat(apply(Caller.certificate("ann"), "queue { define { name: 'a.pod' lease: 5 } }")
+                        .getError()
+                        .getCode())
+                .isEqualTo(ErrorCode.LEASE_NOT_FOUND);
+        assertThat(apply(Caller.certificate("ann"), "queue { delete: 'a.copy' with_dead_letter_queue: true }")
+                        .getError()
+                        .getMessage())
+                .contains("manage over 'audit'");
+    }
 }

@@ -87,6 +87,7 @@ class TopicPatternsTest extends QueueScenario {
 
     @Test
     void the_patterns_of_a_topic_and_of_the_cluster_are_bounded() {
+        format = 7;
         run(define(spec("mails")));
         run(IntStream.range(0, QueueBounds.PATTERNS_MAX)
                 .mapToObj(i ->

@@ -53,7 +53,7 @@ class QueuePropertiesTest {
                 load(store, head);
                 QUEUES.forEach(queue -> define(queue, random));
                 for (int i = 0; i < STEPS; i++) {
-                    table.useFormat6(format >= 6);
+                    table.useFormat(format);
                     table.beginEntry(isFormat5, now);
                     String step = "seed " + seed + ", step " + i + ", " + step(random);
                     table.handOut(now, effect -> {});
@@ -126,7 +126,7 @@ class QueuePropertiesTest {
 
     private void deleteEverything() {
         plain.takers.keySet().forEach(taker -> table.close(taker, now));
-        List.copyOf(plain.queues.keySet()).forEach(queue -> table.delete(queue, true));
+        List.copyOf(plain.queues.keySet()).forEach(queue -> table.delete(queue, true, false));
         now += 1_000_000;
         table.expire(now);
     }
@@ -178,7 +178,7 @@ class QueuePropertiesTest {
                 ? null
                 : new Backoff(1L + random.nextInt(900), 2_000, 1_000 * (1 + random.nextInt(3)));
         QueueSettings settings =
-                isFormat5 ? ofFormat4.with(backoff, random.nextBoolean() ? 0 : random.nextInt(20_000)) : ofFormat4;
+                isFormat5 ? ofFormat4.with(backoff, random.nextBoolean() ? 0 : random.nextInt(20_000), 0) : ofFormat4;
         table.define(settings);
         plain.define(settings);
     }
@@ -271,7 +271,7 @@ class QueuePropertiesTest {
                 String gone = random.nextBoolean() ? queue : DEAD;
                 if (plain.queues.containsKey(gone)) {
                     plain.delete(gone);
-                    table.delete(gone, true);
+                    table.delete(gone, true, false);
                 }
                 return "delete " + gone;
             }

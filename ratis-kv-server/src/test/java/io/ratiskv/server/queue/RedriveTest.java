@@ -29,7 +29,7 @@ class RedriveTest {
         send();
         send();
         assertThat(deadLetters("jobs.dead")).isEqualTo(1);
-        queues.delete("jobs", true);
+        queues.delete("jobs", true, false);
         queues.define(JOBS);
         assertThat(queues.redrive("jobs.dead", 0, 0, 0).messages()).isEqualTo(1);
         assertThat(deadLetters("jobs.dead")).isZero();

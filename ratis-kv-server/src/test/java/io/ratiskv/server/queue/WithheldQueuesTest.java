@@ -76,7 +76,7 @@ class WithheldQueuesTest {
         purge("jobs.dead");
         assertThat(queues.view().withheldTopics("jobs.dead")).containsExactly("topic0");
 
-        queues.delete("jobs", true);
+        queues.delete("jobs", true, false);
         endCommand();
 
         assertThat(queues.view().withheldTopics("jobs.dead")).isEmpty();

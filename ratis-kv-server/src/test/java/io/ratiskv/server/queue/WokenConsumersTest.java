@@ -48,7 +48,7 @@ class WokenConsumersTest {
 
     @Test
     void a_consumer_that_lost_its_messages_with_the_queue_is_woken() {
-        queues.delete("jobs", true);
+        queues.delete("jobs", true, false);
         assertThat(queues.takeWoken()).containsExactly(CONSUMER);
     }
 }

@@ -238,7 +238,7 @@ public final class QueueCommand extends CommandGroup {
 
     @Command(
             name = "delete",
-            description = "Deletes an empty queue. Its dead-letter queue is kept.",
+            description = "Deletes an empty queue. By default, its dead-letter queue is kept.",
             footerHeading = "%nExamples:%n",
             footer = {"  kvctl queue delete orders", "  kvctl queue delete orders --with-messages"})
     static final class DeleteIt extends OfOne {
@@ -247,13 +247,21 @@ public final class QueueCommand extends CommandGroup {
                 description = "Delete the queue even if it has messages, including those held by consumers.")
         private boolean withMessages;
 
+        @Option(
+                names = "--with-dead-letter-queue",
+                description = "Delete its dead-letter queue too, unless another queue uses it or it has one of its own."
+                        + " Needs log format 8.")
+        private boolean withDeadLetterQueue;
+
         DeleteIt(Session session) {
             super(session);
         }
 
         @Override
         int run(Queues queues) {
-            if (withMessages) {
+            if (withDeadLetterQueue) {
+                queues.deleteWithDeadLetterQueue(name, withMessages);
+            } else if (withMessages) {
                 queues.deleteWithMessages(name);
             } else {
                 queues.delete(name);

@@ -112,6 +112,12 @@ final class QueueDefineCommand implements Callable<Integer> {
                     + " unlimited.")
     private @Nullable Duration timeToLive;
 
+    @Option(
+            names = "--lease",
+            paramLabel = "ID",
+            description = "Delete the new queue, with its messages, when this lease ends. Needs log format 8.")
+    private @Nullable Long lease;
+
     @Option(names = "--if-absent", description = "Leave an existing queue unchanged.")
     private boolean ifAbsent;
 
@@ -139,6 +145,7 @@ final class QueueDefineCommand implements Callable<Integer> {
 
     private QueueSpec changed(QueueSpec before) {
         QueueSpec spec = before;
+        spec = lease == null ? spec : spec.withLease(lease);
         spec = messagesMax == null ? spec : spec.messagesMax(messagesMax);
         spec = bytesMax == null ? spec : spec.bytesMax(bytesMax);
         spec = failuresMax == null ? spec : spec.failuresMax(failuresMax);

@@ -32,6 +32,9 @@ final class QueueShowCommand extends QueueCommand.OfOne {
         Row row = settings(QueueCommand.row(queue.info()), queue.info().spec());
         double used = queue.info().deadLettersUsed();
         row.decimal("deadUsed", used, (int) (used * 100) + "%");
+        if (queue.info().spec().lease() != 0) {
+            row.number("lease", queue.info().spec().lease());
+        }
         StringBuilder lines = new StringBuilder();
         for (int i = 0; i < row.headings().size(); i++) {
             lines.append("%-13s  %s%n"

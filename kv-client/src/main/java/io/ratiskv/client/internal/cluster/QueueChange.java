@@ -31,6 +31,9 @@ public record QueueChange(Kind kind, QueueSpec queue, String topic, String patte
         DELETE,
         /** Deletes a batch of messages, and the queue once it is empty. */
         DELETE_WITH_MESSAGES,
+        /** This and the next also delete the dead-letter queue. */
+        DELETE_BOTH,
+        DELETE_BOTH_WITH_MESSAGES,
         BIND,
         UNBIND,
         /** This and the next two define a topic. */

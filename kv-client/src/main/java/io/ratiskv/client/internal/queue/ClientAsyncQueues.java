@@ -57,6 +57,7 @@ public final class ClientAsyncQueues implements AsyncQueues {
         // Two steps could not honor an idempotency key.
         return change(QueueChange.declare(queue), QueueChangeResult::created)
                 .exceptionallyCompose(refused -> ClientQueues.mayNeedNewerFormat(refused)
+                                && queue.lease() == 0
                                 && options.idempotencyKey().isEmpty()
                         ? AsyncQueues.super.declare(queue)
                         : CompletableFuture.failedFuture(refused));
@@ -156,6 +157,11 @@ public final class ClientAsyncQueues implements AsyncQueues {
     @Override
     public CompletableFuture<Long> deleteWithMessages(String queue) {
         return changeAll(QueueChange.of(Kind.DELETE_WITH_MESSAGES, queue), 0);
+    }
+
+    @Override
+    public CompletableFuture<Long> deleteWithDeadLetterQueue(String queue, boolean withMessages) {
+        return changeAll(QueueChange.of(withMessages ? Kind.DELETE_BOTH_WITH_MESSAGES : Kind.DELETE_BOTH, queue), 0);
     }
 
     @Override

@@ -81,6 +81,7 @@ final class ClientDelivery implements Delivery {
     }
 
     private Call<TxnResult> settled(Settlement settlement, CallOptions how) {
+        consumer.noteReturn(settlement);
         Call<TxnResult> call = cluster.txn(Txn.of(settlement), how);
         call.handle((done, failure) -> {
             noted(failure, settlement.kind() != Settlement.Kind.EXTEND);

@@ -82,7 +82,7 @@ public final class ClientQueues implements Queues {
         try {
             return change(QueueChange.declare(queue)).created();
         } catch (KvException refused) {
-            if (!mayNeedNewerFormat(refused)) {
+            if (queue.lease() != 0 || !mayNeedNewerFormat(refused)) {
                 throw refused;
             }
             return Queues.super.declare(queue);
@@ -170,6 +170,11 @@ public final class ClientQueues implements Queues {
     @Override
     public long deleteWithMessages(String queue) {
         return changeAll(QueueChange.of(Kind.DELETE_WITH_MESSAGES, queue));
+    }
+
+    @Override
+    public long deleteWithDeadLetterQueue(String queue, boolean withMessages) {
+        return changeAll(QueueChange.of(withMessages ? Kind.DELETE_BOTH_WITH_MESSAGES : Kind.DELETE_BOTH, queue));
     }
 
     @Override

@@ -37,6 +37,12 @@ final class ConsumerHealth {
     private @Nullable Report hang;
     private long nextWarningNanos;
 
+    /** The first message that has failed since the last success; 0 if none has. */
+    private long firstFailed;
+
+    /** Whether another one has failed too. Until then, the message is to blame and the consumer is not stalled. */
+    private boolean severalFailed;
+
     ConsumerHealth(String queue, LongSupplier nanoTime) {
         this.queue = queue;
         this.nanoTime = nanoTime;
@@ -47,6 +53,8 @@ final class ConsumerHealth {
         lock.lock();
         try {
             pace.succeeded();
+            firstFailed = 0;
+            severalFailed = false;
             stall = null;
         } finally {
             lock.unlock();
@@ -54,10 +62,10 @@ final class ConsumerHealth {
     }
 
     /** @param event names the message and its outcome */
-    void failed(String event, HandlerFailure failure) {
+    void failed(long message, String event, HandlerFailure failure) {
         // Applications' exceptions compute their messages; not under the lock.
         String reason = failure.reason();
-        Optional<KvException> stalled = countFailure(reason);
+        Optional<KvException> stalled = countFailure(message, reason);
         if (stalled.isEmpty()) {
             LOG.log(Level.WARNING, event, failure.exception());
         } else if (mayWarn()) {
@@ -67,11 +75,13 @@ final class ConsumerHealth {
         }
     }
 
-    private Optional<KvException> countFailure(String reason) {
+    private Optional<KvException> countFailure(long message, String reason) {
         lock.lock();
         try {
             pace.failed(nanoTime.getAsLong());
-            if (!pace.isLimiting()) {
+            firstFailed = firstFailed == 0 ? message : firstFailed;
+            severalFailed |= message != firstFailed;
+            if (!pace.isLimiting() || !severalFailed) {
                 return Optional.empty();
             }
             KvException trouble = new ConsumerStalledException(

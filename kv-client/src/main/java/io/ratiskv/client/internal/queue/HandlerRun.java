@@ -275,7 +275,7 @@ final class HandlerRun {
                 dead
                         ? Settlement.dead(message, failure.reason())
                         : Settlement.retry(message, Duration.ZERO, failure.reason()));
-        context.health().failed(this + outcome, failure);
+        context.health().failed(message.id(), this + outcome, failure);
     }
 
     private void enterHandler() throws InterruptedException {

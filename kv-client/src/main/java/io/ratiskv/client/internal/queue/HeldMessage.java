@@ -35,6 +35,9 @@ final class HeldMessage {
     /** Whether the members have redelivered it before its delay was over. */
     boolean returnedEarly;
 
+    /** Whether its current attempt ends by returning it to its queue, without another effect. */
+    boolean returning;
+
     private final long handedOutNanos;
     /** The queue's handler time; 0 while it is unknown. */
     private long handlerNanos;
@@ -64,6 +67,7 @@ final class HeldMessage {
 
     /** The application takes it, and gets the whole handler time. */
     void start(long nowNanos) {
+        returning = false;
         stateNanos = nowNanos;
         requestedNanos = 0;
     }

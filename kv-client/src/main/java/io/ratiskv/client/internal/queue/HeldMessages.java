@@ -2,6 +2,7 @@ package io.ratiskv.client.internal.queue;
 
 import io.ratiskv.client.Consume;
 import io.ratiskv.client.ReceivedMessage;
+import io.ratiskv.client.Settlement;
 import io.ratiskv.client.internal.cluster.Taken;
 import io.ratiskv.client.internal.queue.HeldMessage.State;
 import java.time.Duration;
@@ -32,6 +33,11 @@ final class HeldMessages {
     private final Map<Long, HeldMessage> byToken = new LinkedHashMap<>();
     private final NavigableMap<Long, HeldMessage> waiting = new TreeMap<>();
     private final Postponements postponements = new Postponements();
+    private final RedeliveryThrottle throttle = new RedeliveryThrottle();
+
+    /** Whether the throttle has held back a message since the last {@link #unpark}. */
+    private boolean throttled;
+
     private long waitingBytes;
     private int active;
     private int settling;
@@ -145,6 +151,7 @@ final class HeldMessages {
         for (HeldMessage held : batchAfter(0, nowNanos)) {
             move(held, State.ACTIVE);
             held.start(nowNanos);
+            throttle.taken(nowNanos);
             messages.add(held.message);
         }
         return List.copyOf(messages);
@@ -153,6 +160,10 @@ final class HeldMessages {
     private List<HeldMessage> batchAfter(long token, long nowNanos) {
         List<HeldMessage> batch = new ArrayList<>();
         for (HeldMessage held : waiting.tailMap(token, false).values()) {
+            if (batch.isEmpty() && held.message.deliveries() > 1 && !throttle.admits(nowNanos)) {
+                throttled = true;
+                return batch;
+            }
             if (!batch.isEmpty() && held.batchMax != batch.get(0).batchMax) {
                 return batch;
             }
@@ -200,9 +211,10 @@ final class HeldMessages {
         return true;
     }
 
-    /** Ends the parking of messages that are due, and returns whether there were any. */
+    /** Ends the parking of messages that are due, and returns whether a message may have become ready. */
     boolean unpark(long nowNanos) {
-        boolean any = false;
+        boolean any = throttled && throttle.admits(nowNanos);
+        throttled &= !any;
         for (HeldMessage held : byToken.values()) {
             if (held.state == State.PARKED && held.stateNanos - nowNanos <= 0) {
                 // Batches have no timer for it, so it must not wait for one to fill.
@@ -212,6 +224,18 @@ final class HeldMessages {
             }
         }
         return any;
+    }
+
+    /** Tells the throttle if the settlement returns an active message to its queue. */
+    void noteReturn(Settlement settlement, long nowNanos) {
+        HeldMessage held = byToken.get(settlement.token());
+        boolean returns = settlement.kind() == Settlement.Kind.RELEASE || settlement.kind() == Settlement.Kind.RETRY;
+        if (returns && held != null && held.state == State.ACTIVE && !held.returning) {
+            held.returning = true;
+            if (held.message.deliveries() > 1) {
+                throttle.returned(held.message.id(), nowNanos);
+            }
+        }
     }
 
     /** Marks a message as being settled by the client. */
@@ -240,6 +264,9 @@ final class HeldMessages {
         if (held != null) {
             count(held, -1);
             returnedEarly -= held.returnedEarly ? 1 : 0;
+            if (held.state == State.ACTIVE && !held.returning) {
+                throttle.progressed();
+            }
         }
     }
 

@@ -256,9 +256,23 @@ final class OpenConsumer {
                 .map(Settlement::token)
                 .collect(Collectors.toSet());
         tx.settlements().forEach(this::postponing);
+        if (!settled.isEmpty()
+                && tx.commit().orElseThrow().writes().size() == tx.settlements().size()) {
+            tx.settlements().forEach(this::noteReturn);
+        }
         messages.stream()
                 .filter(message -> !settled.contains(message.token()))
                 .forEach(message -> tx.settle(Settlement.done(message)));
+    }
+
+    /** See {@link HeldMessages#noteReturn}. */
+    void noteReturn(Settlement settlement) {
+        lock.lock();
+        try {
+            held.noteReturn(settlement, System.nanoTime());
+        } finally {
+            lock.unlock();
+        }
     }
 
     /** Records an extension that the caller is about to send, and returns the one to send instead. */
@@ -300,6 +314,7 @@ final class OpenConsumer {
 
     /** See {@link HeldMessages#park}. */
     boolean park(Settlement later) {
+        noteReturn(later);
         boolean parked = locked(() -> held.park(later.token(), later.time(), System.nanoTime()));
         adjustIntake();
         return parked;
@@ -323,6 +338,7 @@ final class OpenConsumer {
 
     /** Settles a message, and retries that for as long as this consumer holds it. */
     void settle(Settlement settlement) {
+        noteReturn(settlement);
         lock.lock();
         try {
             noteProgress(settlement.token());

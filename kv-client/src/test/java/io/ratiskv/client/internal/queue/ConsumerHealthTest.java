@@ -31,4 +31,16 @@ class ConsumerHealthTest {
         assertThat(health.trouble(HandlingConsumer.REPLACED_MAX)).isEmpty();
         assertThat(health.trouble(HandlingConsumer.REPLACED_MAX + 1)).isPresent();
     }
+
+    @Test
+    void one_message_that_keeps_failing_is_no_stall_until_another_fails_too() {
+        HandlerFailure failure = new HandlerFailure(new IllegalStateException("cannot parse"));
+        for (int i = 0; i < 10; i++) {
+            health.failed(1, "message 1", failure);
+        }
+        assertThat(health.trouble(0)).isEmpty();
+
+        health.failed(2, "message 2", failure);
+        assertThat(health.trouble(0)).isPresent();
+    }
 }

@@ -39,7 +39,8 @@ final class QueueRoutes {
                 "keepExpired",
                 "deadLetterQueue",
                 "holdGroups",
-                "dedupeTime");
+                "dedupeTime",
+                "lease");
         QueueSpec limited = json.checked("queue", () -> QueueSpec.of(name))
                 .messagesMax(json.integer("messagesMax", 1, Integer.MAX_VALUE, 0))
                 .bytesMax(json.int64("bytesMax"))
@@ -48,6 +49,7 @@ final class QueueRoutes {
                 .handlerTime(json.seconds("handlerTime", Fields.TIME_MAX))
                 .dedupeTime(json.seconds("dedupeTime", DEDUPE_TIME_MAX));
         QueueSpec spec = json.checked("deadLetterQueue", () -> limited.deadLetterQueue(json.text("deadLetterQueue")));
+        spec = json.has("lease") ? spec.withLease(json.positive("lease")) : spec;
         spec = json.flag("keepExpired") ? spec.keepingExpired() : spec;
         spec = json.flag("holdGroups") ? spec.holdingGroups() : spec;
         spec = json.has("timeToLive") ? spec.timeToLive(json.seconds("timeToLive", Fields.TIME_MAX)) : spec;
@@ -110,13 +112,23 @@ final class QueueRoutes {
                 .textUnlessEmpty("deadLetterQueue", spec.deadLetterQueue())
                 .flag("holdGroups", spec.holdsGroups())
                 .seconds("dedupeTime", spec.dedupeTime());
+        if (spec.lease() != 0) {
+            json.int64("lease", spec.lease());
+        }
     }
 
     static CompletableFuture<Reply> delete(RestCall call) {
         String queue = call.text("queue");
-        CompletableFuture<?> deleted = call.flag("force")
-                ? call.queues().deleteWithMessages(queue).exceptionallyCompose(QueueRoutes::partly)
-                : call.queues().delete(queue);
+        boolean force = call.flag("force");
+        CompletableFuture<?> deleted;
+        if (call.flag("withDeadLetterQueue")) {
+            CompletableFuture<Long> both = call.queues().deleteWithDeadLetterQueue(queue, force);
+            deleted = force ? both.exceptionallyCompose(QueueRoutes::partly) : both;
+        } else {
+            deleted = force
+                    ? call.queues().deleteWithMessages(queue).exceptionallyCompose(QueueRoutes::partly)
+                    : call.queues().delete(queue);
+        }
         return deleted.thenApply(any -> Reply.empty(204));
     }
 

@@ -83,7 +83,7 @@ public final class RestApi implements RequestHandler {
                 read("/v1/queues", call -> QueueAdminRoutes.list(call, slots), "limit", "cursor"),
                 read("/v1/queues/{queue}", QueueRoutes::status),
                 write("PUT", "/v1/queues/{queue}", QueueRoutes::define, "ifAbsent"),
-                write("DELETE", "/v1/queues/{queue}", QueueRoutes::delete, "force"),
+                write("DELETE", "/v1/queues/{queue}", QueueRoutes::delete, "force", "withDeadLetterQueue"),
                 read("/v1/queues/{queue}/messages", call -> QueueAdminRoutes.peek(call, slots), "limit", "cursor"),
                 write("POST", "/v1/queues/{queue}/messages", QueueRoutes::sendToQueue),
                 waiting("/v1/queues/{queue}/receive", polls::serve),

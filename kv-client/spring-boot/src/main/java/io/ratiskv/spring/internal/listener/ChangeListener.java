@@ -52,6 +52,9 @@ final class ChangeListener implements Listener {
                     "A watch listener takes one parameter: KvChange<YourType>, Event or WatchItem.");
         }
         if (settings.declare()
+                || settings.temporary()
+                || !settings.topic().isEmpty()
+                || settings.patterns().length > 0
                 || settings.noRetryOn().length > 0
                 || settings.prefetch() != 0
                 || !settings.errorHandler().isEmpty()
@@ -60,7 +63,8 @@ final class ChangeListener implements Listener {
                 || !settings.extendUpTo().isEmpty()) {
             throw method.refusal(
                     "names a watch, but has settings for a queue.",
-                    "Remove declare, prefetch, errorHandler, noRetryOn, extendUpTo, batchSize and batchWait.");
+                    "Remove declare, prefetch, errorHandler, noRetryOn, extendUpTo, batchSize and batchWait."
+                            + " A watch also has no temporary, topic or patterns.");
         }
         if (settings.workers() != 1) {
             LOG.warn("{} ignores workers: a watch delivers its changes one after the other", method.name());

@@ -41,16 +41,15 @@ public final class KvDeclarations implements QueueDeclarations, SmartLifecycle {
 
     private final BeanFactory beans;
     private final KvProperties properties;
-    private final Supplier<Set<String>> queuesOfListeners;
+    private final Supplier<KvListeners> listeners;
     private final SingletonSupplier<Declared> declared = SingletonSupplier.of(this::collect);
     private final ManagedResources resources = ManagedResources.inBackground("declarations");
     private volatile boolean done;
 
-    /** @param queuesOfListeners the queues that are declared with {@link io.ratiskv.spring.KvListener#declare} */
-    KvDeclarations(BeanFactory beans, KvProperties properties, Supplier<Set<String>> queuesOfListeners) {
+    KvDeclarations(BeanFactory beans, KvProperties properties, Supplier<KvListeners> listeners) {
         this.beans = beans;
         this.properties = properties;
-        this.queuesOfListeners = queuesOfListeners;
+        this.listeners = listeners;
     }
 
     /** The declared settings of a queue, or else the defaults. */
@@ -72,11 +71,27 @@ public final class KvDeclarations implements QueueDeclarations, SmartLifecycle {
             LOG.warn("Queues and bindings are not declared: there are several KvClient beans, and none is primary");
         } else if (client.queues() != null) { // Null if the client is a mock in a test.
             Queues queues = client.queues();
-            Set<String> visited = new HashSet<>();
+            // Their listeners create these, with a lease.
+            Set<String> temporary = listeners.get().queues(QueueListener::isTemporary);
+            Set<String> visited = new HashSet<>(temporary);
+            temporary.forEach(queue -> visited.add(queue + ".dead"));
             declared.obtain().queues().values().forEach(spec -> declare(queues, spec, visited));
-            declared.obtain().bindings().forEach(binding -> bind(queues, binding));
+            declared.obtain().bindings().stream()
+                    .filter(binding -> !temporary.contains(binding.queue()))
+                    .forEach(binding -> bind(queues, binding));
         }
         done = true;
+    }
+
+    /** Creates a temporary queue with the settings and bindings that are declared for it. */
+    void declareTemporary(Queues queues, String queue, long lease) {
+        if (declared.obtain().queues().containsKey(queue + ".dead")) {
+            queues.declare(spec(queue + ".dead").withLease(lease));
+        }
+        queues.declare(spec(queue).withLease(lease));
+        declared.obtain().bindings().stream()
+                .filter(binding -> binding.queue().equals(queue))
+                .forEach(binding -> queues.bind(binding.topic(), queue, binding.pattern()));
     }
 
     private boolean isNeeded() {
@@ -108,7 +123,7 @@ public final class KvDeclarations implements QueueDeclarations, SmartLifecycle {
     }
 
     private void bind(Queues queues, Binding binding) {
-        if (queuesOfListeners.get().contains(binding.queue())) {
+        if (listeners.get().queues(QueueListener::declares).contains(binding.queue())) {
             queues.declare(spec(binding.queue()));
         }
         try {

@@ -20,6 +20,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -157,10 +158,10 @@ public final class KvListeners
         listeners.forEach(listener -> observer.accept(listener.name(), listener.source()));
     }
 
-    /** The queues that listeners create with {@link KvListener#declare}. */
-    Set<String> declaredQueues() {
+    /** The queues of the listeners that match. */
+    Set<String> queues(Predicate<QueueListener> matches) {
         return listeners.stream()
-                .filter(listener -> listener instanceof QueueListener queue && queue.declares())
+                .filter(listener -> listener instanceof QueueListener queue && matches.test(queue))
                 .map(Listener::source)
                 .collect(Collectors.toSet());
     }

@@ -6,6 +6,7 @@ import io.ratiskv.spring.KvProperties;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.LazyInitializationExcludeFilter;
+import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.core.env.Environment;
@@ -30,6 +31,11 @@ public class ListenerConfiguration {
     KvDeclarations kvDeclarations(
             ListableBeanFactory beans, KvProperties properties, ObjectProvider<KvListeners> listeners) {
         // Spring would start a direct dependency in the early phase of this bean.
-        return new KvDeclarations(beans, properties, () -> listeners.getObject().declaredQueues());
+        return new KvDeclarations(beans, properties, listeners::getObject);
+    }
+
+    @Bean
+    TemporaryQueues kvTemporaryQueues(ObjectProvider<KvClient> client, ApplicationEventPublisher events) {
+        return new TemporaryQueues(() -> client.getObject().leases(), events);
     }
 }

@@ -1,6 +1,7 @@
 package io.ratiskv.spring.internal.listener;
 
 import io.ratiskv.client.BatchHandler;
+import io.ratiskv.client.Binding;
 import io.ratiskv.client.Consume;
 import io.ratiskv.client.ConsumeHandle;
 import io.ratiskv.client.InvalidRequestException;
@@ -26,6 +27,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.ThreadFactory;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -51,6 +53,9 @@ final class QueueListener implements Listener {
     private final ListenerMethod method;
     private final BeanFactory beans;
     private final boolean declares;
+    private final boolean isTemporary;
+    private final String topic;
+    private final List<String> patterns;
     private final MessageArguments arguments;
     private final String errorHandler;
     private final Consume consume;
@@ -69,6 +74,12 @@ final class QueueListener implements Listener {
         this.method = method;
         this.beans = beans;
         this.declares = settings.declare();
+        this.isTemporary = settings.temporary();
+        this.topic = placeholders.apply(settings.topic());
+        this.patterns = Stream.of(settings.patterns()).map(placeholders).toList();
+        if (topic.isEmpty() && !patterns.isEmpty()) {
+            throw method.refusal("sets patterns, but no topic.", "Set topic, or remove patterns.");
+        }
         this.arguments = new MessageArguments(method, placeholders, json);
         this.errorHandler = placeholders.apply(settings.errorHandler());
         requireObservableOutcome();
@@ -82,6 +93,10 @@ final class QueueListener implements Listener {
     /** Whether it creates its queue. */
     boolean declares() {
         return declares;
+    }
+
+    boolean isTemporary() {
+        return isTemporary;
     }
 
     private void requireObservableOutcome() {
@@ -166,8 +181,16 @@ final class QueueListener implements Listener {
         Optional<KvErrorHandler> errors = errorHandler();
         KvDeclarations declarations = beans.getBean(KvDeclarations.class);
         declarations.ensure();
-        if (declares) {
-            queues.declare(declarations.spec(source()));
+        if (isTemporary) {
+            beans.getBean(TemporaryQueues.class).add(this, lease -> {
+                declarations.declareTemporary(queues, source(), lease);
+                bind(queues);
+            });
+        } else {
+            if (declares) {
+                queues.declare(declarations.spec(source()));
+            }
+            bind(queues);
         }
         // A worker that waits for a result must not occupy the client's executor, on which the result may complete. The
         // pool has no threads until it is used, and the consumer limits its tasks.
@@ -181,7 +204,17 @@ final class QueueListener implements Listener {
                 opened.close(shutdownTimeout);
             }
             threads.shutdown();
+            if (isTemporary) {
+                beans.getBean(TemporaryQueues.class).remove(this);
+            }
         };
+    }
+
+    private void bind(Queues queues) {
+        if (!topic.isEmpty()) {
+            (patterns.isEmpty() ? List.of(Binding.ALL) : patterns)
+                    .forEach(pattern -> queues.bind(topic, source(), pattern));
+        }
     }
 
     private ThreadFactory threadFactory() {
@@ -241,6 +274,9 @@ final class QueueListener implements Listener {
 
     @Override
     public Optional<String> trouble() {
-        return Optional.ofNullable(consumer).flatMap(ConsumeHandle::trouble).map(KvException::getMessage);
+        Optional<String> lost =
+                isTemporary ? beans.getBean(TemporaryQueues.class).trouble(this) : Optional.empty();
+        return lost.or(() ->
+                Optional.ofNullable(consumer).flatMap(ConsumeHandle::trouble).map(KvException::getMessage));
     }
 }

@@ -107,6 +107,11 @@ public final class QueueMessages {
             case REDRIVE -> request.setRedrive(name).build();
             case DELETE -> request.setDelete(name).build();
             case DELETE_WITH_MESSAGES -> request.setDelete(name).setForce(true).build();
+            case DELETE_BOTH, DELETE_BOTH_WITH_MESSAGES ->
+                request.setDelete(name)
+                        .setWithDeadLetterQueue(true)
+                        .setForce(change.kind() == QueueChange.Kind.DELETE_BOTH_WITH_MESSAGES)
+                        .build();
             case BIND -> request.setBind(binding(change)).build();
             case UNBIND -> request.setUnbind(binding(change)).build();
             case REPORT_UNROUTED -> defineTopic(change, TopicSpec.Unrouted.REPORT);
@@ -167,6 +172,7 @@ public final class QueueMessages {
     private static io.ratiskv.protocol.QueueSpec spec(QueueSpec spec) {
         io.ratiskv.protocol.QueueSpec.Builder request = io.ratiskv.protocol.QueueSpec.newBuilder()
                 .setName(spec.name())
+                .setLease(spec.lease())
                 .setMessagesMax(spec.messagesMax())
                 .setBytesMax(spec.bytesMax())
                 .setFailuresMax(spec.failuresMax())
@@ -222,7 +228,8 @@ public final class QueueMessages {
                         spec.hasBackoff() ? Optional.of(backoff(spec.getBackoff())) : Optional.empty(),
                         spec.hasTimeToLiveMs()
                                 ? Optional.of(Duration.ofMillis(spec.getTimeToLiveMs()))
-                                : Optional.empty()),
+                                : Optional.empty(),
+                        spec.getLease()),
                 status.getPaused(),
                 status.getReady(),
                 status.getDelayed(),
