@@ -699,6 +699,19 @@ tests:
       - expr: *firing
         eval_time: 45m
         exp_samples: []
+  - name: a shared limit is nearly reached
+    interval: 1m
+    input_series:
+      - {series: 'ratiskv_limit_used_ratio{job="kv", instance="n1", limit="queues"}', values: '0.7x9 0.9x19'}
+      - {series: 'ratiskv_limit_used_ratio{job="kv", instance="n1", limit="prefetch"}', values: '1x29'}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 9m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 19m
+        exp_samples:
+          - {labels: '{alertname="RatisKvLimitNearlyReached"}', value: 1}
   - name: transactions and sagas wait for a database and for people
     interval: 1m
     input_series:

@@ -218,7 +218,11 @@ public final class KvServer implements AutoCloseable {
         monitoring.gauges().of(reading.reads(), reading.pool());
         monitoring.gauges().of(reading.watches());
         QueueGauges.connect(
-                monitoring.metrics(), on.member().state(), on.preGroup().logTime(), writing.space()::queueMessagesMax);
+                monitoring.metrics(),
+                config,
+                on.member().state(),
+                on.preGroup().logTime(),
+                writing.space()::queueMessagesMax);
         QuotaGauges.connect(
                 monitoring.metrics(),
                 new LiveQuotaFacts(on.member().state()),

@@ -65,6 +65,7 @@ class PackageDependenciesTest {
                             "membership",
                             "metrics",
                             "propose",
+                            "queue",
                             "quota",
                             "raft",
                             "raft.disk",

@@ -6,6 +6,7 @@ import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.ratiskv.client.KvClient;
 import io.ratiskv.client.KvClientBuilder;
+import io.ratiskv.gateway.call.LimitGauge;
 import io.ratiskv.gateway.call.MemoryBudget;
 import io.ratiskv.gateway.call.RangeSlots;
 import io.ratiskv.gateway.call.RequestHandler;
@@ -20,6 +21,7 @@ import io.ratiskv.gateway.rpc.JsonTransport;
 import io.ratiskv.gateway.rpc.Methods;
 import io.ratiskv.gateway.rpc.RpcMetrics;
 import io.ratiskv.gateway.server.BrowserGuard;
+import io.ratiskv.gateway.server.Connections;
 import io.ratiskv.gateway.server.Listener;
 import io.ratiskv.gateway.server.Routes;
 import io.ratiskv.gateway.tls.ListenerTls;
@@ -119,6 +121,9 @@ final class Gateway implements AutoCloseable {
         Gauge.builder("ratiskv.gateway.watches", watches::count)
                 .description("Open watches, including those of callers that wait for a lock or an election")
                 .register(registry);
+        LimitGauge.register(registry, "watches", watches::count, settings.watchesMax());
+        LimitGauge.register(registry, "memory", budget::used, budget.largeLimit());
+        LimitGauge.register(registry, "connections", connections::get, Connections.OPEN_MAX);
         InetAddress address = listenAddress();
         ClientUrls urls = new ClientUrls(
                 settings.certificates().isPresent() ? "https" : "http",

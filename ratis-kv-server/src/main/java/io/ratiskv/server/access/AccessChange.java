@@ -16,6 +16,7 @@ import io.ratiskv.protocol.UserRoles;
 import io.ratiskv.server.access.AccessRefusedException.Reason;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -361,6 +362,23 @@ final class AccessChange {
                     "users with revoked certificates; reinstate those whose certificates have expired",
                     USER_REVOCATIONS_MAX);
         }
+        if (bytes() > BYTES_MAX) {
+            throw AccessRefusedException.tooMany("bytes of users and roles", BYTES_MAX);
+        }
+    }
+
+    static Map<String, Double> usedFractions(Permissions now) {
+        Map<String, Double> used = new TreeMap<>();
+        used.put("users", (double) now.users().size() / USERS_MAX);
+        used.put("roles", (double) now.roles().size() / ROLES_MAX);
+        used.put("quotas", (double) now.row().getQuotasCount() / Quotas.QUOTAS_MAX);
+        used.put("revoked_certificates", (double) now.certificates().size() / CERTIFICATES_MAX);
+        used.put("revoked_users", (double) now.userRevocations().size() / USER_REVOCATIONS_MAX);
+        used.put("access_bytes", (double) new AccessChange(now).bytes() / BYTES_MAX);
+        return used;
+    }
+
+    private long bytes() {
         long bytes = 0;
         for (UserRevocation revocation : revocations.values()) {
             bytes += revocation.getSerializedSize();
@@ -374,8 +392,6 @@ final class AccessChange {
         for (RevokedCertificate certificate : certificates.values()) {
             bytes += certificate.getSerializedSize();
         }
-        if (bytes > BYTES_MAX) {
-            throw AccessRefusedException.tooMany("bytes of users and roles", BYTES_MAX);
-        }
+        return bytes;
     }
 }

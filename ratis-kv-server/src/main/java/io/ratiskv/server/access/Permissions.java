@@ -360,4 +360,13 @@ public final class Permissions {
                 .setKey(key)
                 .build();
     }
+
+    /** Returns the used fraction of each limit on users, roles, quotas and revocations. */
+    public Map<String, Double> usedFractions() {
+        return AccessChange.usedFractions(this);
+    }
+
+    public List<Long> userIds() {
+        return List.copyOf(byId.keySet());
+    }
 }

@@ -238,4 +238,10 @@ public final class TokenTable {
         unsaved.add(token.digest());
         effects.accept(token.digest().toByteArray());
     }
+
+    public Map<Long, Long> countsByUser() {
+        Map<Long, Long> counts = new TreeMap<>();
+        byUser.forEach((user, tokens) -> counts.put(user, (long) tokens.size()));
+        return counts;
+    }
 }

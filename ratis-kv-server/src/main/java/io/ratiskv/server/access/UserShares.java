@@ -39,4 +39,9 @@ public final class UserShares {
     public long most() {
         return most;
     }
+
+    /** Returns a copy of the amounts, by user. */
+    public Map<Long, Long> byUser() {
+        return new TreeMap<>(used);
+    }
 }

@@ -239,7 +239,7 @@ final class IdempotencyKeys {
         return ByteBuffer.wrap(row);
     }
 
-    private long bytesOf(long user) {
+    long bytesOf(long user) {
         byte[] row = get(key(USER_BYTES, user));
         return row == null ? 0 : ByteBuffer.wrap(row).getLong();
     }

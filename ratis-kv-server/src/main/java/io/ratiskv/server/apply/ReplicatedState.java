@@ -438,6 +438,11 @@ public final class ReplicatedState implements AutoCloseable {
         return accessAnswers;
     }
 
+    /** Measures the shared limits, given that on all messages. Waits while an entry is being applied. */
+    public LimitUsage limitUsage(int messagesMax) {
+        return new LimitUsage(tables, writer, format(), messagesMax);
+    }
+
     /** How much of each quota is used. */
     public QuotaQueries quotas() {
         return quotaAnswers;

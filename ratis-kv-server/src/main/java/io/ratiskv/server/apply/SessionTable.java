@@ -54,8 +54,8 @@ final class SessionTable {
     private final Deadlines deadlines = new Deadlines();
     private final List<Session> touched = new ArrayList<>();
     private final List<Session> gone = new ArrayList<>();
-    private final UserShares sessionShares = new UserShares(SESSIONS_MAX);
-    private final UserShares answerShares = new UserShares(RETAINED_BYTES_MAX);
+    final UserShares sessionShares = new UserShares(SESSIONS_MAX);
+    final UserShares answerShares = new UserShares(RETAINED_BYTES_MAX);
     private long opened;
     private long retainedBytes;
 

@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class DeliveryService {
     /** Requests that wait: more than the cluster may have consumers. */
-    static final int WAITING_MAX = 20_000;
+    static final int WAITING_MAX = 200_000;
 
     private static final Logger LOG = LoggerFactory.getLogger(DeliveryService.class);
     private static final Duration RETRY_AFTER = Duration.ofMillis(100);
@@ -145,7 +145,9 @@ public final class DeliveryService {
                 due.add(request.deadlineNanos);
             }
         }
-        due.set(alarm);
+        // A tick visits every request, so ticks are rarer the more there are: 200 ms apart for 40,000.
+        long pauseNanos = waiting.size() / 1_000 * 5_000_000L;
+        due.set(next -> alarm.by(now + Math.max(next - now, pauseNanos)));
     }
 
     private final class Waiting {

@@ -188,4 +188,9 @@ public final class FenceTable {
         }
         return forAll;
     }
+
+    /** Returns the used fraction of the limit on ranges or on their bytes, whichever is greater. */
+    public double usedFraction() {
+        return Math.max((double) ranges.size() / RANGES_MAX, (double) bytes / RANGE_BYTES_MAX);
+    }
 }

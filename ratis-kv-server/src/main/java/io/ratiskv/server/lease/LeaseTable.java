@@ -349,6 +349,20 @@ public final class LeaseTable {
         return keys;
     }
 
+    public long keyBytes() {
+        return keyBytes;
+    }
+
+    public UserShares shares() {
+        return shares;
+    }
+
+    public Map<Long, Long> keysByOwner() {
+        Map<Long, Long> counts = new TreeMap<>();
+        leases.values().forEach(lease -> counts.merge(lease.owner, (long) lease.keys.size(), Long::sum));
+        return counts;
+    }
+
     /** Moves the end of a lease. */
     void prolong(Lease lease, long deadlineMillis) {
         byDeadline.remove(lease);

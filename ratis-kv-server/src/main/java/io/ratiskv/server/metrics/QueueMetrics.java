@@ -15,7 +15,7 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 
 /**
- * Metrics of message queues. Only a limited number of queues is reported by name, because each name adds time series in
+ * Metrics of message queues and shared limits. Few queues are reported by name, because each name adds time series in
  * Prometheus. The values are sampled at each scrape. Queue names are user input, which the Prometheus library escapes.
  */
 public final class QueueMetrics implements MultiCollector {
@@ -42,7 +42,8 @@ public final class QueueMetrics implements MultiCollector {
                 "omitted",
                 Unit.QUEUES,
                 "Queues that the metrics and alerts of single queues do not cover. They cover " + NAMED_MAX
-                        + " queues: those that have dead letters or are withheld, then those with the most messages.");
+                        + " queues: those that have dead letters or are withheld, then those with the most messages."
+                        + " The used fractions of a nearly full queue are always reported.");
         meters.all(this, List.of(Figure.values()).stream().map(Figure::metric).toList());
     }
 
@@ -61,6 +62,26 @@ public final class QueueMetrics implements MultiCollector {
                 Unit.RATIO,
                 "",
                 "Used fraction of the queue's dead-letter queue; at 1, sends to the queue are rejected."),
+        BLOCKING(
+                "blocking",
+                Unit.RATIO,
+                "topic",
+                "Used fraction, if above 0.8, of the limit at which the queue rejects sends, including those to this topic. The series without a topic stands for the queue itself."),
+        ORPHANED(
+                "example",
+                "orphaned",
+                Unit.QUEUES,
+                Metric.Kind.GAUGE,
+                "",
+                "Dead-letter queues that no queue uses, with the first of their names. Absent if there are none."),
+        LIMIT("limit", "used", Unit.RATIO, Metric.Kind.GAUGE, "", "Used fraction of a limit that clients share."),
+        LARGEST_USER(
+                "limit",
+                "largest_user",
+                Unit.STATE,
+                Metric.Kind.GAUGE,
+                "user",
+                "Names the largest user of a limit whose used fraction is above 0.8, if it is known."),
         OLDEST("oldest_ready", Unit.SECONDS, "", "How long the oldest deliverable message has been waiting."),
         CONSUMERS("open", Unit.CONSUMERS, "", "Consumers that are waiting for messages or hold some."),
         HELD_GROUPS(
@@ -136,7 +157,8 @@ public final class QueueMetrics implements MultiCollector {
         Figure(String subject, String what, Unit unit, Metric.Kind kind, String label, String help) {
             this.subject = subject;
             boolean counts = kind == Metric.Kind.COUNTER;
-            this.name = "ratiskv_queue_" + what + "_" + unit.word() + (counts ? "_total" : "");
+            this.name = (subject.equals("limit") ? "ratiskv_limit_" : "ratiskv_queue_") + what + "_" + unit.word()
+                    + (counts ? "_total" : "");
             this.kind = kind;
             this.label = label;
             this.help = counts ? help + " Counted since the member started." : help;
@@ -150,12 +172,12 @@ public final class QueueMetrics implements MultiCollector {
     /**
      * One measurement.
      *
-     * @param subject the value of the first label: a queue, a topic or a reason
+     * @param subject the value of the first label: a queue, a topic, a limit or a reason
      * @param label the value of the metric's second label; empty if it has none
      */
     public record Sample(Figure figure, String subject, String label, double value) {}
 
-    /** Sets the source of the samples, which may cover at most {@link #NAMED_MAX} queues. */
+    /** Sets the source of the samples, which may cover at most {@link #NAMED_MAX} queues in full. */
     public void from(Supplier<List<Sample>> newSource) {
         source = newSource;
     }

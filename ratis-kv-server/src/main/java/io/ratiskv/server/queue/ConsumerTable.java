@@ -16,7 +16,7 @@ final class ConsumerTable {
     /** Ended consumers whose messages are still to be taken back, by their last token. */
     private final NavigableMap<Long, Consumer> ended = new TreeMap<>();
 
-    private long totalPrefetch;
+    long totalPrefetch;
 
     ConsumerTable(QueueRows rows) {
         this.rows = rows;

@@ -42,7 +42,7 @@ final class MessageTable {
 
     private int size;
     /** The messages in {@link #out} that have no consumer. */
-    private int received;
+    int received;
 
     private volatile long deletedBytes;
 

@@ -24,6 +24,16 @@ public final class QueueRoutes {
         return fill == null ? null : fill.settings();
     }
 
+    public QueueCensus census() {
+        List<QueueFill> fills;
+        Map<String, TopicBindings> bindings;
+        synchronized (this) {
+            fills = List.copyOf(queues.values());
+            bindings = new LinkedHashMap<>(topics);
+        }
+        return new QueueCensus(fills, bindings);
+    }
+
     /** 0 if there is no such queue. */
     public synchronized int messagesOf(String queue) {
         QueueFill fill = queues.get(queue);

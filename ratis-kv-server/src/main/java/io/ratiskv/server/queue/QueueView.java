@@ -168,7 +168,14 @@ public final class QueueView {
 
     /** Those that have dead letters or are withheld first, and then those with the most messages. */
     public List<QueueInfo> largest(int limit) {
-        return queues.after("").stream()
+        // Most queues of a large cluster are empty, and the writer must not wait until all of them are sorted.
+        List<MessageQueue> candidates = new ArrayList<>();
+        for (MessageQueue queue : queues.after("")) {
+            if (candidates.size() < limit || queue.messages() > 0 || withheld.isWithheld(queue.id.name())) {
+                candidates.add(queue);
+            }
+        }
+        return candidates.stream()
                 .sorted(Comparator.<MessageQueue>comparingInt(
                                 queue -> queue.deadLetters() > 0 || withheld.isWithheld(queue.id.name()) ? 0 : 1)
                         .thenComparingInt(queue -> -queue.messages())
@@ -295,5 +302,25 @@ public final class QueueView {
     public boolean holds(long consumerId, long token) {
         Consumer consumer = consumers.find(consumerId);
         return consumer != null && consumer.held.containsKey(token);
+    }
+
+    /** Includes the deleted dead-letter queues that keep their place. */
+    public int queuePlaces() {
+        return queues.size() + queues.reservedCount();
+    }
+
+    /** Returns the queue of each consumer. */
+    public List<String> consumedQueues() {
+        return consumers.all().stream()
+                .map(consumer -> consumer.queue.id.name())
+                .toList();
+    }
+
+    /** Returns the used fractions of the limits that only this package knows. */
+    public Map<String, Double> usedFractions() {
+        Map<String, Double> used = new LinkedHashMap<>();
+        used.put("prefetch", (double) consumers.totalPrefetch / QueueBounds.TOTAL_PREFETCH_MAX);
+        used.put("received_messages", (double) messages.received / messages.receivedMax);
+        return used;
     }
 }

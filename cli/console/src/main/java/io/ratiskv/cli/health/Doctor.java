@@ -32,8 +32,10 @@ public final class Doctor {
         HistoryFindings.of(reports).ifPresent(doctor.findings::add);
         doctor.findings.addAll(ClusterFindings.of(reports));
         doctor.findings.addAll(ComparisonFindings.of(reports));
-        doctor.findings.addAll(TopicFindings.of(
-                reports.stream().flatMap(report -> report.metrics().stream()).toList()));
+        List<MetricsText> metrics =
+                reports.stream().flatMap(report -> report.metrics().stream()).toList();
+        doctor.findings.addAll(TopicFindings.of(metrics));
+        doctor.findings.addAll(LimitFindings.of(metrics));
         reports.forEach(doctor::member);
         doctor.findings.sort(Comparator.comparing(Finding::severity));
         return doctor.findings;
@@ -77,7 +79,7 @@ public final class Doctor {
                         Severity.NOTE,
                         report.member(),
                         "serves no metrics at " + report.http() + ": its disk and clock were not checked,"
-                                + " nor certificates, deleted messages and withheld queues",
+                                + " nor certificates, limits, deleted messages and withheld queues",
                         (report.http().startsWith("https://")
                                         ? "if http.tls-listen is set to another address, specify it with --http"
                                                 + " https://HOST:PORT"

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.OptionalDouble;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -65,6 +66,11 @@ public final class MetricsText {
         return matching.isEmpty() || Double.isNaN(sum) ? OptionalDouble.empty() : OptionalDouble.of(sum);
     }
 
+    /** Passes a label and the value of each series of this name to the action. */
+    void forEach(String name, String label, BiConsumer<String, Double> action) {
+        matching(name).forEach(sample -> action.accept(sample.labels().getOrDefault(label, ""), sample.value()));
+    }
+
     /** Returns a label's value in the first series of this name, or an empty string. */
     public String label(String name, String label) {
         return matching(name).stream()
@@ -75,7 +81,11 @@ public final class MetricsText {
 
     /** Returns the distinct values of a label in all series of this name. */
     public List<String> labels(String name, String label) {
-        return matching(name).stream()
+        return labelsWhere(name, label);
+    }
+
+    List<String> labelsWhere(String name, String label, String... labelsAndValues) {
+        return matching(name, labelsAndValues).stream()
                 .map(sample -> sample.labels().getOrDefault(label, ""))
                 .distinct()
                 .toList();

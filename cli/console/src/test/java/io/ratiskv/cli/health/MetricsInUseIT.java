@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.ratiskv.cli.plan.Situation;
+import io.ratiskv.client.AsyncQueues;
 import io.ratiskv.client.Consume;
 import io.ratiskv.client.Deliveries;
 import io.ratiskv.client.KvClient;
@@ -282,7 +283,9 @@ final class MetricsInUseIT {
     @Order(6)
     void messages_update_the_queue_metrics() throws Exception {
         Queues queues = db.queues();
-        queues.define(QueueSpec.of("orders").messagesMax(1_000));
+        grow(
+                () -> queues.define(QueueSpec.of("orders").messagesMax(1_000)),
+                "ratiskv_limit_used_ratio{limit=\"queues\"");
         grow(
                 () -> queues.send(Message.to("orders").body("bad")),
                 "ratiskv_queue_sent_messages_total",
@@ -313,6 +316,21 @@ final class MetricsInUseIT {
         }
         assertThat(members.total("ratiskv_queue_allowed_messages")).isPositive();
         moved("ratiskv_queue_open_consumers", "ratiskv_queue_allowed_messages");
+
+        // These have more messages than the full queue, and take all 100 places in the metrics.
+        AsyncQueues async = db.async().queues();
+        IntStream.range(0, 100)
+                .mapToObj(i -> async.define(QueueSpec.of("long" + i))
+                        .thenCompose(any -> async.send(Message.to("long" + i)))
+                        .thenCompose(any -> async.send(Message.to("long" + i))))
+                .toList()
+                .forEach(CompletableFuture::join);
+        queues.define(QueueSpec.of("full").messagesMax(1));
+        queues.bind("events", "full");
+        grow(
+                () -> queues.send(Message.toTopic("events")),
+                "ratiskv_queue_used_ratio{queue=\"full\"",
+                "ratiskv_queue_blocking_ratio{queue=\"full\",topic=\"events\"");
     }
 
     @Test

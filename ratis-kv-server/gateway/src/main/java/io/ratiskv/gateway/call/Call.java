@@ -32,7 +32,7 @@ public final class Call implements Executor {
     private final HttpServerRequest request;
     private final Context context;
     private final Thread loop = Thread.currentThread();
-    private final MemoryBudget budget;
+    final MemoryBudget budget;
     private final Users users;
     private final List<Runnable> whenEnded = new ArrayList<>(2);
     private @Nullable Runnable whenStopping;
@@ -368,7 +368,7 @@ public final class Call implements Executor {
         }
     }
 
-    private BusyException busy() {
+    BusyException busy() {
         return new BusyException(
                 "the gateway's memory for requests and responses is exhausted (gateway.response-bytes is "
                         + budget.limit() + ")");

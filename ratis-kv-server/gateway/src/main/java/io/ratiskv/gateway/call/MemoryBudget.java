@@ -10,6 +10,9 @@ public final class MemoryBudget {
     /** The size up to which a call counts as small. */
     static final int SMALL_BYTES = 16 << 10;
 
+    /** One slot, because two reads that wait for memory could each hold what the other needs. */
+    final RangeSlots largeReads = new RangeSlots("large reads", 1);
+
     private final long limit;
     private final AtomicLong used = new AtomicLong();
 
@@ -30,7 +33,7 @@ public final class MemoryBudget {
         return used.get() > limit / 2;
     }
 
-    long largeLimit() {
+    public long largeLimit() {
         return limit - limit / 8;
     }
 

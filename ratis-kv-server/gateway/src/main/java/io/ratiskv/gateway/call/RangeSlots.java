@@ -10,6 +10,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 
 /**
@@ -26,6 +27,9 @@ public final class RangeSlots {
     /** As long as a request to the cluster may take. */
     public static final Duration WAIT_MAX = Duration.ofSeconds(7);
 
+    /** A read waits up to so many times {@link #WAIT_MAX} while other reads succeed. */
+    private static final int WAITS_MAX = 9;
+
     private static final class Reader {
         final Set<CompletableFuture<Boolean>> waiting = new LinkedHashSet<>();
         int held;
@@ -35,6 +39,7 @@ public final class RangeSlots {
     private final Map<String, Reader> readers = new LinkedHashMap<>();
 
     private final String reads;
+    private final AtomicLong successes = new AtomicLong();
     private int free;
 
     /** Creates the slots for range reads. */
@@ -50,13 +55,18 @@ public final class RangeSlots {
 
     /** Starts the read when a slot is free. Completes on the call's event loop, or fails with {@link BusyException}. */
     public <T> CompletableFuture<T> read(Call call, Supplier<CompletableFuture<T>> read) {
-        return read(call, WAIT_MAX, read);
+        return read(call, WAIT_MAX, WAITS_MAX, read);
     }
 
-    /** Like {@link #read(Call, Supplier)}, with another limit for the wait. */
+    /** Like {@link #read(Call, Supplier)}, with a fixed limit for the wait. */
     public <T> CompletableFuture<T> read(Call call, Duration waitMax, Supplier<CompletableFuture<T>> read) {
+        return read(call, waitMax, 1, read);
+    }
+
+    private <T> CompletableFuture<T> read(Call call, Duration wait, int waits, Supplier<CompletableFuture<T>> read) {
         String user = call.caller().user();
-        CompletableFuture<Boolean> turn = acquire(user, waitMax);
+        CompletableFuture<Boolean> turn = acquire(user);
+        expire(turn, wait, waits);
         // A call that has ended must not stay in memory, because the budget no longer counts it.
         Runnable leave = () -> turn.complete(false);
         call.onEnd(leave);
@@ -69,7 +79,10 @@ public final class RangeSlots {
                 if (call.isEnded()) {
                     throw new BusyException("the caller has gone");
                 }
-                return call.resume(read.get()).whenComplete((result, failure) -> release(user, call));
+                return call.resume(read.get()).whenComplete((result, failure) -> {
+                    successes.addAndGet(failure == null ? 1 : 0);
+                    release(user, call);
+                });
             } catch (RuntimeException e) {
                 release(user, call);
                 throw e;
@@ -77,7 +90,18 @@ public final class RangeSlots {
         });
     }
 
-    private synchronized CompletableFuture<Boolean> acquire(String user, Duration waitMax) {
+    private void expire(CompletableFuture<Boolean> turn, Duration wait, int waits) {
+        if (waits == 0 || turn.isDone()) {
+            turn.complete(false);
+            return;
+        }
+        long before = successes.get();
+        turn.copy()
+                .completeOnTimeout(false, wait.toMillis(), TimeUnit.MILLISECONDS)
+                .thenRun(() -> expire(turn, wait, successes.get() == before ? 0 : waits - 1));
+    }
+
+    private synchronized CompletableFuture<Boolean> acquire(String user) {
         Reader reader = readers.computeIfAbsent(user, name -> new Reader());
         if (free > 0) {
             free--;
@@ -86,8 +110,7 @@ public final class RangeSlots {
         }
         CompletableFuture<Boolean> turn = new CompletableFuture<>();
         reader.waiting.add(turn);
-        turn.completeOnTimeout(false, waitMax.toMillis(), TimeUnit.MILLISECONDS)
-                .thenAccept(granted -> forget(user, reader, turn));
+        turn.thenAccept(granted -> forget(user, reader, turn));
         return turn;
     }
 

@@ -8,6 +8,7 @@ import io.ratiskv.client.RangeResult;
 import io.ratiskv.gateway.call.BusyException;
 import io.ratiskv.gateway.call.Call;
 import io.ratiskv.gateway.call.RangeSlots;
+import io.ratiskv.gateway.call.ReadMemory;
 import io.ratiskv.gateway.cluster.ClusterView;
 import io.ratiskv.gateway.rpc.EtcdError;
 import java.util.ArrayList;
@@ -15,6 +16,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -45,10 +47,15 @@ final class RangeReader {
 
     CompletableFuture<RangeResult> read(Range range, Call call) {
         if (range.keys().isSingleKey() || range.countOnly()) {
-            return call.resume(call.db().range(range)).thenApply(result -> charged(result, List.of(), call));
+            return ReadMemory.run(
+                    call,
+                    memory -> call.resume(call.db().range(range)).thenCompose(result -> charged(result, memory, call)));
         }
         if (!range.order().equals(Range.Order.BY_KEY)) {
-            return inSlot(call, () -> call.db().range(range)).thenApply(result -> charged(result, List.of(), call));
+            return ReadMemory.run(
+                    call,
+                    memory -> inSlot(call, () -> call.db().range(range))
+                            .thenCompose(result -> charged(result, memory, call)));
         }
         return collect(range, call, 1);
     }
@@ -62,34 +69,35 @@ final class RangeReader {
                                 : failure));
     }
 
-    /** @param earlier the entries of the same range that are already charged */
-    private static RangeResult charged(RangeResult result, List<KeyValue> earlier, Call call) {
+    private static CompletableFuture<RangeResult> charged(RangeResult result, ReadMemory memory, Call call) {
         long bytes = Keys.size(result.entries());
-        try {
-            call.reserve(bytes);
-        } catch (BusyException e) {
-            if (call.couldEverReserve(REQUEST_BYTES_MAX + Keys.size(earlier) + bytes)) {
-                throw e;
-            }
+        if (!call.couldEverReserve(REQUEST_BYTES_MAX + memory.held() + bytes)) {
             throw EtcdError.REQUEST_TOO_LARGE.because(
                     "the range is larger than gateway.response-bytes allows; read it in pages, with a limit");
         }
-        return result;
+        return memory.reserve(bytes, result);
     }
 
     private CompletableFuture<RangeResult> collect(Range range, Call call, int attempt) {
-        List<KeyValue> entries = new ArrayList<>();
-        return scan(
-                        range,
-                        call,
-                        page -> entries.addAll(charged(page, entries, call).entries()))
-                .thenApply(all ->
-                        new RangeResult(all.revision(), entries, all.more(), all.nextKey(), all.count(), all.age()))
+        return ReadMemory.run(call, memory -> {
+                    List<KeyValue> entries = new ArrayList<>();
+                    CompletableFuture<RangeResult> done = new CompletableFuture<>();
+                    page(
+                            range,
+                            Optional.empty(),
+                            call,
+                            page -> {
+                                entries.addAll(page.entries());
+                                return charged(page, memory, call);
+                            },
+                            done);
+                    return done.thenApply(all -> new RangeResult(
+                            all.revision(), entries, all.more(), all.nextKey(), all.count(), all.age()));
+                })
                 .exceptionallyCompose(failure -> {
                     if (Call.cause(failure) instanceof CompactedException
                             && range.revision() == 0
                             && attempt < ATTEMPTS_MAX) {
-                        call.release(Keys.size(entries));
                         return collect(range, call, attempt + 1);
                     }
                     return CompletableFuture.failedFuture(failure);
@@ -99,7 +107,12 @@ final class RangeReader {
     /** Passes each page of a range in key order to the consumer, and returns the result without its entries. */
     CompletableFuture<RangeResult> scan(Range range, Call call, Consumer<RangeResult> pages) {
         CompletableFuture<RangeResult> done = new CompletableFuture<>();
-        page(range, Optional.empty(), call, pages, done);
+        page(
+                range,
+                Optional.empty(),
+                call,
+                page -> CompletableFuture.completedFuture(page).thenAccept(pages),
+                done);
         return done;
     }
 
@@ -107,11 +120,11 @@ final class RangeReader {
             Range range,
             Optional<RangeResult> first,
             Call call,
-            Consumer<RangeResult> pages,
+            Function<RangeResult, CompletableFuture<?>> pages,
             CompletableFuture<RangeResult> done) {
         inSlot(call, () -> call.db().page(range))
+                .thenCompose(page -> pages.apply(page).thenApply(any -> page))
                 .thenAccept(page -> {
-                    pages.accept(page);
                     RangeResult start = first.orElse(page);
                     RangeResult summary = new RangeResult(
                             start.revision(), List.of(), page.more(), page.nextKey(), start.count(), start.age());

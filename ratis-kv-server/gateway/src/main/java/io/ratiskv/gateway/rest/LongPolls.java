@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
  */
 final class LongPolls {
     /** Half of the connections of a gateway, so that polls cannot keep their callers from settling. */
-    private static final int WAITING_MAX = 5_000;
+    static final int WAITING_MAX = 5_000;
 
     /** Each fetches up to 1 MiB. With the slots of range reads, they fit the heap beyond the memory budget. */
     private static final int RECEIVING_MAX = 32;

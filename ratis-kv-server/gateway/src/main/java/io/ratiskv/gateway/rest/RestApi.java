@@ -12,7 +12,9 @@ import io.ratiskv.client.Settlement;
 import io.ratiskv.gateway.call.BodyTooLargeException;
 import io.ratiskv.gateway.call.BusyException;
 import io.ratiskv.gateway.call.Call;
+import io.ratiskv.gateway.call.LimitGauge;
 import io.ratiskv.gateway.call.RangeSlots;
+import io.ratiskv.gateway.call.ReadMemory;
 import io.ratiskv.gateway.call.RequestHandler;
 import io.ratiskv.gateway.etcd.WaitQueues;
 import io.ratiskv.gateway.etcd.WatchClients;
@@ -31,6 +33,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -55,6 +58,7 @@ public final class RestApi implements RequestHandler {
         LongPolls polls = new LongPolls();
         this.registry = registry;
         this.routes = routes(slots, polls, watches);
+        LimitGauge.register(registry, "polls", polls::waiting, LongPolls.WAITING_MAX);
         Gauge.builder("ratiskv.gateway.polls.waiting", polls::waiting)
                 .description("Long polls that wait for messages")
                 .register(registry);
@@ -66,8 +70,15 @@ public final class RestApi implements RequestHandler {
         WatchRoute watch = new WatchRoute(watches);
         List<Route> routes = new ArrayList<>(List.of(
                 write("POST", "/v1/commit", CommitRoute::serve),
-                read("/v1/keys", call -> KeyRoutes.list(call, slots), "prefix", "limit", "cursor", "descending"),
-                read("/v1/keys/{key}", KeyRoutes::get).conditional(),
+                read(
+                        "/v1/keys",
+                        call -> queued(call, () -> KeyRoutes.list(call, slots)),
+                        "prefix",
+                        "limit",
+                        "cursor",
+                        "descending"),
+                read("/v1/keys/{key}", call -> queued(call, () -> KeyRoutes.get(call)))
+                        .conditional(),
                 write("PUT", "/v1/keys/{key}", KeyRoutes::put).conditional(),
                 write("DELETE", "/v1/keys/{key}", KeyRoutes::delete).conditional(),
                 write("POST", "/v1/counters/{key}", KeyRoutes::add),
@@ -177,6 +188,13 @@ public final class RestApi implements RequestHandler {
         }
         LOG.error("A request failed unexpectedly", failure);
         return Problem.internal().reply();
+    }
+
+    private static CompletableFuture<Reply> queued(RestCall request, Supplier<CompletableFuture<Reply>> read) {
+        Call call = request.transport();
+        return ReadMemory.run(
+                call,
+                memory -> call.resume(read.get()).thenCompose(reply -> memory.reserve(reply.body().length, reply)));
     }
 
     private void respond(Call call, Reply reply, String route, long startNanos) {

@@ -24,8 +24,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Thread: one event loop; each has its own instance.
  */
-final class Connections {
-    static final int OPEN_MAX = 10_000;
+public final class Connections {
+    public static final int OPEN_MAX = 10_000;
 
     /** How long a peer may take to send a message or to read a finished response. */
     private static final long TRANSFER_NANOS = Duration.ofSeconds(60).toNanos();

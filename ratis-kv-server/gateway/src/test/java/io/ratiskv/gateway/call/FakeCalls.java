@@ -20,13 +20,20 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Consumer;
 
-/** Authenticated calls without connections. The test's thread is their event loop, and their timers never expire. */
+/** Authenticated calls without connections. The test's thread is their event loop, and only it expires timers. */
 public final class FakeCalls {
     final MemoryBudget budget = new MemoryBudget(16 << 20);
     private final Queue<Handler<?>> tasks = new ConcurrentLinkedQueue<>();
     private final IdentityHashMap<HttpServerResponse, Handler<?>> closeHandlers = new IdentityHashMap<>();
     private final IdentityHashMap<Caller, Object> whenInvalid = new IdentityHashMap<>();
-    private final Vertx vertx = returning(Vertx.class, Map.of("setTimer", 1L, "cancelTimer", true));
+    final Queue<Handler<?>> timers = new ConcurrentLinkedQueue<>();
+    private final Vertx vertx = fake(Vertx.class, (self, method, arguments) -> {
+        if (method.getName().equals("setTimer")) {
+            timers.add((Handler<?>) arguments[1]);
+            return 1L;
+        }
+        return true;
+    });
     private final Context context = fake(
             Context.class,
             (self, method, arguments) ->
