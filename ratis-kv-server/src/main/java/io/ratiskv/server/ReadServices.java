@@ -98,10 +98,13 @@ record ReadServices(
                 watchesDue);
         watchesDue.runs("maintain watches", watches::tick);
         AlarmClock deliveriesDue = on.alarm(System::nanoTime);
+        // Consumers must not wait behind the pages of other clients' scans.
+        ReadPool deliveryPool = new ReadPool(limits);
+        on.stops().push(deliveryPool::close);
         DeliveryService deliveries = new DeliveryService(
                 reader.queues(),
                 (deadline, ready, refused) -> reads.whenFresh(0, deadline, ready, refused),
-                pool,
+                deliveryPool,
                 System::nanoTime,
                 deliveriesDue);
         deliveriesDue.runs("time out waiting consumers", deliveries::tick);

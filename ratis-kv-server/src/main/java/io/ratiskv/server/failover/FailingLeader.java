@@ -83,6 +83,10 @@ public final class FailingLeader {
     private long applyTarget;
 
     private int checksBehind;
+    /** The checks that found all members at work on the same entry. The leader may need as many again. */
+    private int checksAtLargeEntry;
+
+    private long appliedAtLastCheck;
     private int checksDisconnected;
     private long appliedBeforeStall;
     private final Map<Object, Integer> checksByWork = new HashMap<>();
@@ -133,7 +137,18 @@ public final class FailingLeader {
             applyTarget = reports.appliedMax();
             checksBehind = 0;
         }
-        checksBehind++;
+        if (log.appliedIndex() != appliedAtLastCheck) {
+            appliedAtLastCheck = log.appliedIndex();
+            checksAtLargeEntry = 0;
+        } else if (log.commitIndex() > log.appliedIndex() && reports.appliedMax() == log.appliedIndex()) {
+            checksAtLargeEntry = Math.min(STALLED_CHECKS, checksAtLargeEntry + 1);
+        }
+        // The first of those checks may only have had an outdated report.
+        if (checksAtLargeEntry > 1 && applyTarget > log.appliedIndex()) {
+            checksAtLargeEntry--;
+        } else {
+            checksBehind++;
+        }
         boolean disconnected =
                 voters.isMajority(followers) && !isMajorityWithLeader(voters, select(followers, reports::isConnected));
         checksDisconnected = disconnected ? checksDisconnected + 1 : 0;

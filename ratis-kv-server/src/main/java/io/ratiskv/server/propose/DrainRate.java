@@ -27,19 +27,12 @@ final class DrainRate {
      */
     private static final double OUTLIER = 8;
 
-    /**
-     * The longest wait expires even under continuous load, because the load may have fallen or the log become faster.
-     */
-    private static final long LONGEST_KNOWN_NANOS = TimeUnit.MINUTES.toNanos(1);
-
     // Separate means, because entries settle in bursts: a mean of their rates would be that of a burst's fastest entry.
     private double weight;
     private double nanos;
     private int seen;
     private boolean settledBefore;
     private long lastSettledNanos;
-    private long longestWaitNanos;
-    private long longestSinceNanos;
     private long roundTripNanos;
 
     /** The latency of an entry at which the log is busy, but has no queue to speak of. */
@@ -73,24 +66,10 @@ final class DrainRate {
             weight += (entryWeight - weight) / seen;
             nanos += ((seen < MEMORY ? took : Math.min(took, OUTLIER * nanos)) - nanos) / seen;
         }
-        if (!full || longestWaitNanos == 0 || nowNanos - longestSinceNanos > LONGEST_KNOWN_NANOS) {
-            longestWaitNanos = 0;
-            longestSinceNanos = nowNanos;
-        }
     }
 
     /** The estimated time to settle this weight; 0 if unknown. */
     synchronized long nanosFor(long waitingWeight) {
-        long wait = seen < MEMORY ? 0 : (long) (waitingWeight / weight * nanos);
-        longestWaitNanos = Math.max(longestWaitNanos, wait);
-        return wait;
-    }
-
-    /**
-     * The longest wait that {@link #nanosFor} has returned within the last minute, since an entry last emptied the
-     * queue.
-     */
-    synchronized long longestWaitNanos() {
-        return longestWaitNanos;
+        return seen < MEMORY ? 0 : (long) (waitingWeight / weight * nanos);
     }
 }

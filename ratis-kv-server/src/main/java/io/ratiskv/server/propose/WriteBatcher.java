@@ -123,8 +123,7 @@ public final class WriteBatcher implements AutoCloseable {
     /**
      * Submits one write. If it cannot be accepted, it is refused immediately on the caller's thread with
      * {@code TOO_LARGE}, {@code OVERLOADED}, {@code UNSUPPORTED_COMMAND} or {@code SHUTTING_DOWN}. A write is also
-     * refused as {@code OVERLOADED} if its own client's backlog would delay it for more than a quarter of its timeout,
-     * or for more than a twentieth under sustained overload.
+     * refused as {@code OVERLOADED} if its own client's backlog would delay it for more than a quarter of its timeout.
      *
      * @param deadlineNanos when the caller stops waiting, on this batcher's clock
      */

@@ -17,13 +17,6 @@ final class WriteIntake {
     // The rest of the timeout is left for the entry itself, the network round trip and a retry by the client.
     private static final int WAIT_SHARE_OF_DEADLINE = 4;
 
-    /**
-     * Applies under sustained overload. A queue absorbs a burst until there is capacity for it. If there never is, a
-     * long queue adds latency to every write and completes no more writes than a short one (as in CoDel, "Controlling
-     * Queue Delay", ACM Queue 2012).
-     */
-    private static final int STANDING_SHARE_OF_DEADLINE = 20;
-
     /** A client has the log to itself if no other has written for this long. */
     private static final long ALONE_AFTER_NANOS = Duration.ofSeconds(5).toNanos();
 
@@ -97,11 +90,7 @@ final class WriteIntake {
         if (!waiting.holds(limits.batch().commandsMax(), limits.batch().bytesMax())) {
             return true; // It will be in the next entry.
         }
-        long timeNanos = write.deadlineNanos - write.submittedNanos;
-        long waitNanos = expectedWaitNanos(write);
-        // The queue was too long for a write with this timeout, and no entry has emptied it since.
-        boolean stands = drain.longestWaitNanos() > timeNanos / WAIT_SHARE_OF_DEADLINE;
-        return waitNanos <= timeNanos / (stands ? STANDING_SHARE_OF_DEADLINE : WAIT_SHARE_OF_DEADLINE);
+        return expectedWaitNanos(write) <= (write.deadlineNanos - write.submittedNanos) / WAIT_SHARE_OF_DEADLINE;
     }
 
     private long expectedWaitNanos(PendingWrite write) {

@@ -57,6 +57,16 @@ class FailingLeaderTest {
     }
 
     @Test
+    void a_leader_gets_more_time_for_an_entry_that_took_its_followers_long_too() {
+        check(5);
+        reported.put("n3", 6L);
+        check(FAILED_CHECKS + 4);
+        assertThat(resignations).isEmpty();
+        check(1);
+        assertThat(resignations).containsExactly(Set.of("n3"));
+    }
+
+    @Test
     void a_leader_that_works_off_a_backlog_resigns_to_a_follower_without_one() {
         reported.put("n2", 1_000L);
         for (int i = 0; i <= FAILED_CHECKS; i++) {

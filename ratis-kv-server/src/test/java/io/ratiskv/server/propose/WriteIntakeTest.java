@@ -82,43 +82,6 @@ class WriteIntakeTest {
         assertThat(outcomes.received("after0")).isEmpty();
     }
 
-    @Test
-    void after_an_overload_a_stricter_queue_limit_applies_until_the_queue_drains() {
-        tenWritesInEachTenthOfASecond();
-        submit("f", 90, Duration.ofHours(1));
-        submit("refused", 1, Duration.ofMillis(2_400));
-        commitEach(ENTRY, 4);
-        // 50 are left, half a second: not too long for a burst, but for a queue that stands.
-        submit("still", 1, Duration.ofMillis(2_400));
-        submit("patient", 1, Duration.ofSeconds(12));
-        commitEach(ENTRY, 6);
-        submit("g", 50, Duration.ofHours(1));
-        submit("again", 1, Duration.ofMillis(2_400));
-
-        assertThat(outcomes.received("refused0")).containsExactly("OVERLOADED");
-        assertThat(outcomes.received("still0")).containsExactly("OVERLOADED");
-        assertThat(outcomes.received("patient0"))
-                .as("never was the queue too long for it")
-                .containsExactly("answered patient0");
-        assertThat(outcomes.received("again0")).isEmpty();
-    }
-
-    @Test
-    void the_stricter_queue_limit_ends_a_minute_after_an_overload_even_if_the_queue_never_drains() {
-        tenWritesInEachTenthOfASecond();
-        submit("f", 90, Duration.ofHours(1));
-        submit("refused", 1, Duration.ofMillis(2_800));
-        commitEach(ENTRY, 3);
-        for (int entry = 0; entry < 610; entry++) {
-            commitEach(ENTRY, 1);
-            submit("busy" + entry + "-", BATCH, Duration.ofHours(1));
-        }
-        submit("again", 1, Duration.ofMillis(2_800));
-
-        assertThat(outcomes.received("refused0")).containsExactly("OVERLOADED");
-        assertThat(outcomes.received("again0")).isEmpty();
-    }
-
     /** Ends with nothing in flight. */
     private void tenWritesInEachTenthOfASecond() {
         submit("w", 20 * BATCH, Duration.ofHours(1));
