@@ -287,9 +287,9 @@ spec:
           annotations:
             summary: "The queues of {{ $labels.job }} are at {{ $value | humanizePercentage }} of queue.max-messages; at the limit, sends are rejected."
             runbook_url: docs/alerts.md#ratiskvqueuesnearlyfull
-        # Messages and storage have their own alerts, and nothing is rejected at the limit on prefetch.
+        # Messages and storage have their own alerts, and nothing is rejected at the limits on prefetch and tokens.
         - alert: RatisKvLimitNearlyReached
-          expr: max by (job, limit) (ratiskv_limit_used_ratio{limit!~"messages|storage|prefetch"}) > 0.8
+          expr: max by (job, limit) (ratiskv_limit_used_ratio{limit!~"messages|storage|prefetch|tokens"}) > 0.8
           for: 5m
           labels:
             severity: warning

@@ -25,9 +25,9 @@ final class LimitFindings {
             String user = labels(members, "ratiskv_limit_largest_user_state", "user", "limit", name);
             String what = "the shared limit '" + name + "' is " + percent(limit) + " used"
                     + (user.isEmpty() ? "" : "; largest user: " + user);
-            // Storage has a finding for each member. Nothing is rejected at the limit on prefetch.
+            // Storage has a finding for each member. Nothing is rejected at the limits on prefetch and tokens.
             if (!name.equals("storage")) {
-                Severity severity = name.equals("prefetch") ? Severity.NOTE : severity(limit);
+                Severity severity = name.matches("prefetch|tokens") ? Severity.NOTE : severity(limit);
                 findings.add(new Finding(
                         severity,
                         "",

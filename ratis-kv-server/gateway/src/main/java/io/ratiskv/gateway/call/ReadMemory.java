@@ -6,11 +6,11 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
 /**
- * Reserves memory for a read whose size is not known in advance. A large read that finds half of the budget in use
- * releases what it holds, and is repeated when it is its turn to wait for memory. Thread: the call's event loop.
+ * Reserves memory for a read whose size is not known in advance. A read that does not fit, or needs another page while
+ * others use half of the budget, releases what it holds. It is repeated when it is its turn to wait for memory.
+ * Thread: the call's event loop.
  */
 public final class ReadMemory {
-    private static final int LARGE_BYTES = 64 << 10;
     private static final Duration TURN_WAIT_MAX = Duration.ofMinutes(2);
     private static final int POLL_MILLIS = 10;
     private static final int POLLS_MAX = 1_500;
@@ -49,8 +49,8 @@ public final class ReadMemory {
     }
 
     /** Completes with a part of the result once its bytes are reserved, or fails with {@link BusyException}. */
-    public <T> CompletableFuture<T> reserve(long bytes, T part) {
-        boolean mayGrow = held + bytes <= LARGE_BYTES || call.budget.used() - held <= call.budget.limit() / 2;
+    public <T> CompletableFuture<T> reserve(long bytes, boolean isLast, T part) {
+        boolean mayGrow = isLast || call.budget.used() - held <= call.budget.limit() / 2;
         CompletableFuture<Boolean> reserved = queued
                 ? await(() -> call.tryReserve(bytes))
                 : CompletableFuture.completedFuture(mayGrow && call.tryReserve(bytes));

@@ -49,13 +49,14 @@ final class RangeReader {
         if (range.keys().isSingleKey() || range.countOnly()) {
             return ReadMemory.run(
                     call,
-                    memory -> call.resume(call.db().range(range)).thenCompose(result -> charged(result, memory, call)));
+                    memory -> call.resume(call.db().range(range))
+                            .thenCompose(result -> charged(result, true, memory, call)));
         }
         if (!range.order().equals(Range.Order.BY_KEY)) {
             return ReadMemory.run(
                     call,
                     memory -> inSlot(call, () -> call.db().range(range))
-                            .thenCompose(result -> charged(result, memory, call)));
+                            .thenCompose(result -> charged(result, true, memory, call)));
         }
         return collect(range, call, 1);
     }
@@ -69,13 +70,14 @@ final class RangeReader {
                                 : failure));
     }
 
-    private static CompletableFuture<RangeResult> charged(RangeResult result, ReadMemory memory, Call call) {
+    private static CompletableFuture<RangeResult> charged(
+            RangeResult result, boolean isLast, ReadMemory memory, Call call) {
         long bytes = Keys.size(result.entries());
         if (!call.couldEverReserve(REQUEST_BYTES_MAX + memory.held() + bytes)) {
             throw EtcdError.REQUEST_TOO_LARGE.because(
                     "the range is larger than gateway.response-bytes allows; read it in pages, with a limit");
         }
-        return memory.reserve(bytes, result);
+        return memory.reserve(bytes, isLast, result);
     }
 
     private CompletableFuture<RangeResult> collect(Range range, Call call, int attempt) {
@@ -88,7 +90,7 @@ final class RangeReader {
                             call,
                             page -> {
                                 entries.addAll(page.entries());
-                                return charged(page, memory, call);
+                                return charged(page, !page.more() || entries.size() == range.limit(), memory, call);
                             },
                             done);
                     return done.thenApply(all -> new RangeResult(

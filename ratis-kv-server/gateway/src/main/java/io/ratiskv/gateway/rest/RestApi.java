@@ -194,7 +194,8 @@ public final class RestApi implements RequestHandler {
         Call call = request.transport();
         return ReadMemory.run(
                 call,
-                memory -> call.resume(read.get()).thenCompose(reply -> memory.reserve(reply.body().length, reply)));
+                memory ->
+                        call.resume(read.get()).thenCompose(reply -> memory.reserve(reply.body().length, true, reply)));
     }
 
     private void respond(Call call, Reply reply, String route, long startNanos) {

@@ -14,16 +14,17 @@ class ReadMemoryTest {
     private final FakeCalls calls = new FakeCalls();
 
     @Test
-    void a_burst_of_large_reads_waits_in_order_without_memory_while_small_reads_are_served() {
+    void a_burst_of_large_reads_waits_in_order_without_memory_while_single_pages_are_served() {
         List<Call> pods = Stream.generate(() -> calls.of("ann")).limit(5).toList();
         List<CompletableFuture<String>> reads =
-                pods.stream().map(pod -> read(pod, 4 << 20)).toList();
+                pods.stream().map(pod -> read(pod, 5 << 20)).toList();
 
         for (int i = 0; i < pods.size(); i++) {
             assertThat(reads.get(i)).isCompletedWithValue("second");
             assertThat(reads.stream().filter(CompletableFuture::isDone)).hasSize(i + 1);
             Call small = calls.of("bob");
-            assertThat(read(small, 100)).isCompletedWithValue("second");
+            assertThat(ReadMemory.run(small, memory -> memory.reserve(1 << 20, true, "only")))
+                    .isCompletedWithValue("only");
             calls.disconnect(small);
             calls.disconnect(pods.get(i));
             poll();
@@ -58,6 +59,7 @@ class ReadMemoryTest {
     private static CompletableFuture<String> read(Call call, int pageBytes) {
         return ReadMemory.run(
                 call,
-                memory -> memory.reserve(pageBytes, "first").thenCompose(page -> memory.reserve(pageBytes, "second")));
+                memory -> memory.reserve(pageBytes, false, "first")
+                        .thenCompose(page -> memory.reserve(pageBytes, true, "second")));
     }
 }
