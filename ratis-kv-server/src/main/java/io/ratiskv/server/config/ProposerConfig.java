@@ -28,11 +28,11 @@ public record ProposerConfig(long maxBatchBytes, int maxBatchCommands, int batch
 
     static final Setting<Integer> BATCHES_IN_FLIGHT = Setting.count(
             "proposer.batches-in-flight",
-            4,
+            16,
             1,
             64,
-            "Maximum number of entries that are proposed but not yet applied. A higher value hides"
-                    + " network latency; a lower value produces larger batches.");
+            "Maximum number of entries that are proposed but not yet applied. The leader uses more than"
+                    + " four only while they mostly wait for the network. A lower value produces larger batches.");
 
     static final Setting<Long> MAX_PENDING_BYTES = Setting.bytes(
             "proposer.max-pending-bytes",

@@ -27,6 +27,11 @@ public interface ReplicatedLog {
         return propose(batch);
     }
 
+    /** The network's round trip from this leader to a majority, without any disk access; 0 if it is unknown. */
+    default long roundTripNanos() {
+        return 0;
+    }
+
     /** Returns this member's current view of leadership and of its own progress. */
     LogStatus status();
 }

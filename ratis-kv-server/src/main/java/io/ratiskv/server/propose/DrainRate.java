@@ -68,6 +68,11 @@ final class DrainRate {
         }
     }
 
+    /** While entries overlap, none has the log to itself, so they cannot show the round trip. */
+    synchronized void roundTripIsAtLeast(long networkNanos) {
+        roundTripNanos = Math.max(roundTripNanos, networkNanos);
+    }
+
     /** The estimated time to settle this weight; 0 if unknown. */
     synchronized long nanosFor(long waitingWeight) {
         return seen < MEMORY ? 0 : (long) (waitingWeight / weight * nanos);

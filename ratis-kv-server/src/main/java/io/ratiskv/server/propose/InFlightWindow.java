@@ -7,11 +7,11 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks the batches that are proposed and not yet settled. They are few and large, because the cost of a Raft entry
- * hardly depends on its content.
+ * Tracks the batches that are proposed and not yet settled.
  *
  * <p>Thread: any.
  */
@@ -48,20 +48,24 @@ final class InFlightWindow {
         }
     }
 
-    private final int capacity;
+    private final IntSupplier capacity;
     private final Set<Flight> flights = new LinkedHashSet<>();
     private @Nullable Flight newest;
 
-    InFlightWindow(int capacity) {
+    InFlightWindow(IntSupplier capacity) {
         this.capacity = capacity;
     }
 
     synchronized boolean hasCapacity() {
-        return flights.size() < capacity;
+        return flights.size() < capacity.getAsInt();
     }
 
     synchronized boolean isIdle() {
         return flights.isEmpty();
+    }
+
+    synchronized boolean hasWrites() {
+        return newest != null;
     }
 
     /** The age of the newest unsettled batch that has writes; the maximum value if there is none. */
@@ -71,9 +75,6 @@ final class InFlightWindow {
     }
 
     synchronized Flight open(List<PendingWrite> writes, long nowNanos) {
-        if (flights.size() >= capacity) {
-            throw new IllegalStateException("the window of " + capacity + " batches is full");
-        }
         Flight flight = new Flight(writes, nowNanos);
         flights.add(flight);
         if (!writes.isEmpty()) {

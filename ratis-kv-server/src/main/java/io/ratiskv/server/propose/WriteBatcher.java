@@ -20,6 +20,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -32,10 +33,9 @@ import org.slf4j.LoggerFactory;
  * Batches waiting writes into Raft entries. A batch closes when it is full or as soon as no further write is waiting,
  * so batches grow with load and an idle server adds no delay. The cost of an entry hardly depends on its content. While
  * one is in flight, another therefore starts only when enough writes are waiting
- * ({@link BatchLimits#pipelinedCommandsMin}), or after a delay ({@link BatchLimits#pipelinedAfter}) that keeps a slow
- * network utilized. After an entry with several writes has completed, the next one waits briefly for further writes
- * from the same callers ({@link GroupCommitDelay}), and writes that arrive in pairs share an entry
- * ({@link PairedWrites}).
+ * ({@link BatchLimits.Pipelining}), or when the leader is only waiting for the network ({@link EntryPacing}). After an
+ * entry with several writes has completed, the next one waits briefly for further writes from the same callers
+ * ({@link GroupCommitDelay}), and writes that arrive in pairs share an entry ({@link PairedWrites}).
  *
  * <p>Every submitted write completes exactly once: with its response, as not applied, or with an unknown outcome if its
  * deadline expired or leadership was lost after it was proposed.
@@ -55,6 +55,7 @@ public final class WriteBatcher implements AutoCloseable {
     private final FormatGate gate;
     private final Alarm alarm;
     private final WaitingWrites waiting;
+    private final EntryPacing pacing;
     private final InFlightWindow window;
     private final GroupCommitDelay groupCommitDelay;
     private final PairedWrites pairs;
@@ -62,6 +63,8 @@ public final class WriteBatcher implements AutoCloseable {
     private final WriteDeadlines deadlines;
     private final IdleCommitProposer idleCommit;
     private final AtomicBoolean scheduled = new AtomicBoolean();
+    // The end of the last interval for which a wake-up was scheduled.
+    private final AtomicLong pacedUntilNanos = new AtomicLong();
     // A pending request for the next batch, whatever it contains; null if there is none.
     private final AtomicReference<@Nullable CompletableFuture<Boolean>> timeToPass = new AtomicReference<>();
     private volatile boolean closed;
@@ -99,7 +102,8 @@ public final class WriteBatcher implements AutoCloseable {
         this.nanoTime = nanoTime;
         this.waiting =
                 new WaitingWrites(limits.pending().bytesMax(), limits.pending().commandsMax());
-        this.window = new InFlightWindow(limits.pipelining().inFlightMax());
+        this.pacing = new EntryPacing(limits.pipelining());
+        this.window = new InFlightWindow(pacing::inFlightMax);
         this.groupCommitDelay = new GroupCommitDelay(limits.groupCommitDelayMax());
         this.pairs = new PairedWrites(limits.groupCommitDelayMax());
         this.intake = new WriteIntake(limits, gate, waiting);
@@ -290,9 +294,14 @@ public final class WriteBatcher implements AutoCloseable {
             return true;
         }
         long now = nanoTime.getAsLong();
-        long tooSoon = limits.pipelining().after().toNanos() - window.newestAgeNanos(now);
+        long tooSoon = pacing.intervalNanos() - window.newestAgeNanos(now);
         if (tooSoon > 0) {
-            alarm.by(now + tooSoon);
+            long due = now + tooSoon;
+            if (!pacing.isNetworkBound()) {
+                alarm.by(due); // The alarm is imprecise, but costs less, and the entry usually settles first.
+            } else if (pacedUntilNanos.getAndSet(due) != due) {
+                wakeUpAfter(Duration.ofNanos(tooSoon));
+            }
             return false;
         }
         return !groupCommitDelay.keepsWaiting(count, now) && !pairs.keepsWaiting(count, now);
@@ -326,7 +335,12 @@ public final class WriteBatcher implements AutoCloseable {
         CompletableFuture<Boolean> time = timeToPass.getAndSet(null);
         proposed(status, flight).whenComplete((answers, failure) -> {
             if (!batch.isEmpty()) {
-                intake.settled(batch, begun, nanoTime.getAsLong(), full);
+                long now = nanoTime.getAsLong();
+                long network = log.roundTripNanos();
+                intake.settled(batch, begun, now, full, network);
+                if (failure == null) {
+                    pacing.applied(now - begun, network);
+                }
             }
             settle(flight, answers, failure);
             if (time != null) {
@@ -381,10 +395,12 @@ public final class WriteBatcher implements AutoCloseable {
     // Call before completing the writes, so that a caller's next write already finds the delay in effect.
     private void delayNextEntry(InFlightWindow.Flight flight, @Nullable Throwable failure) {
         long now = nanoTime.getAsLong();
-        int answered = failure == null ? flight.writes.size() : 0;
-        Duration delay = groupCommitDelay.answered(answered, waiting.size(), flight.ageNanos(now), now);
+        // The most that a write can lose by missing an entry, and therefore the most that waiting for it can gain.
+        long missed = Math.min(flight.ageNanos(now), pacing.intervalNanos());
+        int answered = failure == null && !window.hasWrites() ? flight.writes.size() : 0;
+        Duration delay = groupCommitDelay.answered(answered, waiting.size(), missed, now);
         if (failure == null) {
-            pairs.settled(flight.ageNanos(now));
+            pairs.settled(missed);
         }
         if (window.hasCapacity()) {
             wakeUpAfter(delay);

@@ -72,12 +72,13 @@ final class WriteIntake {
      *
      * @param full whether writes were left over when it was closed
      */
-    void settled(List<PendingWrite> batch, long begunNanos, long nowNanos, boolean full) {
+    void settled(List<PendingWrite> batch, long begunNanos, long nowNanos, boolean full, long networkNanos) {
         boolean slow = nowNanos - begunNanos > TOLERANCE * drain.targetNanos();
         batch.forEach(w -> w.slow = slow);
         long cost = batch.stream().mapToLong(w -> w.cost).sum();
         boolean small = cost <= FairQueue.LIGHT_COST_MAX && batch.stream().noneMatch(w -> w.deletesRange);
         drain.settled(cost, begunNanos, nowNanos, full, small);
+        drain.roundTripIsAtLeast(networkNanos);
     }
 
     /** The cost that heavy clients may have in flight. */

@@ -5,6 +5,7 @@ import io.ratiskv.server.raft.direct.FollowerConnection;
 import io.ratiskv.server.raft.direct.FollowerLink;
 import io.ratiskv.server.raft.direct.InFlightRequests;
 import io.ratiskv.server.raft.direct.Purpose;
+import io.ratiskv.server.runtime.RecentMinimum;
 import java.io.IOException;
 import java.net.ProtocolException;
 import java.net.SocketTimeoutException;
@@ -55,8 +56,11 @@ final class DirectLogAppender extends KvLogAppender {
     /** How often the connection for entries is probed when the heartbeat thread does not do it. */
     private static final long PROBE_MILLIS = 1_000;
 
-    /** More entries than are proposed at a time, but few enough to be in memory. */
+    /** As many entries as are proposed at a time, and few enough to be in memory. */
     private static final long INLINE_ENTRIES_MAX = 16;
+
+    /** The heartbeats of a few seconds, of which even a busy follower responds to one promptly. */
+    private static final int ROUND_TRIP_SAMPLES = 12;
 
     private final FollowerLink entries;
     private final FollowerLink heartbeats;
@@ -70,6 +74,8 @@ final class DirectLogAppender extends KvLogAppender {
     private volatile @Nullable FollowerConnection connection;
     /** The first write to that connection since its last response. */
     private volatile @Nullable Long unansweredSinceNanos;
+
+    private volatile long roundTripNanos;
     /** Guarded by {@link #turn}. */
     private long lastCall = HEARTBEAT_CALL;
 
@@ -269,16 +275,29 @@ final class DirectLogAppender extends KvLogAppender {
     }
 
     private void exchangeHeartbeats(FollowerConnection made) throws IOException, InterruptedException {
-        while (true) {
-            AppendEntriesRequestProto heartbeat = newHeartbeat();
-            getFollower().updateLastRpcSendTime(true);
-            made.write(heartbeat);
-            if (inFlight.bytes() <= Dialer.INLINE_BYTES_MAX) {
-                probe(heartbeat);
+        RecentMinimum roundTrips = new RecentMinimum(ROUND_TRIP_SAMPLES);
+        try {
+            while (true) {
+                AppendEntriesRequestProto heartbeat = newHeartbeat();
+                getFollower().updateLastRpcSendTime(true);
+                long sentNanos = System.nanoTime();
+                made.write(heartbeat);
+                if (inFlight.bytes() <= Dialer.INLINE_BYTES_MAX) {
+                    probe(heartbeat);
+                }
+                AppendEntriesReplyProto reply = made.read();
+                roundTripNanos = roundTrips.add(System.nanoTime() - sentNanos);
+                onAnswer(reply);
+                Thread.sleep(heartbeatMillis);
             }
-            onAnswer(made.read());
-            Thread.sleep(heartbeatMillis);
+        } finally {
+            roundTripNanos = 0;
         }
+    }
+
+    @Override
+    long roundTripNanos() {
+        return roundTripNanos;
     }
 
     @Override

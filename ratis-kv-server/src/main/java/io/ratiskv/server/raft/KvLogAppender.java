@@ -200,6 +200,11 @@ class KvLogAppender extends GrpcLogAppender {
         return Duration.ZERO;
     }
 
+    /** The shortest round trip of the latest heartbeats; 0 if it is unknown. Thread: any. */
+    long roundTripNanos() {
+        return 0;
+    }
+
     /** Identifies the read of the log that is in progress. Thread: any. */
     Optional<Object> unfinishedRead() {
         return Optional.ofNullable(unfinishedRead);

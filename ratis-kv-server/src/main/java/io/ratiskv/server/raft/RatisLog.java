@@ -187,6 +187,19 @@ final class RatisLog implements ReplicatedLog, Leadership {
                 info.getLastAppliedIndex());
     }
 
+    @Override
+    public long roundTripNanos() {
+        RaftConfiguration conf = division.getRaftConf();
+        int needed = conf.getCurrentPeers().size() / 2;
+        long[] known = machine.appenders().stream()
+                .filter(to -> conf.getPeer(to.getFollowerId()) != null)
+                .mapToLong(KvLogAppender::roundTripNanos)
+                .filter(nanos -> nanos > 0)
+                .sorted()
+                .toArray();
+        return needed == 0 || known.length < needed ? 0 : known[needed - 1];
+    }
+
     private static LogStatus.Role roleOf(DivisionInfo info) {
         return switch (info.getCurrentRole()) {
             case LEADER -> LogStatus.Role.LEADER;

@@ -6,26 +6,39 @@ import io.ratiskv.server.consensus.NotAppendedException;
 import io.ratiskv.server.consensus.NotAppendedException.Reason;
 import io.ratiskv.server.runtime.Alarm;
 import io.ratiskv.server.runtime.Earliest;
+import io.ratiskv.server.runtime.RecentMinimum;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Determines the index that linearizable reads must wait for, with one round for all waiting reads. Reads that arrive
- * during a round form the next round, because the current round's requests were sent before those reads started.
+ * Determines the index that linearizable reads must wait for, with one round for all waiting reads. A read never joins
+ * a round in flight, whose requests were sent before the read started. Rounds are independent of each other, and overlap
+ * if the members are far enough apart.
  *
  * <p>In a round, the leader notes its term T and commit index R, and then asks the other voters for their terms. If a
  * majority responds with T (including the leader, and in both halves of a joint configuration), no member can have been
  * leader in a later term when the requests were sent. R therefore covers every write acknowledged by then.
  * {@link FastQuorum} chooses which voters are asked first. A follower's round requests such an R from the leader.
- * Correctness does not depend on clocks; the timeout only ends rounds that make no progress.
+ * Correctness does not depend on clocks; they only limit the number of rounds, and end those that make no progress.
  *
  * <p>This is the ReadIndex algorithm of Ongaro's dissertation, section 6.4.
  *
  * <p>Thread: any. Futures complete on the thread that delivers the deciding response.
  */
 public final class ReadBarrier implements ReadIndexSource {
+    static final int ROUNDS_MAX = 32;
+    static final int SAMPLES = 32;
+
+    /**
+     * One round may be in flight for each such part of a round's latency. A steady load uses half of them, so overlapping
+     * rounds start at most about once per millisecond, and take little CPU time.
+     */
+    private static final long NANOS_PER_ROUND = 500_000;
+
     private final Leadership leadership;
     private final TermProbe probe;
     private final LongSupplier nanoTime;
@@ -34,7 +47,10 @@ public final class ReadBarrier implements ReadIndexSource {
     private final Alarm alarm;
     private final FastQuorum fastQuorum = new FastQuorum();
     private final Object lock = new Object();
-    private @Nullable ReadRound running;
+    private final RecentMinimum latencies = new RecentMinimum(SAMPLES);
+    private final List<ReadRound> running = new ArrayList<>();
+    private long runningMax = 1;
+    private long runningReads;
     private @Nullable ReadRound next;
 
     public ReadBarrier(Leadership leadership, TermProbe probe, Duration roundTimeout, LongSupplier nanoTime) {
@@ -73,37 +89,28 @@ public final class ReadBarrier implements ReadIndexSource {
         return join(true);
     }
 
-    /** Ends a round whose time is up. Called by the alarm. */
+    /** Ends the rounds whose time is up. Called by the alarm. */
     public void tick() {
-        ReadRound round;
+        List<ReadRound> rounds;
         synchronized (lock) {
-            round = running;
+            rounds = List.copyOf(running);
         }
-        if (round != null) {
-            Earliest due = new Earliest();
-            round.expire(nanoTime.getAsLong(), due);
-            due.set(alarm);
-        }
+        Earliest due = new Earliest();
+        rounds.forEach(round -> round.expire(nanoTime.getAsLong(), due));
+        due.set(alarm);
     }
 
     private CompletableFuture<Long> join(boolean leaderOnly) {
-        ReadRound started = null;
+        ReadRound started;
         CompletableFuture<Long> index;
         synchronized (lock) {
-            if (running == null) {
-                running = newRound();
-                started = running;
-                index = running.join(leaderOnly);
-            } else {
-                if (next == null) {
-                    next = newRound();
-                }
-                index = next.join(leaderOnly);
+            if (next == null) {
+                next = newRound();
             }
+            index = next.join(leaderOnly);
+            started = takeNextIfDue();
         }
-        if (started != null) {
-            drive(started);
-        }
+        drive(started);
         return index;
     }
 
@@ -120,15 +127,32 @@ public final class ReadBarrier implements ReadIndexSource {
                 alarm.by(current.nextCheckNanos());
                 return;
             }
-            current = takeNext();
+            current = takeNext(current);
         }
     }
 
-    private @Nullable ReadRound takeNext() {
+    private @Nullable ReadRound takeNext(ReadRound ended) {
         synchronized (lock) {
-            running = next;
-            next = null;
-            return running;
+            running.remove(ended);
+            runningReads -= ended.joined();
+            long tookNanos = ended.confirmedAfterNanos();
+            if (tookNanos > 0) {
+                runningMax = Math.max(1, Math.min(ROUNDS_MAX, latencies.add(tookNanos) / NANOS_PER_ROUND));
+            }
+            return takeNextIfDue();
         }
+    }
+
+    // The fewer rounds may still start, the more reads each needs. That spreads the rounds over a round trip without a
+    // timer; otherwise the first reads of a burst would use up all of them.
+    private @Nullable ReadRound takeNextIfDue() {
+        ReadRound round = next;
+        if (round == null || round.joined() * (runningMax - running.size()) < runningReads) {
+            return null;
+        }
+        next = null;
+        running.add(round);
+        runningReads += round.joined();
+        return round;
     }
 }

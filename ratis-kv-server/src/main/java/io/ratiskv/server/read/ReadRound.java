@@ -17,6 +17,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -41,7 +42,7 @@ final class ReadRound {
     private final Leadership leadership;
     private final TermProbe probe;
     private final Consumer<@Nullable ReadRound> drive;
-    private final Supplier<@Nullable ReadRound> takeNext;
+    private final Function<ReadRound, @Nullable ReadRound> takeNext;
     private final CompletableFuture<Long> reads = new CompletableFuture<>();
     private final CompletableFuture<Long> leaderOnlyReads = new CompletableFuture<>();
     private final AtomicReference<State> state = new AtomicReference<>(State.GATHERING);
@@ -53,12 +54,13 @@ final class ReadRound {
     private volatile boolean asLeader;
     private volatile long begunNanos;
     private volatile long deadlineNanos;
+    private volatile long confirmedAfterNanos;
 
     ReadRound(
             Leadership leadership,
             TermProbe probe,
             Consumer<@Nullable ReadRound> drive,
-            Supplier<@Nullable ReadRound> takeNext,
+            Function<ReadRound, @Nullable ReadRound> takeNext,
             LongSupplier nanoTime,
             ReadObserver observer,
             FastQuorum fastQuorum) {
@@ -74,6 +76,15 @@ final class ReadRound {
     CompletableFuture<Long> join(boolean leaderOnly) {
         joined++;
         return leaderOnly ? leaderOnlyReads : reads;
+    }
+
+    int joined() {
+        return joined;
+    }
+
+    /** How long the round took; 0 unless it has succeeded. */
+    long confirmedAfterNanos() {
+        return confirmedAfterNanos;
     }
 
     /**
@@ -198,12 +209,14 @@ final class ReadRound {
         if (before == State.DECIDED) {
             return;
         }
+        long tookNanos = nanoTime.getAsLong() - begunNanos;
+        confirmedAfterNanos = failure == null ? tookNanos : 0;
         try {
             // The next round's requests are sent before this round's reads are served.
             if (before == State.WAITING) {
-                drive.accept(takeNext.get());
+                drive.accept(takeNext.apply(this));
             }
-            observer.roundEnded(asLeader, joined, nanoTime.getAsLong() - begunNanos, failure == null);
+            observer.roundEnded(asLeader, joined, tookNanos, failure == null);
         } finally {
             if (failure == null) {
                 reads.complete(index);

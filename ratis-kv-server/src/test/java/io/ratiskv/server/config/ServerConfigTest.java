@@ -90,7 +90,7 @@ class ServerConfigTest {
         assertThat(config.raft().electionTimeoutMax()).isEqualTo(Duration.ofSeconds(2));
         assertThat(config.proposer().maxBatchBytes()).isEqualTo(1 << 20);
         assertThat(config.proposer().maxBatchCommands()).isEqualTo(4_096);
-        assertThat(config.proposer().batchesInFlight()).isEqualTo(4);
+        assertThat(config.proposer().batchesInFlight()).isEqualTo(16);
         assertThat(config.proposer().maxPendingBytes()).isEqualTo(64 << 20);
     }
 

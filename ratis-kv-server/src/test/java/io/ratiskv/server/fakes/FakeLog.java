@@ -7,6 +7,7 @@ import io.ratiskv.protocol.Response;
 import io.ratiskv.server.command.CommandBatch;
 import io.ratiskv.server.consensus.LogStatus;
 import io.ratiskv.server.consensus.ReplicatedLog;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -39,6 +40,7 @@ public final class FakeLog implements ReplicatedLog {
     private volatile LogStatus status = leader(1);
     private volatile boolean commitAtOnce;
     private volatile boolean broken;
+    private volatile long roundTripNanos;
 
     public static LogStatus leader(long term) {
         return new LogStatus(LogStatus.Role.LEADER, term, true, "n1", "host1:7100", 10, 10);
@@ -71,6 +73,15 @@ public final class FakeLog implements ReplicatedLog {
     @Override
     public LogStatus status() {
         return status;
+    }
+
+    @Override
+    public long roundTripNanos() {
+        return roundTripNanos;
+    }
+
+    public void roundTrip(Duration network) {
+        roundTripNanos = network.toNanos();
     }
 
     public void become(LogStatus next) {

@@ -20,7 +20,7 @@ class WriteDeadlinesTest {
     private final ManualClock clock = new ManualClock();
     private final Outcomes outcomes = new Outcomes();
     private final WaitingWrites waiting = new WaitingWrites(1 << 20, 100);
-    private final InFlightWindow window = new InFlightWindow(4);
+    private final InFlightWindow window = new InFlightWindow(() -> 4);
     private final WriteDeadlines deadlines = new WriteDeadlines(waiting, window);
 
     @Test

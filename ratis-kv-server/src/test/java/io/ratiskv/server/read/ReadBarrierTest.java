@@ -12,7 +12,9 @@ import io.ratiskv.server.fakes.FakeProbe;
 import io.ratiskv.server.fakes.ManualClock;
 import io.ratiskv.server.fakes.RecordedAlarm;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class ReadBarrierTest {
@@ -126,6 +128,63 @@ class ReadBarrierTest {
         probe.answer("n2", 5);
         assertThat(second).isCompletedWithValue(150L);
         assertThat(third).isCompletedWithValue(150L);
+    }
+
+    @Test
+    void between_distant_members_a_read_starts_its_own_round_and_no_earlier_response_confirms_it() {
+        roundsTake(Duration.ofMillis(10));
+        CompletableFuture<Long> first = barrier.readIndex();
+        group.become(leader(5, 150));
+        CompletableFuture<Long> second = barrier.readIndex();
+        assertThat(probe.open()).containsExactly("n2", "n2");
+
+        probe.answer("n2", 5);
+        assertThat(first).isCompletedWithValue(100L);
+        assertThat(second).isNotDone();
+        probe.answer("n2", 5);
+        assertThat(second).isCompletedWithValue(150L);
+    }
+
+    @Test
+    void rounds_between_close_members_do_not_overlap() {
+        roundsTake(Duration.ofNanos(300_000));
+        barrier.readIndex();
+        barrier.readIndex();
+
+        assertThat(probe.open()).containsExactly("n2");
+    }
+
+    @Test
+    void overlapping_rounds_are_bounded_and_serve_every_read() {
+        roundsTake(Duration.ofMillis(30));
+        List<CompletableFuture<Long>> reads =
+                Stream.generate(barrier::readIndex).limit(2_000).toList();
+        assertThat(probe.open()).hasSize(ReadBarrier.ROUNDS_MAX);
+
+        clock.advance(Duration.ofMillis(30));
+        for (int i = 0; i <= ReadBarrier.ROUNDS_MAX; i++) {
+            probe.answer("n2", 5);
+        }
+        assertThat(reads).allMatch(read -> read.getNow(0L) == 100);
+    }
+
+    @Test
+    void all_overlapping_rounds_time_out() {
+        roundsTake(Duration.ofMillis(10));
+        List<CompletableFuture<Long>> reads =
+                Stream.generate(barrier::readIndex).limit(3).toList();
+        clock.advance(Duration.ofSeconds(1));
+        barrier.tick();
+
+        reads.forEach(read -> assertRefused(read, NotAppendedException.Reason.UNAVAILABLE));
+    }
+
+    private void roundsTake(Duration latency) {
+        for (int i = 0; i < ReadBarrier.SAMPLES; i++) {
+            barrier.readIndex();
+            clock.advance(latency);
+            probe.open().forEach(member -> probe.answer(member, 5));
+        }
     }
 
     @Test

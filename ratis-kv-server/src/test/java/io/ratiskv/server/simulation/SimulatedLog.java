@@ -163,6 +163,12 @@ final class SimulatedLog implements ReplicatedLog, Leadership {
         return List.of();
     }
 
+    /** Short enough for the batcher to alternate between overlapping its entries and not doing so. */
+    @Override
+    public long roundTripNanos() {
+        return Duration.ofMillis(1).toNanos();
+    }
+
     @Override
     public LogStatus status() {
         boolean leads = leader == this;

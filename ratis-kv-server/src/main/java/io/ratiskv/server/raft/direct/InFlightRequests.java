@@ -15,7 +15,7 @@ import java.util.OptionalLong;
  * <p>Thread: any.
  */
 public final class InFlightRequests {
-    private static final int REQUESTS_MAX = 8;
+    private static final int REQUESTS_MAX = 16;
     private static final int BYTES_MAX = 8 * 1024 * 1024;
 
     /** Longer than a member's disk may hang without stopping the member. */

@@ -13,13 +13,13 @@ class InFlightRequestsTest {
     private final List<Long> answered = new ArrayList<>();
 
     @Test
-    void one_request_may_be_in_flight_before_the_first_acknowledgement_and_eight_after_it() {
+    void one_request_may_be_in_flight_before_the_first_acknowledgement_and_sixteen_after_it() {
         add(1, 10, 1);
         assertThat(unanswered.hasRoom()).isFalse();
 
         unanswered.taken(10);
 
-        for (int call = 2; call <= 9; call++) {
+        for (int call = 2; call <= 17; call++) {
             assertThat(unanswered.hasRoom()).isTrue();
             add(call, 10 + call, 1);
         }
