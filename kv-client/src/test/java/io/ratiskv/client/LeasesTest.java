@@ -129,12 +129,13 @@ class LeasesTest {
         // The member takes one request at a time.
         member.welcome(Welcome.newBuilder().setVersion(1).setInFlightMax(1));
         long id = db.leases().grantOnce(LONG);
+        long other = db.leases().grantOnce(LONG);
         member.pause();
         List<CompletableFuture<?>> calls = new ArrayList<>();
         for (int i = 0; i < 20; i++) {
             calls.add(db.async().put("a", "1"));
         }
-        calls.add(db.async().leases().keepAlive(id));
+        List.of(id, other, other).forEach(lease -> calls.add(db.async().leases().keepAlive(lease)));
         // The network thread takes calls in order, so all of them are queued once a later one has failed.
         assertThatThrownBy(() -> db.withDeadline(Duration.ofMillis(1)).get("a"))
                 .isInstanceOf(UnavailableException.class);
@@ -145,6 +146,11 @@ class LeasesTest {
                         .filter(request -> request.hasPut() || request.hasLeaseKeepAlive())
                         .limit(2))
                 .anyMatch(Request::hasLeaseKeepAlive);
+        assertThat(member.seen(BodyCase.LEASE_KEEP_ALIVE)
+                        .get(0)
+                        .getLeaseKeepAlive()
+                        .getIds(0))
+                .isEqualTo(id);
     }
 
     @Test

@@ -47,8 +47,9 @@ record WriteServices(FormatGate formats, WriteBatcher writes, SpaceMonitor space
                 on.member(),
                 on.faults());
         on.stops().push(space::close);
-        StorageAdmission quotas =
-                new StorageAdmission(new LiveQuotaFacts(on.member().state()));
+        LiveQuotaFacts facts = new LiveQuotaFacts(on.member().state());
+        StorageAdmission quotas = new StorageAdmission(facts);
+        writes.countCopiesWith(facts::copies);
         writes.admitWith(command -> quotas.admit(command).and(() -> space.admitMessages(command, formats.inUse())));
         return new WriteServices(formats, writes, space, quotas);
     }

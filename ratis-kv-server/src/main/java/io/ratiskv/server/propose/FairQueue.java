@@ -105,7 +105,8 @@ final class FairQueue {
         heavyCostInFlight -= write.heavy ? write.cost : 0;
         if (write.deletesRange) {
             flow.rangeDeletes--;
-            flow.rangeDeletesMax = write.slow ? 1 : flow.rangeDeletesMax + 2;
+            boolean needsMore = !flow.waiting.isEmpty() && flow.waiting.element().deletesRange;
+            flow.rangeDeletesMax = write.slow ? 1 : flow.rangeDeletesMax + (needsMore ? 2 : 0);
         }
         if (flow.pendingCost == 0) {
             flows.remove(write.client);

@@ -1,7 +1,9 @@
 package io.ratiskv.server.propose;
 
 import io.ratiskv.protocol.Operation;
+import io.ratiskv.protocol.QueueRequest;
 import io.ratiskv.protocol.Renewals;
+import io.ratiskv.protocol.SendRequest;
 import io.ratiskv.protocol.TxnRequest;
 import io.ratiskv.server.command.Command;
 import io.ratiskv.server.consensus.Admission;
@@ -9,6 +11,7 @@ import io.ratiskv.server.consensus.Refusal;
 import io.ratiskv.server.consensus.RequestOrigin;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.ToIntFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,6 +29,7 @@ final class PendingWrite {
     /** Estimates the work of replicating and applying it. */
     final long cost;
 
+    /** Whether it removes an unknown number of keys or messages. */
     boolean deletesRange;
     /** Whether its client was heavy when it left the {@link FairQueue}. */
     boolean heavy;
@@ -44,7 +48,12 @@ final class PendingWrite {
     private final WriteReply reply;
     private final AtomicBoolean completed = new AtomicBoolean();
 
-    PendingWrite(Command command, long submittedNanos, long deadlineNanos, WriteReply reply) {
+    PendingWrite(
+            Command command,
+            long submittedNanos,
+            long deadlineNanos,
+            WriteReply reply,
+            ToIntFunction<SendRequest> copies) {
         this.submittedNanos = submittedNanos;
         this.command = command;
         this.bytes = command.getSerializedSize() + COMMAND_OVERHEAD_BYTES;
@@ -52,21 +61,28 @@ final class PendingWrite {
         this.reply = reply;
         this.client = reply.sender();
         this.renews = command.hasLeaseKeepAlive() || Renewals.include(command.getTxn());
-        this.deletesRange = !command.getDeleteRange().getRangeEnd().isEmpty();
-        int operations = inspect(command.getTxn()) + inspect(command.getCommit().getWritesList());
+        QueueRequest queue = command.getQueue();
+        this.deletesRange = queue.hasPurge()
+                || queue.hasRedrive()
+                || queue.getForce()
+                || !command.getDeleteRange().getRangeEnd().isEmpty();
+        int operations =
+                inspect(command.getTxn(), copies) + inspect(command.getCommit().getWritesList(), copies);
         this.cost = bytes + OPERATION_COST * Math.max(1, operations);
     }
 
-    private int inspect(TxnRequest txn) {
-        return Math.max(inspect(txn.getSuccessList()), inspect(txn.getFailureList()));
+    private int inspect(TxnRequest txn, ToIntFunction<SendRequest> copies) {
+        return Math.max(inspect(txn.getSuccessList(), copies), inspect(txn.getFailureList(), copies));
     }
 
-    /** Counts the operations, and notes a range delete among them. */
-    private int inspect(List<Operation> operations) {
+    /** Counts the operations, with each copy of a message as one, and notes a range delete among them. */
+    private int inspect(List<Operation> operations, ToIntFunction<SendRequest> copies) {
         int count = 0;
         for (Operation operation : operations) {
             deletesRange |= !operation.getDeleteRange().getRangeEnd().isEmpty();
-            count += operation.hasTxn() ? inspect(operation.getTxn()) : 1;
+            count += operation.hasTxn()
+                    ? inspect(operation.getTxn(), copies)
+                    : operation.hasSend() ? copies.applyAsInt(operation.getSend()) : 1;
         }
         return count;
     }

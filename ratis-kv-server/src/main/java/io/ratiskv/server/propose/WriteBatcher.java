@@ -1,6 +1,7 @@
 package io.ratiskv.server.propose;
 
 import io.ratiskv.protocol.ErrorCode;
+import io.ratiskv.protocol.SendRequest;
 import io.ratiskv.server.command.Command;
 import io.ratiskv.server.command.CommandBatch;
 import io.ratiskv.server.command.LogFormat;
@@ -25,6 +26,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -70,6 +72,7 @@ public final class WriteBatcher implements AutoCloseable {
     private volatile boolean closed;
     private volatile Function<Command, Admission> admission = command -> Admission.Granted.FREE;
     private volatile Supplier<String> historyId = () -> "";
+    private volatile ToIntFunction<SendRequest> copies = send -> 1;
 
     /** @param nanoTime the clock of the deadlines given to {@link #submit} */
     public WriteBatcher(
@@ -119,6 +122,11 @@ public final class WriteBatcher implements AutoCloseable {
         admission = check;
     }
 
+    /** Sets the source of the number of queues that a message reaches, which is its cost. It must not block. */
+    public void countCopiesWith(ToIntFunction<SendRequest> count) {
+        copies = count;
+    }
+
     /** Sets the source of the history id that entries carry while the state lacks one. It must not block. */
     public void identifyWith(Supplier<String> idToStore) {
         historyId = idToStore;
@@ -132,7 +140,7 @@ public final class WriteBatcher implements AutoCloseable {
      * @param deadlineNanos when the caller stops waiting, on this batcher's clock
      */
     public void submit(Command command, long deadlineNanos, WriteReply reply) {
-        PendingWrite write = new PendingWrite(command, nanoTime.getAsLong(), deadlineNanos, reply);
+        PendingWrite write = new PendingWrite(command, nanoTime.getAsLong(), deadlineNanos, reply, copies);
         Optional<Refusal> refusal = closed ? Optional.of(shuttingDown()) : intake.admit(write);
         if (refusal.isPresent()) {
             write.refuse(refusal.get());

@@ -8,6 +8,7 @@ import io.ratiskv.protocol.CommitRequest;
 import io.ratiskv.protocol.DeleteRangeRequest;
 import io.ratiskv.protocol.LeaseKeepAliveRequest;
 import io.ratiskv.protocol.Operation;
+import io.ratiskv.protocol.SendRequest;
 import io.ratiskv.protocol.SettleRequest;
 import io.ratiskv.protocol.TxnRequest;
 import io.ratiskv.server.command.Command;
@@ -122,6 +123,23 @@ class FairWritesTest extends BatchedWrites {
         commitAfter(Duration.ofMillis(1));
 
         assertThat(log.batchSizes()).containsExactly(1, 1, 1, 1, 3, 9);
+    }
+
+    @Test
+    void a_broadcast_costs_as_much_as_its_copies() {
+        batcher.countCopiesWith(send -> 4_096);
+        Operation broadcast = Operation.newBuilder()
+                .setSend(SendRequest.newBuilder().setTopic("pods"))
+                .build();
+        send(
+                "publisher",
+                Command.newBuilder()
+                        .setTxn(TxnRequest.newBuilder().addSuccess(broadcast))
+                        .build(),
+                100);
+        propose.runAll();
+
+        assertThat(log.batchSizes()).containsExactly(1, 1);
     }
 
     private void send(String client, Command command, int times) {

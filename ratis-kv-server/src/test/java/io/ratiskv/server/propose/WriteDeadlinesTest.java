@@ -77,7 +77,8 @@ class WriteDeadlinesTest {
     }
 
     private void waits(String name, Duration timeout) {
-        PendingWrite write = new PendingWrite(put(name), clock.getAsLong(), clock.in(timeout), outcomes.of(name));
+        PendingWrite write =
+                new PendingWrite(put(name), clock.getAsLong(), clock.in(timeout), outcomes.of(name), send -> 1);
         assertThat(waiting.offer(write)).isTrue();
     }
 

@@ -9,6 +9,7 @@ import io.ratiskv.client.UnavailableException;
 import io.ratiskv.client.internal.connection.codec.Errors;
 import io.ratiskv.client.internal.connection.codec.Failure;
 import io.ratiskv.client.internal.connection.codec.Responses;
+import io.ratiskv.client.internal.support.Overtaking;
 import io.ratiskv.protocol.ErrorCode;
 import io.ratiskv.protocol.OpenSessionResponse;
 import io.ratiskv.protocol.Renewals;
@@ -104,11 +105,7 @@ public final class SessionKeeper {
     }
 
     public void submit(Write write) {
-        if (Renewals.include(write.request())) {
-            waiting.addFirst(write);
-        } else {
-            waiting.add(write);
-        }
+        Overtaking.add(waiting, write, queued -> Renewals.include(queued.request()));
         pump();
         write.awaitUnlessSent();
     }

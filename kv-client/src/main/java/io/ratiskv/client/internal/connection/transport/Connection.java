@@ -5,6 +5,7 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.codec.DecoderException;
 import io.ratiskv.client.KvException;
 import io.ratiskv.client.internal.connection.codec.DecodedRange;
+import io.ratiskv.client.internal.support.Overtaking;
 import io.ratiskv.protocol.CancelRequest;
 import io.ratiskv.protocol.ErrorCode;
 import io.ratiskv.protocol.LeaderHint;
@@ -226,12 +227,7 @@ public final class Connection extends ChannelInboundHandlerAdapter {
     /** Queues an exchange. Its outcome is reported later, never from within this call. */
     public void send(Exchange exchange) {
         boolean mustWait = !admitted && exchange.needsAdmission();
-        Deque<Exchange> queue = mustWait ? held : waiting;
-        if (exchange.isUrgent()) {
-            queue.addFirst(exchange);
-        } else {
-            queue.add(exchange);
-        }
+        Overtaking.add(mustWait ? held : waiting, exchange, Exchange::isUrgent);
         if (mustWait && refusal != null && context != null) {
             context.executor().execute(() -> {
                 if (refusal != null) {
