@@ -202,6 +202,12 @@ final class SetOwnershipIT {
         assertThat(set.target.rows("SELECT id FROM vouchers")).containsExactly("88");
         set.sync.takeOver(set.followSet(), List.of("vouchers"), compared -> {});
         set.assertEqual(List.of("vouchers"));
+
+        set.both("DROP TABLE vouchers", create).target.execute("ALTER TABLE vouchers ADD mine TEXT");
+        set.resume();
+        set.copyAfterMigration().target.execute("INSERT INTO vouchers VALUES (99, 'mine')");
+        assertThatThrownBy(() -> set.sync.repair(set.followSet(), compared -> {}))
+                .hasMessageContaining("--take-over vouchers");
     }
 
     @Test

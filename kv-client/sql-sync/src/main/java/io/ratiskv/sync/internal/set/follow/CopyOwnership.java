@@ -117,9 +117,13 @@ record CopyOwnership(KvClient db, Database database, FollowSetSettings follow, S
         List<CopiedTable> unowned = unowned(plan, owned, Optional.of(row));
         List<CopiedTable> taken = new ArrayList<>(unowned);
         List<CopiedTable> foreign = new ArrayList<>();
-        for (CopiedTable table : doubtful(plan, owned, row, repaired)) {
+        List<CopiedTable> presumed = new ArrayList<>();
+        for (CopiedTable table : doubtful(plan, owned, row, marker, repaired)) {
             if (named.contains(table.source().name())) {
                 taken.add(table);
+            } else if (owned.isRecreated(table) && !table.isWhollyWritten() && !database.transaction(table::hasRows)) {
+                taken.add(table);
+                presumed.add(table);
             } else if (hasUnknownRows(table, row, marker)) {
                 foreign.add(table);
             }
@@ -134,13 +138,12 @@ record CopyOwnership(KvClient db, Database database, FollowSetSettings follow, S
                                 && !named.contains(table.source().name())))
                 .toList();
         requireNoForeignRows(plan, owned, guarded, Optional.of(row), Optional.of(marker));
-        FilledTables claimed = owned.claiming(
-                taken,
-                table -> guarded.contains(table)
-                        && needsNaming(table, owned, Optional.of(row))
-                        && TableSelection.setting(
-                                        follow.columns(), table.source().name())
-                                .isEmpty());
+        guarded.stream()
+                .filter(table -> needsNaming(table, owned, Optional.of(row)))
+                .forEach(presumed::add);
+        presumed.removeIf(table ->
+                TableSelection.setting(follow.columns(), table.source().name()).isPresent());
+        FilledTables claimed = owned.claiming(taken, presumed::contains);
         claimed.write(db, follow.name());
         // A table that was migrated for the copy cannot be told from an empty one of the application.
         if (row.revision() > 0) {
@@ -157,12 +160,16 @@ record CopyOwnership(KvClient db, Database database, FollowSetSettings follow, S
     }
 
     /** Returns the owned tables that are about to be compared, but may be the application's after all. */
-    private List<CopiedTable> doubtful(CopyPlan plan, FilledTables owned, CopyState.Row row, Set<String> repaired) {
+    private List<CopiedTable> doubtful(
+            CopyPlan plan, FilledTables owned, CopyState.Row row, Marker marker, Set<String> repaired) {
         List<CopiedTable> changed = owned.changed(plan, row.definition());
-        boolean areBothRestored = plan.tables().values().stream().allMatch(owned::isRecreated);
+        // A follower that such a table has blocked compares all tables once its history is compacted.
+        boolean wasBlockedLong = !row.problem().isEmpty() && writtenRevision(row, marker) != row.revision();
+        boolean areBothRestored =
+                plan.tables().size() > 1 && plan.tables().values().stream().allMatch(owned::isRecreated);
         return plan.tables().values().stream()
                 .filter(table -> owned.owns(table) && !isInSettings(table))
-                .filter(table -> repaired.contains(table.folder()) || changed.contains(table))
+                .filter(table -> wasBlockedLong || repaired.contains(table.folder()) || changed.contains(table))
                 .filter(table -> owned.isPresumed(table) || (owned.isRecreated(table) && !areBothRestored))
                 .toList();
     }
