@@ -120,7 +120,11 @@ class ConsumerTest extends QueueFixture {
             Delivery fresh = jobs.next();
             assertThatThrownBy(() -> stale.commit(tx -> tx.put("effect", "stale")))
                     .isInstanceOf(DeliveryGoneException.class);
-            fresh.commit(tx -> tx.put("effect", "fresh"));
+            assertThatThrownBy(() -> stale.async()
+                            .commit(tx -> tx.put("effect", "stale"))
+                            .join())
+                    .hasCauseInstanceOf(DeliveryGoneException.class);
+            fresh.async().commit(tx -> tx.put("effect", "fresh")).join();
         }
         assertThat(value("effect")).hasValue("fresh");
         assertThat(store.messages("jobs")).isEmpty();

@@ -8,18 +8,20 @@ import io.ratiskv.client.OutcomeUnknownException;
 import io.ratiskv.client.ReceivedMessage;
 import io.ratiskv.client.Settlement;
 import io.ratiskv.client.Transaction;
+import io.ratiskv.client.TransactionBody;
 import io.ratiskv.client.Txn;
 import io.ratiskv.client.TxnResult;
 import io.ratiskv.client.internal.cluster.Call;
 import io.ratiskv.client.internal.cluster.CallOptions;
-import io.ratiskv.client.internal.cluster.CallbackKind;
 import io.ratiskv.client.internal.cluster.Cluster;
+import io.ratiskv.client.internal.kv.AsyncTransaction;
 import io.ratiskv.client.internal.kv.BufferedTransaction;
 import io.ratiskv.client.internal.kv.TransactionRunner;
 import io.ratiskv.client.internal.support.AsyncCalls;
 import io.ratiskv.client.internal.support.BlockingCalls;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -101,25 +103,24 @@ final class ClientDelivery implements Delivery {
 
     @Override
     public void commit(Consumer<Transaction> work) {
-        commit(work, options);
-    }
-
-    private void commit(Consumer<Transaction> work, CallOptions how) {
         try {
-            new TransactionRunner<>(cluster, how, tx -> {
-                        work.accept(tx);
-                        BufferedTransaction buffer = (BufferedTransaction) tx;
-                        // A callback may still settle the message.
-                        buffer.finishReads(how.deadline());
-                        consumer.acknowledgeIn(buffer, List.of(message));
-                        return true;
-                    })
-                    .run();
+            new TransactionRunner<>(cluster, options, acknowledging(work)).run();
             noted(null, true);
         } catch (KvException failure) {
             noted(failure, true);
             throw failure;
         }
+    }
+
+    private TransactionBody<Boolean> acknowledging(Consumer<Transaction> work) {
+        return tx -> {
+            work.accept(tx);
+            BufferedTransaction buffer = (BufferedTransaction) tx;
+            // A callback may still settle the message.
+            buffer.finishReads(options.deadline());
+            consumer.acknowledgeIn(buffer, List.of(message));
+            return true;
+        };
     }
 
     @Override
@@ -171,9 +172,27 @@ final class ClientDelivery implements Delivery {
 
         @Override
         public CompletableFuture<Void> commit(Consumer<Transaction> work) {
-            CallOptions traced = options.inCallersTrace();
-            return CompletableFuture.runAsync(
-                    () -> ClientDelivery.this.commit(work, traced), cluster.callbacks(CallbackKind.TRANSACTION));
+            CompletableFuture<Void> result = new CompletableFuture<>();
+            TransactionBody<Boolean> body = acknowledging(tx -> {
+                if (result.isDone()) {
+                    throw new CancellationException("the commit was cancelled, and is not applied");
+                }
+                work.accept(tx);
+            });
+            // The consumer must learn the outcome of an attempt that was running when the caller cancelled.
+            new AsyncTransaction<>(cluster, options.inCallersTrace(), body, false)
+                    .start()
+                    .handle((done, failure) -> {
+                        if (failure == null) {
+                            noted(null, true);
+                            return result.complete(null);
+                        }
+                        if (failure.getCause() instanceof KvException cause) {
+                            noted(cause, true);
+                        }
+                        return result.completeExceptionally(failure);
+                    });
+            return result;
         }
     }
 }
