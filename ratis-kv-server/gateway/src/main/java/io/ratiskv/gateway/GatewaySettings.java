@@ -55,7 +55,8 @@ record GatewaySettings(
             "gateway.response-bytes",
             ValueParsers.bytes("16MiB", "64GiB"),
             "128MiB",
-            "Memory for all requests and responses in flight, 16MiB to 64GiB. Beyond it, calls are rejected.");
+            "Memory for all requests and responses in flight, 16MiB to 64GiB. Beyond it, reads of keys wait and"
+                    + " other calls are rejected.");
 
     private static final GatewaySetting<Integer> MAX_WATCHES = GatewaySetting.of(
             "gateway.max-watches",
