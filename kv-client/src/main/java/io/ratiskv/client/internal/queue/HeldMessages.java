@@ -33,7 +33,7 @@ final class HeldMessages {
     private final Map<Long, HeldMessage> byToken = new LinkedHashMap<>();
     private final NavigableMap<Long, HeldMessage> waiting = new TreeMap<>();
     private final Postponements postponements = new Postponements();
-    private final RedeliveryThrottle throttle = new RedeliveryThrottle();
+    final RedeliveryThrottle throttle = new RedeliveryThrottle();
 
     /** Whether the throttle has held back a message since the last {@link #unpark}. */
     private boolean throttled;
@@ -151,7 +151,7 @@ final class HeldMessages {
         for (HeldMessage held : batchAfter(0, nowNanos)) {
             move(held, State.ACTIVE);
             held.start(nowNanos);
-            throttle.taken(nowNanos);
+            throttle.taken(held.message.deliveries() <= 1, nowNanos);
             messages.add(held.message);
         }
         return List.copyOf(messages);
@@ -162,7 +162,7 @@ final class HeldMessages {
         for (HeldMessage held : waiting.tailMap(token, false).values()) {
             if (batch.isEmpty() && held.message.deliveries() > 1 && !throttle.admits(nowNanos)) {
                 throttled = true;
-                return batch;
+                continue;
             }
             if (!batch.isEmpty() && held.batchMax != batch.get(0).batchMax) {
                 return batch;

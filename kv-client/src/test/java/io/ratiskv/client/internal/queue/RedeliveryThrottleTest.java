@@ -13,6 +13,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -60,5 +61,22 @@ class RedeliveryThrottleTest {
         long recovered = now;
         take(2);
         assertThat(now - recovered).isEqualTo(MILLI);
+    }
+
+    @Test
+    void a_new_message_interrupts_a_pause_but_the_next_one_does_not_if_it_fails_too() {
+        RedeliveryThrottle throttle = new RedeliveryThrottle();
+        throttle.returned(1, 0);
+        now = 10_000 * MILLI;
+        LongStream.rangeClosed(1, 100).forEach(id -> throttle.returned(id, now));
+        throttle.taken(false, now);
+        assertThat(throttle.admits(now)).isFalse();
+
+        throttle.interrupt(now);
+        assertThat(throttle.admits(now)).isTrue();
+
+        throttle.taken(true, now);
+        throttle.interrupt(now);
+        assertThat(throttle.admits(now)).isFalse();
     }
 }

@@ -41,7 +41,8 @@ final class TemporaryQueues implements AutoCloseable {
 
     private final CustomizableThreadFactory threads = new CustomizableThreadFactory("kv-temporary-queues-");
     private @Nullable ScheduledExecutorService timer;
-    private long lease;
+    private volatile long lease;
+    private volatile long endedLease;
 
     TemporaryQueues(Supplier<Leases> leases, ApplicationEventPublisher events) {
         this.leases = leases;
@@ -81,23 +82,31 @@ final class TemporaryQueues implements AutoCloseable {
             lease = leases.get().grantOnce(TTL);
         }
         if (timer == null) {
-            timer = Executors.newSingleThreadScheduledExecutor(threads);
+            timer = Executors.newScheduledThreadPool(2, threads);
+            timer.scheduleWithFixedDelay(this::repair, 1, 1, TimeUnit.SECONDS);
             timer.scheduleWithFixedDelay(this::renew, RENEWAL_MILLIS, RENEWAL_MILLIS, TimeUnit.MILLISECONDS);
         }
         return lease;
     }
 
-    private synchronized void renew() {
+    /** Takes no lock, so that slow declarations cannot delay it. */
+    private void renew() {
+        long id = lease;
         try {
-            if (lease != 0) {
-                leases.get().keepAlive(lease);
+            if (id != 0) {
+                leases.get().keepAlive(id);
             }
         } catch (LeaseNotFoundException ended) {
-            lease = 0;
-            declarations.keySet().forEach(listener -> lost.put(listener, "its queue has ended with its lease"));
+            endedLease = id;
         } catch (RuntimeException failure) {
             LOG.warn("The lease of the temporary queues was not renewed; retrying: {}", failure.toString());
-            return;
+        }
+    }
+
+    private synchronized void repair() {
+        if (lease != 0 && lease == endedLease) {
+            lease = 0;
+            declarations.keySet().forEach(listener -> lost.put(listener, "its queue has ended with its lease"));
         }
         lost.keySet().forEach(this::recreate);
     }
