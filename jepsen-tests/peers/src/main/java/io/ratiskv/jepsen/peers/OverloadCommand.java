@@ -152,6 +152,9 @@ final class OverloadCommand extends Benchmark {
                         .labeled("store", store.name())
                         .labeled("neighbor", neighbor.name());
                 boolean lost = !held.getAsBoolean();
+                if (lost) {
+                    held = holder.lock("locks/after " + neighbor.name(), LOCK_TTL);
+                }
                 samples.add(logged(sample.with(Metric.LOCKS_LOST, lost ? 1 : 0)
                         .with(Metric.ELECTIONS, (double) (holder.term() - term))
                         .withError(lost ? Optional.of("the lock was lost") : sample.error())));
