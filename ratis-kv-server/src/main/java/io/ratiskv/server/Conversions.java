@@ -97,6 +97,7 @@ final class Conversions {
                         config.proposer().maxBatchCommands()),
                 new BatchLimits.Pipelining(
                         config.proposer().batchesInFlight(),
+                        config.proposer().busyBatchesInFlight(),
                         defaults.pipelining().commandsMin(),
                         defaults.pipelining().bytesMin(),
                         defaults.pipelining().after()),

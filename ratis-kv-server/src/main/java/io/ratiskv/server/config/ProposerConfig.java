@@ -9,12 +9,17 @@ import java.util.List;
  * @param maxBatchBytes a batch is closed when the next command would make it larger than this
  * @param maxBatchCommands the maximum number of commands in one entry
  * @param batchesInFlight the maximum number of entries that are proposed but not yet applied
+ * @param busyBatchesInFlight likewise while they mostly wait for processors and disks
  * @param maxPendingBytes the maximum size of writes that are accepted but not yet applied; further writes are rejected
  *     with a retry delay
  */
-public record ProposerConfig(long maxBatchBytes, int maxBatchCommands, int batchesInFlight, long maxPendingBytes) {
+public record ProposerConfig(
+        long maxBatchBytes, int maxBatchCommands, int batchesInFlight, int busyBatchesInFlight, long maxPendingBytes) {
     // Allowance for the batch header, write ids and field tags around the commands.
     private static final long ENTRY_HEADROOM_BYTES = 64L << 10;
+
+    // Enough entries to keep processors and disks busy. More would only be a queue that no write can overtake.
+    private static final int BUSY_BATCHES_IN_FLIGHT = 4;
 
     static final Setting<Long> MAX_BATCH_BYTES = Setting.bytes(
             "proposer.max-batch-bytes",
@@ -31,8 +36,9 @@ public record ProposerConfig(long maxBatchBytes, int maxBatchCommands, int batch
             16,
             1,
             64,
-            "Maximum number of entries that are proposed but not yet applied. The leader uses more than"
-                    + " four only while they mostly wait for the network. A lower value produces larger batches.");
+            "Maximum number of entries that are proposed but not yet applied. Unless this is set, the leader"
+                    + " uses more than four only while they mostly wait for the network. A lower value produces"
+                    + " larger batches.");
 
     static final Setting<Long> MAX_PENDING_BYTES = Setting.bytes(
             "proposer.max-pending-bytes",
@@ -50,6 +56,7 @@ public record ProposerConfig(long maxBatchBytes, int maxBatchCommands, int batch
                 settings.get(MAX_BATCH_BYTES),
                 settings.get(MAX_BATCH_COMMANDS),
                 settings.get(BATCHES_IN_FLIGHT),
+                settings.isDefault(BATCHES_IN_FLIGHT) ? BUSY_BATCHES_IN_FLIGHT : settings.get(BATCHES_IN_FLIGHT),
                 settings.get(MAX_PENDING_BYTES));
     }
 

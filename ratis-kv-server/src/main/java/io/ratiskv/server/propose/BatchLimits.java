@@ -31,12 +31,13 @@ public record BatchLimits(
      * The conditions for proposing another batch while others are in flight.
      *
      * @param inFlightMax the maximum number of batches that are proposed and not yet settled
+     * @param busyInFlightMax likewise while they mostly wait for processors and disks
      * @param commandsMin this many waiting commands are proposed although another batch is in flight
      * @param bytesMin likewise for this many waiting bytes
      * @param after likewise for any waiting write, once no batch has been proposed for this long; the upper bound of
      *     the interval of {@link EntryPacing}
      */
-    public record Pipelining(int inFlightMax, int commandsMin, int bytesMin, Duration after) {}
+    public record Pipelining(int inFlightMax, int busyInFlightMax, int commandsMin, int bytesMin, Duration after) {}
 
     /**
      * Limits on pending writes; further writes are refused.
@@ -70,7 +71,7 @@ public record BatchLimits(
     public static BatchLimits defaults() {
         return new BatchLimits(
                 new Batch(1024 * 1024, 4_096),
-                new Pipelining(16, 512, 256 * 1024, Duration.ofMillis(20)),
+                new Pipelining(16, 4, 512, 256 * 1024, Duration.ofMillis(20)),
                 Duration.ofMillis(5),
                 3 * 1024 * 1024,
                 new Pending(64L * 1024 * 1024, 131_072),

@@ -13,9 +13,6 @@ import io.ratiskv.server.runtime.RecentMinimum;
 final class EntryPacing {
     static final int SAMPLES = 8;
 
-    /** Enough large entries to keep processors and disks busy. More would only be a queue that no write can overtake. */
-    private static final int BUSY_IN_FLIGHT_MAX = 4;
-
     private final BatchLimits.Pipelining limits;
     private final RecentMinimum latencies = new RecentMinimum(SAMPLES);
     private volatile boolean networkBound;
@@ -47,6 +44,6 @@ final class EntryPacing {
     }
 
     int inFlightMax() {
-        return networkBound ? limits.inFlightMax() : Math.min(BUSY_IN_FLIGHT_MAX, limits.inFlightMax());
+        return networkBound ? limits.inFlightMax() : limits.busyInFlightMax();
     }
 }

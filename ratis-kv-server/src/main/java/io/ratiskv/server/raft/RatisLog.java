@@ -191,8 +191,11 @@ final class RatisLog implements ReplicatedLog, Leadership {
     public long roundTripNanos() {
         RaftConfiguration conf = division.getRaftConf();
         int needed = conf.getCurrentPeers().size() / 2;
+        // A follower that lags still responds to heartbeats, but commits wait for the others.
+        long applied = division.getInfo().getLastAppliedIndex();
         long[] known = machine.appenders().stream()
-                .filter(to -> conf.getPeer(to.getFollowerId()) != null)
+                .filter(to -> conf.getPeer(to.getFollowerId()) != null
+                        && to.getFollower().getMatchIndex() >= applied)
                 .mapToLong(KvLogAppender::roundTripNanos)
                 .filter(nanos -> nanos > 0)
                 .sorted()

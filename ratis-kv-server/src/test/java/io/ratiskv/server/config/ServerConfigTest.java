@@ -91,6 +91,7 @@ class ServerConfigTest {
         assertThat(config.proposer().maxBatchBytes()).isEqualTo(1 << 20);
         assertThat(config.proposer().maxBatchCommands()).isEqualTo(4_096);
         assertThat(config.proposer().batchesInFlight()).isEqualTo(16);
+        assertThat(config.proposer().busyBatchesInFlight()).isEqualTo(4);
         assertThat(config.proposer().maxPendingBytes()).isEqualTo(64 << 20);
     }
 
@@ -123,6 +124,7 @@ class ServerConfigTest {
 
         assertThat(config.proposer().maxBatchCommands()).isEqualTo(3);
         assertThat(config.proposer().batchesInFlight()).isEqualTo(12);
+        assertThat(config.proposer().busyBatchesInFlight()).isEqualTo(12);
         assertThat(config.read().threads()).isEqualTo(7);
         Settings settings = config.settings();
         assertThat(settings.originOf(ProposerConfig.MAX_BATCH_COMMANDS)).isEqualTo("flag");

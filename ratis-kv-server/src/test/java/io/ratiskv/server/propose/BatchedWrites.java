@@ -57,7 +57,7 @@ abstract class BatchedWrites {
     static BatchLimits limits(int commands, int pipelinedCommandsMin, long pendingBytes, boolean nudge) {
         return new BatchLimits(
                 new BatchLimits.Batch(1 << 20, commands),
-                new BatchLimits.Pipelining(4, pipelinedCommandsMin, 256 << 10, BESIDE_AFTER),
+                new BatchLimits.Pipelining(4, 4, pipelinedCommandsMin, 256 << 10, BESIDE_AFTER),
                 Duration.ZERO,
                 3 << 20,
                 new BatchLimits.Pending(pendingBytes, 100_000),

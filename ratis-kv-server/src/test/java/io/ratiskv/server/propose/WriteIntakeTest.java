@@ -107,7 +107,7 @@ class WriteIntakeTest {
     private static BatchLimits limits() {
         return new BatchLimits(
                 new BatchLimits.Batch(1 << 20, BATCH),
-                new BatchLimits.Pipelining(4, 1, 256 << 10, Duration.ofMillis(20)),
+                new BatchLimits.Pipelining(4, 4, 1, 256 << 10, Duration.ofMillis(20)),
                 Duration.ZERO,
                 3 << 20,
                 new BatchLimits.Pending(64 << 20, 100_000),

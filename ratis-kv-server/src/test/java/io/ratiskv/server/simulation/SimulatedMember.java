@@ -58,7 +58,7 @@ final class SimulatedMember implements TermProbe {
         BatchLimits d = BatchLimits.defaults();
         BatchLimits limits = new BatchLimits(
                 new BatchLimits.Batch(2_000, 8),
-                new BatchLimits.Pipelining(4, 3, 600, Duration.ofMillis(20)),
+                new BatchLimits.Pipelining(4, 4, 3, 600, Duration.ofMillis(20)),
                 Duration.ofMillis(1),
                 d.entryBytesMax(),
                 new BatchLimits.Pending(20_000, 200),

@@ -228,7 +228,7 @@ class FrontEndTest extends FrontEndStories {
                 FrontEndLimits.defaults(),
                 new BatchLimits(
                         new BatchLimits.Batch(d.batch().bytesMax(), 4_096),
-                        new BatchLimits.Pipelining(4, 1, 1, Duration.ZERO),
+                        new BatchLimits.Pipelining(4, 4, 1, 1, Duration.ZERO),
                         Duration.ZERO,
                         d.entryBytesMax(),
                         new BatchLimits.Pending(4 << 20, 100_000),
