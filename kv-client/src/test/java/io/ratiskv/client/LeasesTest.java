@@ -154,14 +154,14 @@ class LeasesTest {
     }
 
     @Test
-    void a_keep_alive_is_sent_while_unanswered_writes_fill_the_connection() {
+    void a_keep_alive_is_sent_while_unanswered_requests_fill_the_connection() {
         member.welcome(Welcome.newBuilder().setVersion(1).setInFlightMax(128));
-        member.script(request -> request.hasPut() ? FakeMember.Action.LOSE_REQUEST : FakeMember.Action.SERVE);
+        member.script(request -> request.hasRange() ? FakeMember.Action.LOSE_REQUEST : FakeMember.Action.SERVE);
         KvClient client = TwoMembers.untimed(member).build();
         try {
             long id = client.leases().grantOnce(LONG);
             for (int i = 0; i < 128; i++) {
-                client.async().put("a", "1");
+                client.async().get("a");
             }
             assertThat(client.async().leases().keepAlive(id)).succeedsWithin(Duration.ofSeconds(20));
         } finally {
