@@ -188,8 +188,9 @@ public record Watch(
     }
 
     /**
-     * Lets the leader serve the watch, unless the client has a nearest member. Other members learn of a write only with
-     * the next one, or after about 15 ms without any. Use this for few watches, since it does not spread their load.
+     * Lets the leader serve the watch, unless the client has a nearest member. Other members learn of a write half a
+     * round trip later, or on a fast network up to 15 ms later. Use this for few watches, since it does not spread
+     * their load.
      */
     public Watch preferringLeader() {
         return with(draft -> draft.prefersLeader = true);

@@ -89,6 +89,8 @@ final class SampleMessages {
             "StatusResponse.epoch",
             "TxnRequest.etcd_compares",
             "TxnRequest.idempotency_key",
+            "ReadIndexRequest.member_id",
+            "ReadIndexRequest.term",
             "TakeRequest.queue",
             "TakeResponse.deliverable",
             "QueueCounters.evicted",

@@ -120,7 +120,8 @@ final class EtcdWaiters {
             }
             Optional<Bytes> next = page.nextKey();
             if (next.isEmpty()) {
-                return new Participants.Last(Optional.ofNullable(found), found == null ? page.revision() : foundAt);
+                return new Participants.Last(
+                        Optional.ofNullable(found), found == null ? page.revision() : foundAt, false);
             }
             rest = rest.over(
                     new KeyRange(skippingLongerName(next.get()), all.keys().end()));

@@ -32,8 +32,8 @@ record Participants(
     /** Only a compaction of the latest revision between two reads causes another attempt. */
     private static final int FIRST_ATTEMPTS_MAX = 5;
 
-    /** A waiter's predecessor, and the revision at which it was read. */
-    record Last(Optional<KeyValue> member, long revision) {}
+    /** A waiter's predecessor, the revision at which it was read, and whether it is the only one with the prefixes. */
+    record Last(Optional<KeyValue> member, long revision, boolean sole) {}
 
     /** Returns the participants with this prefix. */
     static Participants of(String prefix) {
@@ -47,6 +47,14 @@ record Participants(
 
     Participants and(EtcdWaiters others) {
         return new Participants(range, prefixes, others);
+    }
+
+    /** Omits etcd's recipe unless the predecessor uses it, or one of its keys is older than {@code revision}. */
+    Participants narrowedTo(KvClient db, long revision, KeyValue predecessor) {
+        boolean none = etcd != null
+                && hasPrefix(predecessor)
+                && etcd.lastBefore(db, revision).member().isEmpty();
+        return none ? new Participants(range, prefixes, null) : this;
     }
 
     static String id(long lease) {
@@ -119,7 +127,7 @@ record Participants(
             Optional<KeyValue> member =
                     page.entries().stream().filter(this::hasPrefix).findFirst();
             if (member.isPresent() || !page.more()) {
-                return new Last(member, page.revision());
+                return new Last(member, page.revision(), page.entries().size() == 1 && !page.more());
             }
             long seen = page.entries().get(page.entries().size() - 1).createRevision();
             if (sorted.order().descending()) {

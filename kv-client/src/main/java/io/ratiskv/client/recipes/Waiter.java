@@ -37,7 +37,6 @@ final class Waiter implements AutoCloseable {
     }
 
     private final KvClient db;
-    private final Participants blockers;
     private final Bytes key;
     private final Lease lease;
     private final long revision;
@@ -49,6 +48,9 @@ final class Waiter implements AutoCloseable {
 
     private final AtomicBoolean guarding = new AtomicBoolean();
     private final Thread owner = Thread.currentThread();
+    /** Used only by the owner. */
+    private Participants blockers;
+
     private volatile Users users = Users.NONE;
 
     Waiter(KvClient db, Participants blockers, Bytes key, Lease lease, long revision) {
@@ -130,7 +132,14 @@ final class Waiter implements AutoCloseable {
             if (deadline.isOver()) {
                 return Turn.LATE;
             }
-            awaitEnd(next.get().key(), earlier.get().revision(), deadline);
+            // Earlier keys can only disappear, so the handover need not repeat what is read now.
+            blockers = InterruptibleCalls.again(
+                            () -> blockers.narrowedTo(db, revision, next.get()), () -> false, deadline)
+                    .orElse(blockers);
+            boolean isNext = earlier.get().sole() && blockers.etcd() == null;
+            if (awaitEnd(next.get().key(), earlier.get().revision(), isNext, deadline) && isNext) {
+                return hold() ? Turn.FIRST : Turn.GONE;
+            }
         }
     }
 
@@ -139,20 +148,23 @@ final class Waiter implements AutoCloseable {
         return blockers.lastBefore(db, revision);
     }
 
-    private void awaitEnd(Bytes other, long seenAt, Deadline deadline) throws InterruptedException {
+    /** Returns whether it has seen a deletion. The leader reports it first; the other waiters spread their load. */
+    private boolean awaitEnd(Bytes other, long seenAt, boolean isNext, Deadline deadline) throws InterruptedException {
         Optional<WaiterSelector> anonymous = blockers.selectorOfAnonymous(other);
         Watch watch = anonymous
                 .map(Watch::ofWaiters)
                 .orElseGet(() -> Watch.of(KeyRange.key(other)).onlyDeletes());
+        watch = isNext ? watch.preferringLeader() : watch;
         try (WatchStream stream = db.watch(watch.from(seenAt + 1).named("line " + other))) {
             while (!deadline.isOver() && isAlive()) {
                 Optional<WatchItem> item = stream.poll(deadline.slice());
                 item.ifPresent(accepted -> deadline.beginWaiting());
                 if (item.isPresent() && mayEnd(other, anonymous, item.get())) {
-                    return;
+                    return item.get() instanceof WatchItem.Changes;
                 }
             }
         }
+        return false;
     }
 
     /** A watch of waiters reports all of them, and under their own keys once the user may read those. */

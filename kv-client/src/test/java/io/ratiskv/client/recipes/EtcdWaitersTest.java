@@ -88,6 +88,16 @@ class EtcdWaitersTest {
     }
 
     @Test
+    void a_predecessor_that_has_just_left_can_still_be_watched_through_its_selector() {
+        put("a/ff", "", 0xff);
+        Participants all = Participants.of("a/q/").and(EtcdWaiters.ofLock("a"));
+        KeyValue predecessor = all.lastBefore(other, Long.MAX_VALUE).member().orElseThrow();
+        store.endLease(0xff);
+
+        assertThat(all.narrowedTo(other, Long.MAX_VALUE, predecessor).etcd()).isNotNull();
+    }
+
+    @Test
     void a_holder_is_still_awaited_when_a_java_waiter_behind_it_leaves() {
         put("a/ff", "", 0xff);
         put("a/q/00000000000000fe", "", 0xfe);

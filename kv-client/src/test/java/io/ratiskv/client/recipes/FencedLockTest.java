@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
@@ -140,6 +141,25 @@ class FencedLockTest {
         alices.unlock();
         waiting.forEach(CompletableFuture::join);
         assertThat(order).containsExactly(0, 1, 2, 3, 4, 5);
+    }
+
+    @Test
+    void a_handover_needs_no_read_if_only_the_holder_was_ahead_and_otherwise_one() throws Exception {
+        MemoryKv carol = db.client("carol");
+        alices.lockAndGetFence();
+        CompletableFuture<Integer> second =
+                Elsewhere.run(() -> bobs.whileHeld(fence -> bob.reads().size()));
+        awaitWaiters(1);
+        CompletableFuture<Long> third = Elsewhere.run(FencedLock.of(carol, "locks/a", TTL)::lockAndGetFence);
+        awaitWaiters(2);
+        int bobsReads = bob.reads().size();
+        int carolsReads = carol.reads().size();
+
+        alices.unlock();
+
+        assertThat(second.get(1, TimeUnit.MINUTES)).isEqualTo(bobsReads);
+        assertThat(third.get(1, TimeUnit.MINUTES)).isPositive();
+        assertThat(carol.reads()).hasSize(carolsReads + 1);
     }
 
     @Test

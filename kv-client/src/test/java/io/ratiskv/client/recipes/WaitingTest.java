@@ -84,7 +84,8 @@ class WaitingTest {
 
     @Test
     void a_waiter_keeps_its_position_during_an_outage_while_its_lease_is_valid() throws Exception {
-        alices.lockAndGetFence();
+        Waiter first = WaitQueue.of(alice, TTL, "locks/a/q/").join(Bytes.EMPTY);
+        Waiter second = WaitQueue.of(alice, TTL, "locks/a/q/").join(Bytes.EMPTY);
         CompletableFuture<Long> waiting = Elsewhere.run(bobs::lockAndGetFence);
         await().until(() -> db.openWatches().size() == 1);
         long place = alice.range(Range.prefix("locks/a/q/")).entries().stream()
@@ -93,7 +94,8 @@ class WaitingTest {
                 .orElseThrow();
         bob.cut(true);
         // It reads again now, and gets no response.
-        alices.unlock();
+        first.close();
+        second.close();
         await().until(() -> db.openWatches().isEmpty());
         bob.awaitRetry();
         assertThat(waiting).isNotDone();

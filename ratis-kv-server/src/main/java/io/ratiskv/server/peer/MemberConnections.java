@@ -114,14 +114,15 @@ public final class MemberConnections implements TermProbe, AddressProbe, AutoClo
     }
 
     @Override
-    public CompletableFuture<Long> readIndexFrom(Peer leader) {
+    public CompletableFuture<Long> readIndexFrom(Peer leader, String follower, long term) {
+        ReadIndexRequest.Builder request =
+                ReadIndexRequest.newBuilder().setMemberId(follower).setTerm(term);
         long askedNanos = nanoTime.getAsLong();
-        return ask(leader, Request.newBuilder().setReadIndex(ReadIndexRequest.getDefaultInstance()))
-                .thenApply(answer -> {
-                    long index = index(leader, answer);
-                    logTime.noted(answer.getReadIndex().getLogTimeMs(), askedNanos);
-                    return index;
-                });
+        return ask(leader, Request.newBuilder().setReadIndex(request)).thenApply(answer -> {
+            long index = index(leader, answer);
+            logTime.noted(answer.getReadIndex().getLogTimeMs(), askedNanos);
+            return index;
+        });
     }
 
     /** Asks where a member's log ends and whether it still reaches the leader. */

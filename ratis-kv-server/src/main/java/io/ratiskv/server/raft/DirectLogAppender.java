@@ -43,7 +43,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p><b>Heartbeats</b> have their own connection and thread, so they wait neither for entries nor for a disk. Each
  * heartbeat is also sent on the connection for entries, which is therefore closed if it hangs, but not if only the
- * follower's disk does.
+ * follower's disk does. A distant follower gets a further one there for each commit.
  *
  * <p>Responses that could confirm a read index are not passed to Ratis, because reads never go through Ratis.
  *
@@ -62,6 +62,9 @@ final class DirectLogAppender extends KvLogAppender {
     /** The heartbeats of a few seconds, of which even a busy follower responds to one promptly. */
     private static final int ROUND_TRIP_SAMPLES = 12;
 
+    /** With a nearer follower, a message for each commit would take a noticeable part of a write's time. */
+    private static final long DISTANT_NANOS = 1_000_000;
+
     private final FollowerLink entries;
     private final FollowerLink heartbeats;
     private final int silenceMillisMax;
@@ -75,6 +78,7 @@ final class DirectLogAppender extends KvLogAppender {
     /** The first write to that connection since its last response. */
     private volatile @Nullable Long unansweredSinceNanos;
 
+    private volatile long announcedIndex;
     private volatile long roundTripNanos;
     /** Guarded by {@link #turn}. */
     private long lastCall = HEARTBEAT_CALL;
@@ -164,6 +168,30 @@ final class DirectLogAppender extends KvLogAppender {
     public void notifyLogAppender() {
         if (!inFlight.isProven() || !hasAppendEntries() || !sendInline()) {
             super.notifyLogAppender();
+        }
+        if (roundTripNanos >= DISTANT_NANOS) {
+            announceCommit();
+        }
+    }
+
+    /** Lets the follower serve its watches and reads before the next entry arrives, which repeats the commit index. */
+    private void announceCommit() {
+        long index =
+                Math.min(getRaftLog().getLastCommittedIndex(), getFollower().getNextIndex() - 1);
+        if (index <= announcedIndex || !turn.tryLock()) {
+            return;
+        }
+        try {
+            if (maySendInline()) {
+                announcedIndex = index;
+                probe(getLeaderState()
+                        .newAppendEntriesRequestProto(
+                                getFollower(), List.of(), getPrevious(index + 1), HEARTBEAT_CALL));
+            }
+        } catch (RuntimeException e) {
+            LOG.debug("{}: cannot announce a commit", this, e); // As in sendInline.
+        } finally {
+            turn.unlock();
         }
     }
 

@@ -10,6 +10,7 @@ import io.ratiskv.server.runtime.RecentMinimum;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -79,14 +80,22 @@ public final class ReadBarrier implements ReadIndexSource {
         return join(false);
     }
 
-    /** For a follower's request. Only a leader serves it and it is never forwarded, so requests cannot loop. */
-    public CompletableFuture<Long> readIndexAsLeader() {
+    /**
+     * For a follower's request. Only a leader serves it and it is never forwarded, so requests cannot loop. The follower
+     * was in {@code term} after its reads had started, so no round is needed if it forms a majority with the leader.
+     */
+    public CompletableFuture<Long> readIndexAsLeader(String follower, long term) {
         LogStatus status = leadership.status();
         if (!status.isLeader()) {
             return CompletableFuture.failedFuture(
                     new NotAppendedException(Reason.NOT_LEADER, "this member does not lead"));
         }
-        return join(true);
+        Leadership.Voters voters = leadership.voters();
+        boolean confirmed = status.leaderReady()
+                && status.term() == term
+                && voters.isMajority(Set.copyOf(List.of(voters.self(), follower)))
+                && leadership.status().term() == term;
+        return confirmed ? CompletableFuture.completedFuture(status.commitIndex()) : join(true);
     }
 
     /** Ends the rounds whose time is up. Called by the alarm. */

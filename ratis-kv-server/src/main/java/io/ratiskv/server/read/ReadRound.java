@@ -165,16 +165,18 @@ final class ReadRound {
             fail(Reason.NOT_LEADER, "no leader is known");
             return;
         }
-        asked(() -> probe.readIndexFrom(leader)).whenComplete((index, failure) -> {
-            if (failure == null) {
-                decide(index, null);
-            } else {
-                fail(
-                        Reason.UNAVAILABLE,
-                        "the leader " + MemberId.nameOf(leader.memberId()) + " gave no read index: "
-                                + failure.getMessage());
-            }
-        });
+        long term = status.role() == LogStatus.Role.FOLLOWER ? status.term() : 0;
+        asked(() -> probe.readIndexFrom(leader, leadership.voters().self(), term))
+                .whenComplete((index, failure) -> {
+                    if (failure == null) {
+                        decide(index, null);
+                    } else {
+                        fail(
+                                Reason.UNAVAILABLE,
+                                "the leader " + MemberId.nameOf(leader.memberId()) + " gave no read index: "
+                                        + failure.getMessage());
+                    }
+                });
     }
 
     /** Sends a request. A member that cannot be asked, for example for lack of memory, counts as not responding. */

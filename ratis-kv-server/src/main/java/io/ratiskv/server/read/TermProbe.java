@@ -12,6 +12,6 @@ public interface TermProbe {
     /** Returns the peer's term, as read after this call started. Fails if the peer is not running its division. */
     CompletableFuture<Long> termOf(Leadership.Peer peer);
 
-    /** Asks the leader for an index that covers every write acknowledged before this call began. */
-    CompletableFuture<Long> readIndexFrom(Leadership.Peer leader);
+    /** Asks the leader for an index that covers every write acknowledged before the follower read its {@code term}. */
+    CompletableFuture<Long> readIndexFrom(Leadership.Peer leader, String follower, long term);
 }

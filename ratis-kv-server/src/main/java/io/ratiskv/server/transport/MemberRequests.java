@@ -1,6 +1,7 @@
 package io.ratiskv.server.transport;
 
 import io.ratiskv.protocol.ErrorCode;
+import io.ratiskv.protocol.ReadIndexRequest;
 import io.ratiskv.protocol.ReadIndexResponse;
 import io.ratiskv.protocol.Request;
 import io.ratiskv.protocol.Response;
@@ -44,7 +45,7 @@ final class MemberRequests {
     void answer(Request request, long deadlineNanos, PendingReply reply) {
         switch (request.getBodyCase()) {
             case TERM -> term(request.getTerm(), reply);
-            case READ_INDEX -> readIndex(reply);
+            case READ_INDEX -> readIndex(request.getReadIndex(), reply);
             case STATUS -> status(request, deadlineNanos, reply);
             case HASH -> answer(services.admin().hash(request.getHash()), reply, Response.Builder::setHash);
             case SNAPSHOT -> answer(services.admin().snapshot(), reply, Response.Builder::setSnapshot);
@@ -104,9 +105,9 @@ final class MemberRequests {
         reply.answered(Response.newBuilder().setTerm(answer));
     }
 
-    private void readIndex(PendingReply reply) {
+    private void readIndex(ReadIndexRequest request, PendingReply reply) {
         CompletableFuture<ReadIndexResponse> index = services.barrier()
-                .readIndexAsLeader()
+                .readIndexAsLeader(request.getMemberId(), request.getTerm())
                 .thenApply(i -> ReadIndexResponse.newBuilder()
                         .setTerm(services.status().get().term())
                         .setIndex(i)

@@ -21,7 +21,7 @@ public final class FakeProbe implements TermProbe {
     }
 
     @Override
-    public CompletableFuture<Long> readIndexFrom(Peer leader) {
+    public CompletableFuture<Long> readIndexFrom(Peer leader, String follower, long term) {
         return ask(leader, true);
     }
 

@@ -366,7 +366,7 @@ class MembershipServiceTest {
         }
 
         @Override
-        public CompletableFuture<Long> readIndexFrom(Peer leader) {
+        public CompletableFuture<Long> readIndexFrom(Peer leader, String follower, long term) {
             throw new AssertionError("nobody reads here");
         }
     }

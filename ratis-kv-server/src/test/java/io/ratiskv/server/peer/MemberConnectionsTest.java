@@ -54,7 +54,7 @@ class MemberConnectionsTest {
             member.term = OptionalLong.of(7);
 
             assertThat(term(peer("n1", member))).isEqualTo(7);
-            assertThat(connections.readIndexFrom(peer("n1", member)).get(TIMEOUT_SECONDS, TimeUnit.SECONDS))
+            assertThat(connections.readIndexFrom(peer("n1", member), "n2", 1).get(TIMEOUT_SECONDS, TimeUnit.SECONDS))
                     .isEqualTo(10);
         }
     }
@@ -166,8 +166,9 @@ class MemberConnectionsTest {
         try (TestMember member = member("n1", 0)) {
             member.group.become(FakeLog.follower(3));
 
-            assertThatThrownBy(
-                            () -> connections.readIndexFrom(peer("n1", member)).get(TIMEOUT_SECONDS, TimeUnit.SECONDS))
+            assertThatThrownBy(() -> connections
+                            .readIndexFrom(peer("n1", member), "n2", 1)
+                            .get(TIMEOUT_SECONDS, TimeUnit.SECONDS))
                     .hasMessageContaining("n1");
         }
     }
@@ -177,8 +178,9 @@ class MemberConnectionsTest {
         try (TestMember member = member("n1", 0)) {
             member.group.become(new LogStatus(LogStatus.Role.LEADER, 3, false, "n1", "h:1", 5, 5));
 
-            assertThatThrownBy(
-                            () -> connections.readIndexFrom(peer("n1", member)).get(TIMEOUT_SECONDS, TimeUnit.SECONDS))
+            assertThatThrownBy(() -> connections
+                            .readIndexFrom(peer("n1", member), "n2", 1)
+                            .get(TIMEOUT_SECONDS, TimeUnit.SECONDS))
                     .hasMessageContaining("UNAVAILABLE");
         }
     }

@@ -335,17 +335,34 @@ class ReadBarrierTest {
     }
 
     @Test
+    void a_request_needs_no_round_only_if_its_follower_completes_a_majority_in_the_term_of_the_leader() {
+        assertThat(barrier.readIndexAsLeader("n2", 5)).isCompletedWithValue(100L);
+        assertThat(probe.asked()).isZero();
+
+        assertThat(barrier.readIndexAsLeader("n2", 6)).isNotDone();
+        assertThat(barrier.readIndexAsLeader("n1", 5)).isNotDone();
+        assertThat(barrier.readIndexAsLeader("no voter", 5)).isNotDone();
+        FakeLeadership five = new FakeLeadership(leader(5, 100), "n1", "n1", "n2", "n3", "n4", "n5");
+        assertThat(new ReadBarrier(five, probe, Duration.ofSeconds(1), clock).readIndexAsLeader("n2", 5))
+                .isNotDone();
+        group.become(new LogStatus(LogStatus.Role.LEADER, 7, false, "n1", null, 100, 100));
+        assertThat(barrier.readIndexAsLeader("n2", 7))
+                .as("a leader that is not ready")
+                .isNotDone();
+    }
+
+    @Test
     void a_follower_refuses_a_forwarded_read_index_request_instead_of_forwarding_it_again() {
         group.become(FakeLog.follower(5));
 
-        assertRefused(barrier.readIndexAsLeader(), NotAppendedException.Reason.NOT_LEADER);
+        assertRefused(barrier.readIndexAsLeader("", 0), NotAppendedException.Reason.NOT_LEADER);
         assertThat(probe.asked()).isZero();
     }
 
     @Test
     void a_queued_forwarded_read_index_request_is_refused_after_the_leader_steps_down() {
         barrier.readIndex();
-        CompletableFuture<Long> asked = barrier.readIndexAsLeader();
+        CompletableFuture<Long> asked = barrier.readIndexAsLeader("", 0);
         group.become(FakeLog.follower(6));
         probe.fail("n2");
         probe.fail("n3");

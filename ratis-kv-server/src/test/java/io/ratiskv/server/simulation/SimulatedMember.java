@@ -131,8 +131,8 @@ final class SimulatedMember implements TermProbe {
     }
 
     @Override
-    public CompletableFuture<Long> readIndexFrom(Peer leader) {
-        return ask(leader, to -> to.barrier.readIndexAsLeader());
+    public CompletableFuture<Long> readIndexFrom(Peer leader, String follower, long term) {
+        return ask(leader, to -> to.barrier.readIndexAsLeader(follower, term));
     }
 
     private CompletableFuture<Long> ask(
