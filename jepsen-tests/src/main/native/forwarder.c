@@ -3,8 +3,10 @@
  * duplicates and reorders them on the way.
  *
  *   forwarder N       prints "ready", then obeys lines on its standard input, each answered by one line:
- *     set DELAY_MS JITTER_MS DUP_PERCENT REORDER_PERCENT
+ *     set DELAY_MS JITTER_MS DUP_PERCENT REORDER_PERCENT DISTANCE_MS
  *     stat
+ *
+ * DISTANCE_MS is a further delay for frames between hosts, that is, neither from nor to p0.
  *
  * Frames keep the kernel's offload header (PACKET_VNET_HDR): large ones are never cut here, nor checksums computed.
  */
@@ -41,8 +43,8 @@ static int sockets[PORTS_MAX], ports;
 static struct held heap[QUEUE_MAX];
 static int heap_size;
 static unsigned long next_order;
-static double delay_ms, jitter_ms, dup_percent, reorder_percent;
-static double last_due[PORTS_MAX];
+static double delay_ms, jitter_ms, dup_percent, reorder_percent, distance_ms;
+static double last_due[2][PORTS_MAX];
 static unsigned long forwarded, delayed, duplicated, reordered;
 static struct { unsigned char mac[6]; int port; } macs[MACS_MAX];
 static int mac_count;
@@ -97,16 +99,17 @@ static void hold(int port, const unsigned char *frame, int length, double due) {
     push(h);
 }
 
-static void forward(int port, const unsigned char *frame, int length) {
-    double now = now_ms(), wait = delay_ms + (drand48() * 2 - 1) * jitter_ms;
+static void forward(int from, int port, const unsigned char *frame, int length) {
+    int far = distance_ms > 0 && from != 0 && port != 0;
+    double now = now_ms(), wait = delay_ms + far * distance_ms + (drand48() * 2 - 1) * jitter_ms;
     int overtakes = chance(reorder_percent);
     double due = now + (wait > 0 ? wait : 0);
     if (overtakes) {
         due = now;
         if (heap_size) reordered++;
     } else {
-        if (due < last_due[port]) due = last_due[port];
-        last_due[port] = due;
+        if (due < last_due[far][port]) due = last_due[far][port];
+        last_due[far][port] = due;
     }
     if (due > now) {
         delayed++;
@@ -143,12 +146,12 @@ static void receive(int port, unsigned char *buffer) {
         learn(to + 6, port);
         int target = to[0] & 1 ? -1 : port_of(to);
         for (int p = 0; p < ports; p++)
-            if (p != port && (target < 0 || p == target)) forward(p, buffer, length);
+            if (p != port && (target < 0 || p == target)) forward(port, p, buffer, length);
     }
 }
 
 static void obey(const char *line) {
-    if (sscanf(line, "set %lf %lf %lf %lf", &delay_ms, &jitter_ms, &dup_percent, &reorder_percent) == 4)
+    if (sscanf(line, "set %lf %lf %lf %lf %lf", &delay_ms, &jitter_ms, &dup_percent, &reorder_percent, &distance_ms) == 5)
         puts("ok");
     else if (!strncmp(line, "stat", 4))
         printf("forwarded %lu delayed %lu duplicated %lu reordered %lu\n", forwarded, delayed, duplicated, reordered);

@@ -4,7 +4,6 @@ import io.ratiskv.testing.ClassArchive;
 import io.ratiskv.testing.FreePorts;
 import io.ratiskv.testing.Jvms;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -17,20 +16,40 @@ public final class GatewayProcess implements AutoCloseable {
     private static final String MAIN = "io.ratiskv.gateway.GatewayMain";
     private static final Duration START_TIMEOUT = Duration.ofMinutes(2);
 
+    private final String address;
     private final int port;
     private final ServerProcess process;
     private final ServerCommand command;
 
-    /** Prepares a gateway on a loopback port, without starting it. */
+    /** Prepares a gateway on a port of this host, or else of the loopback interface, without starting it. */
     public GatewayProcess(
-            Member member, int port, ShippedPrograms programs, List<String> jvmFlags, List<String> settings) {
-        this(member.endpoint(), member.process().directory(), port, programs.gatewayClassPath(), jvmFlags, settings);
+            Member member,
+            Optional<Host> host,
+            int port,
+            ShippedPrograms programs,
+            List<String> jvmFlags,
+            List<String> settings) {
+        this(
+                member.endpoint(),
+                member.process().directory(),
+                host,
+                port,
+                programs.gatewayClassPath(),
+                jvmFlags,
+                settings);
     }
 
     private GatewayProcess(
-            String member, Path directory, int port, String classPath, List<String> jvmFlags, List<String> settings) {
+            String member,
+            Path directory,
+            Optional<Host> host,
+            int port,
+            String classPath,
+            List<String> jvmFlags,
+            List<String> settings) {
+        this.address = host.map(Host::address).orElse("127.0.0.1");
         this.port = port;
-        this.process = new ServerProcess("the gateway of " + member, directory.resolve("gateway-" + port));
+        this.process = new ServerProcess("the gateway of " + member, directory.resolve("gateway-" + port), host);
         List<String> arguments =
                 new ArrayList<>(List.of("--gateway.listen=" + endpoint(), "--gateway.member=" + member));
         arguments.addAll(settings);
@@ -46,7 +65,7 @@ public final class GatewayProcess implements AutoCloseable {
         flags.addAll(Jvms.FRUGAL);
         flags.addAll(ClassArchive.flags(archived));
         String classPath = ShippedPrograms.extended(archived, ShippedPrograms.THIS_BUILD.gatewayClassPath());
-        return new GatewayProcess(member, directory, port, classPath, flags, settings);
+        return new GatewayProcess(member, directory, Optional.empty(), port, classPath, flags, settings);
     }
 
     /** Starts a gateway for each member, each of which advertises the others, and waits until they listen. */
@@ -93,7 +112,7 @@ public final class GatewayProcess implements AutoCloseable {
             if (!process.isAlive()) {
                 throw new IllegalStateException("the gateway ended; its log: " + process.log());
             }
-            try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
+            try (Socket socket = new Socket(address, port)) {
                 return Optional.of(true);
             } catch (IOException notYet) {
                 return Optional.empty();
@@ -107,7 +126,7 @@ public final class GatewayProcess implements AutoCloseable {
 
     /** Returns {@code host:port}. */
     public String endpoint() {
-        return "127.0.0.1:" + port;
+        return address + ":" + port;
     }
 
     /** Returns the URL of a gateway without TLS. */

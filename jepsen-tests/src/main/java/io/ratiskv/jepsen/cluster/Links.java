@@ -55,7 +55,7 @@ public final class Links implements AutoCloseable {
      *
      * @param who identifies the caller; a second request by the same caller replaces the first
      * @param wish values of {@code delay} and {@code jitter} in milliseconds, and of {@code dup} and {@code reorder} in
-     *     percent
+     *     percent; {@code distance} is a delay in milliseconds that spares the packets of this JVM
      */
     public synchronized void want(String who, Map<String, Double> wish) {
         wanted.put(who, Map.copyOf(wish));
@@ -143,11 +143,12 @@ public final class Links implements AutoCloseable {
         wanted.values().forEach(wish -> wish.forEach((what, much) -> sum.merge(what, much, Double::sum)));
         ask(String.format(
                 Locale.ROOT,
-                "set %f %f %f %f",
+                "set %f %f %f %f %f",
                 sum.getOrDefault("delay", 0.0),
                 sum.getOrDefault("jitter", 0.0),
                 sum.getOrDefault("dup", 0.0),
-                sum.getOrDefault("reorder", 0.0)));
+                sum.getOrDefault("reorder", 0.0),
+                sum.getOrDefault("distance", 0.0)));
     }
 
     private String ask(String command) {

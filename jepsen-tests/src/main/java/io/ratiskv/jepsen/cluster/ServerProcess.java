@@ -46,6 +46,14 @@ public final class ServerProcess implements AutoCloseable {
         this(name, directory, ProcessEnvironment.HERE);
     }
 
+    /** Runs on this host, if there is one. */
+    public ServerProcess(String name, Path directory, Optional<Host> host) {
+        this(
+                name,
+                directory,
+                host.map(Host::namespace).map(ProcessEnvironment::inNamespace).orElse(ProcessEnvironment.HERE));
+    }
+
     ServerProcess(String name, Path directory, ProcessEnvironment place) {
         this.name = name;
         this.directory = directory;

@@ -6,6 +6,8 @@ final class Reads {
     private final Load load;
     private final Processors processors;
     private final double path;
+    /** The rounds in flight under a steady load: one per millisecond of their latency, and at most 16. */
+    private final double rounds;
 
     /**
      * Creates the model.
@@ -17,6 +19,7 @@ final class Reads {
         this.load = load;
         this.processors = new Processors(cluster, load, costs);
         this.path = processors.pathOfRead();
+        this.rounds = Math.max(1, Math.min(16, cluster.majorityRoundTripMillis()));
     }
 
     /**
@@ -25,9 +28,9 @@ final class Reads {
      * @param busy CPU utilization, less than 1
      */
     Expected open(double perMilli, double busy) {
-        double inRound = Math.max(1, perMilli * path);
-        // A read waits for half of the round in progress, on average.
-        double wait = Math.min(1, perMilli * path) / 2;
+        double inRound = Math.max(1, perMilli * path / rounds);
+        // A read waits for half of the interval between two rounds, on average.
+        double wait = Math.min(1, perMilli * path / rounds) / rounds / 2;
         double network = cluster.majorityRoundTripMillis();
         double work = path - network;
         return expected(perMilli, work / (1 - busy) + wait * work, (1 + wait) * network, inRound);
@@ -40,7 +43,7 @@ final class Reads {
                 processors.read(inRound) / cluster.machines().cores(),
                 (Costs.READ + Costs.READ_KIB * load.data().kibibytes()) / Costs.CONNECTION_THREADS);
         double network = cluster.majorityRoundTripMillis();
-        double wait = callers == 1 ? 0 : untilNextRound();
+        double wait = callers <= rounds ? 0 : untilNextRound();
         double work = (1 + (1 - 1.0 / callers) / 2) * (path - network) + Math.max(0, (callers - 1) * each - wait);
         double mean = load.clientRoundTripMillis() + work + network + wait;
         return expected(callers / mean, work, network + wait, inRound);
@@ -48,10 +51,13 @@ final class Reads {
 
     /**
      * Returns how long a caller's next read waits for a round to start. The next round started when the caller's last
-     * one ended, and rounds run back to back.
+     * one ended, unless rounds overlap.
      */
     private double untilNextRound() {
         double round = cluster.majorityRoundTripMillis();
+        if (rounds > 1) {
+            return round / rounds / 2;
+        }
         return round == 0 ? 0 : round - (load.clientRoundTripMillis() + Costs.CALL) % round;
     }
 

@@ -5,8 +5,11 @@ package io.ratiskv.cli.plan;
  * rates are per millisecond.
  */
 final class Writes {
-    /** {@code proposer.batches-in-flight}. */
+    /** The entries in flight while processors or disks are the bottleneck, and {@code proposer.batches-in-flight}. */
     static final int IN_FLIGHT = 4;
+
+    private static final int IN_FLIGHT_MAX = 16;
+    private static final double IN_FLIGHT_BYTES = 8 << 20;
 
     /** {@code proposer.max-batch-commands} and {@code proposer.max-batch-bytes}. */
     private static final double BATCH = 4_096;
@@ -67,7 +70,7 @@ final class Writes {
     /** Returns the maximum throughput for any number of callers. */
     double perMilliMax() {
         double writes = batchMax();
-        return writes / Math.max(occupied(writes), (work(writes) + commit.mean()) / IN_FLIGHT);
+        return writes / Math.max(occupied(writes), intervalMin(writes));
     }
 
     /** Returns the bottleneck of this load. */
@@ -78,7 +81,7 @@ final class Writes {
         }
         double writes = batchMax();
         double occupied = occupied(writes);
-        if (occupied >= (work(writes) + commit.mean()) / IN_FLIGHT) {
+        if (occupied >= intervalMin(writes)) {
             return processors.entry(writes) >= occupied ? Bound.PROCESSORS : Bound.APPLYING;
         }
         return cluster.majorityRoundTripMillis() > commit.mean() / 2 ? Bound.NETWORK : Bound.DISKS;
@@ -112,7 +115,21 @@ final class Writes {
         double batchMin =
                 Math.min(BATCH_MIN, Math.max(1, BATCH_BYTES_MIN / load.data().bytes())) / perMilli;
         return Math.max(
-                Math.max(occupied(writes), latency / IN_FLIGHT), Math.min(latency, Math.min(batchMin, BATCH_DELAY)));
+                Math.max(occupied(writes), intervalMin(writes)),
+                Math.min(paced(latency), Math.min(batchMin, BATCH_DELAY)));
+    }
+
+    /** Returns the interval between small entries, which overlap as far as their latency is that of the network. */
+    private double paced(double latency) {
+        double network = cluster.majorityRoundTripMillis();
+        return Math.min(latency, Math.pow(latency - network, 2) / network);
+    }
+
+    private double intervalMin(double writes) {
+        double latency = work(writes) + commit.mean();
+        double entries =
+                Math.min(IN_FLIGHT_MAX, IN_FLIGHT_BYTES / (writes * load.data().bytes()));
+        return latency / (paced(latency) < latency ? entries : IN_FLIGHT);
     }
 
     /** Returns whether this write rate can be sustained together with the reads. */
@@ -144,10 +161,11 @@ final class Writes {
         }
         Flow flow = flow(perMilli);
         double latency = flow.work + commit.mean();
-        double busy = Math.min(1, perMilli / flow.writes * latency);
-        // On average, a write waits for half of the entry and half of the fsync in progress.
+        double entries = perMilli / flow.writes;
+        // On average, a write waits for half of the interval and half of the fsync in progress.
         double syncing = flow.interval < latency ? cluster.syncs().get(0).mean() : 0;
-        return expected(perMilli, flow.writes, flow.work + (busy * flow.interval + syncing) / 2);
+        double wait = Math.min(1, entries * flow.interval) * flow.interval + Math.min(1, entries * syncing) * syncing;
+        return expected(perMilli, flow.writes, flow.work + wait / 2);
     }
 
     /** Predicts closed-loop writes: each caller writes again as soon as it has its response. */
@@ -182,7 +200,7 @@ final class Writes {
                         * costs.operations()
                         * (Costs.WRITE_NETWORK + Costs.CLIENT_WRITE)
                         / Costs.CONNECTION_THREADS;
-        double timeout = Math.min(GROUP_DELAY, (flow.work + commit.mean()) * GROUP_DELAY_SHARE);
+        double timeout = Math.min(GROUP_DELAY, paced(flow.work + commit.mean()) * GROUP_DELAY_SHARE);
         return Math.max(network, Math.min(1, comeBack / timeout) * flow.interval);
     }
 

@@ -91,11 +91,12 @@ class FormulasTest {
     }
 
     @Test
-    void concurrent_readers_wait_for_one_additional_read_round() {
+    void concurrent_readers_wait_only_for_a_part_of_a_read_round() {
         // To the client and back, and a round, each of 100 ms.
         assertThat(reads(3, 100, 1)).isCloseTo(1_000 / 200.0, within(0.1));
-        // One round more, for each of them.
-        assertThat(reads(3, 100, 4)).isCloseTo(4 * 1_000 / 300.0, within(0.1));
+        // Each has a round of its own, until they must share 16 of them.
+        assertThat(reads(3, 100, 4)).isCloseTo(4 * 1_000 / 200.0, within(0.1));
+        assertThat(reads(3, 100, 100)).isCloseTo(100 * 1_000 / (200 + 100.0 / 32), within(1.0));
     }
 
     /** Reads a second of so many callers, who are as far from the leader as the other members. */
@@ -114,8 +115,8 @@ class FormulasTest {
                 new Load(1_000, 0, 0, 0, new Load.Data(1_000, 16, 1_008)),
                 Costs.REFERENCE);
         Plan.Limit limit = new Plan(situation).limit();
-        // 4 entries of 1 MiB a second (1,024 + 1.3 ms), each with 1,024 writes; their CPU takes 8 ms and hides in that.
-        assertThat(limit.times() * 1_000).isCloseTo(4 * 1_024, within(40.0));
+        // 8 entries of 1 MiB a second, each with 1,024 writes; their CPU adds 8 ms.
+        assertThat(limit.times() * 1_000).isCloseTo(8 * 1_024, within(80.0));
         assertThat(limit.why()).isEqualTo(Bound.NETWORK);
     }
 

@@ -102,7 +102,7 @@ class PublishedFiguresTest {
                         all.stream().filter(row -> row.isWithin(0)).count(),
                         all.stream().filter(row -> row.isWithin(0.1)).count()))
                 .asString()
-                .isEqualTo("[70, 38, 68]");
+                .isEqualTo("[58, 36, 56]");
     }
 
     @ParameterizedTest

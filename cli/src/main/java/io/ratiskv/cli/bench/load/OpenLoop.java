@@ -1,13 +1,14 @@
 package io.ratiskv.cli.bench.load;
 
 import java.time.Duration;
+import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Generates open-loop load at a fixed, even rate. The schedule never waits for the store. If an operation is sent late,
+ * Generates open-loop load at a fixed mean rate. The schedule never waits for the store. If an operation is sent late,
  * because too many were in flight or this machine was busy, its latency still counts from when it was due, which avoids
  * coordinated omission.
  *
@@ -23,6 +24,7 @@ final class OpenLoop implements LoadGenerator, Lane.Loop {
     private final Work work;
     private final int together;
     private final double groupNanos;
+    private final @Nullable SplittableRandom arrivals;
     private final LanePool lanes;
     private final Thread thread = new Thread(this::pace, "bench-pace");
     private long beginNanos;
@@ -37,6 +39,7 @@ final class OpenLoop implements LoadGenerator, Lane.Loop {
         this.work = work;
         this.together = offer.together();
         this.groupNanos = 1e9 * together / offer.perSecond();
+        this.arrivals = offer.random() ? new SplittableRandom(seed) : null;
         this.lanes = new LanePool(lanesMax, number -> new Lane(this, number, seed));
         thread.setDaemon(true);
     }
@@ -74,14 +77,15 @@ final class OpenLoop implements LoadGenerator, Lane.Loop {
     private void pace() {
         try {
             long number = 0;
-            for (long due = dueAt(number); due < windowEnd && !stopped; due = dueAt(++number)) {
+            long due = 0;
+            for (; due < windowEnd && !stopped; due = dueAt(++number, due)) {
                 Lane lane = lane(due);
                 if (lane == null) {
                     break;
                 }
                 issue(lane, due);
             }
-            unsent = dueInWindowFrom(number);
+            unsent = dueInWindowFrom(arrivals == null ? number : firstAt(due));
         } catch (InterruptedException ended) {
             Thread.currentThread().interrupt();
         }
@@ -121,7 +125,10 @@ final class OpenLoop implements LoadGenerator, Lane.Loop {
     }
 
     /** Returns the due time in nanoseconds since the start. */
-    private long dueAt(long number) {
+    long dueAt(long number, long previous) {
+        if (arrivals != null) {
+            return previous + (number % together == 0 ? Math.round(arrivals.nextExponential() * groupNanos) : 0);
+        }
         long group = number / together;
         return (long) (group * groupNanos);
     }

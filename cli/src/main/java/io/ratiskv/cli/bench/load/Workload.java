@@ -14,7 +14,7 @@ public record Workload(Kind kind, Offer offer) {
     public static final int OFFER_MAX = 1_000_000;
 
     private static final int OUTSTANDING = 64;
-    private static final Pattern FORM = Pattern.compile("([^@:]*)(?:@([^@:]*)|:([^@:/]*)(/s)?)?");
+    private static final Pattern FORM = Pattern.compile("([^@:]*)(?:@([^@:]*)|:([^@:/]*)(/s(:random)?)?)?");
 
     /** The load pattern: a closed loop or an open loop. */
     public sealed interface Offer {
@@ -38,13 +38,13 @@ public record Workload(Kind kind, Offer offer) {
     }
 
     /**
-     * An open loop: operations are due at a fixed, even rate regardless of the store, and latency counts from the due
-     * time.
+     * An open loop: operations are due at a fixed rate regardless of the store, and latency counts from the due time.
      *
      * @param together the number of operations that are due at the same moment, with proportionally longer intervals. A
      *     generator that shares its CPUs with the store then wakes up once for all of them
+     * @param random whether the intervals are exponentially distributed, as those of independent callers are
      */
-    public record Open(int perSecond, int together) implements Offer {
+    public record Open(int perSecond, int together, boolean random) implements Offer {
         public Open {
             within("the rate after ':'", perSecond);
             within("operations due together", together);
@@ -52,12 +52,12 @@ public record Workload(Kind kind, Offer offer) {
 
         /** Creates an open loop without bursts. */
         public Open(int perSecond) {
-            this(perSecond, 1);
+            this(perSecond, 1, false);
         }
 
         @Override
         public String typed() {
-            return ":" + perSecond + "/s";
+            return ":" + perSecond + (random ? "/s:random" : "/s");
         }
     }
 
@@ -102,7 +102,7 @@ public record Workload(Kind kind, Offer offer) {
                     throw new IllegalArgumentException(
                             "a rate must end in '/s', as in :" + rate + "/s; for operations in flight, write @" + rate);
                 }
-                return new Workload(kind, new Open(rate));
+                return new Workload(kind, new Open(rate, 1, form.group(5) != null));
             }
             return new Workload(kind, new Closed(OUTSTANDING));
         } catch (IllegalArgumentException wrong) {

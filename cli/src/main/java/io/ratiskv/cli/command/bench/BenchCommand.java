@@ -45,7 +45,8 @@ import picocli.CommandLine.Parameters;
             "A workload is put, get, local-get, mixed, range, cas, txn, watch, lease, queue, add or transact. The"
                     + " suffix @N selects a closed loop with N operations in flight. The suffix :N/s selects an"
                     + " open loop that starts N operations per second, regardless of how fast the cluster"
-                    + " responds. The default is @64. Multiple workloads run in sequence.",
+                    + " responds; :N/s:random starts them at random times."
+                    + " The default is @64. Multiple workloads run in sequence.",
             "",
             "See docs/internals/benchmarking.md for the meaning of the columns."
         },

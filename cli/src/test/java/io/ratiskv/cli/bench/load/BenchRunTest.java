@@ -77,7 +77,7 @@ final class BenchRunTest {
     @Test
     void an_open_loop_keeps_its_rate_when_operations_are_scheduled_in_bursts() throws Exception {
         target.held = new CompletableFuture<>();
-        Workload together = new Workload(Kind.GET, new Workload.Open(1_000, 20));
+        Workload together = new Workload(Kind.GET, new Workload.Open(1_000, 20, false));
         Result result = BenchRun.run(target, together, settings(Duration.ZERO, Duration.ofMillis(190), 10_000));
         // The operations due at 0, 20 ... 180 ms; the window may start after the first.
         assertThat(result.counts().failed() + result.counts().unsent()).isIn(180L, 200L);

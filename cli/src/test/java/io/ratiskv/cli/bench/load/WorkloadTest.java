@@ -6,11 +6,26 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.ratiskv.cli.bench.load.Workload.Closed;
 import io.ratiskv.cli.bench.load.Workload.Open;
 import java.util.List;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 final class WorkloadTest {
+    @Test
+    void random_arrivals_keep_the_rate_and_have_exponential_intervals() {
+        Workload workload = Workload.parse("put:1000/s:random");
+        OpenLoop loop = new OpenLoop(null, (Open) workload.offer(), 1, 7);
+        long[] intervals = LongStream.rangeClosed(1, 10_000)
+                .map(number -> loop.dueAt(number, 0))
+                .sorted()
+                .toArray();
+
+        assertThat(workload.typed()).isEqualTo("put:1000/s:random");
+        assertThat(LongStream.of(intervals).sum() / 1e9).isBetween(9.5, 10.5);
+        assertThat(intervals[5_000] / 1e6).as("the median, ln 2 times the mean").isBetween(0.65, 0.74);
+    }
+
     @Test
     void a_workload_list_parses_closed_loops_open_loops_and_bare_names() {
         assertThat(Workload.parseAll("put@1, local-get:5000/s,cas"))

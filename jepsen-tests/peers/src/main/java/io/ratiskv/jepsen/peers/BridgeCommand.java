@@ -74,7 +74,7 @@ final class BridgeCommand extends Benchmark {
         Directories.delete(rabbitDirectory);
         Files.createDirectories(rabbitDirectory);
         List<Sample> samples = new ArrayList<>();
-        try (RabbitCluster rabbit = RabbitCluster.started(installation, rabbitDirectory);
+        try (RabbitCluster rabbit = RabbitCluster.started(installation, rabbitDirectory, false);
                 LocalCluster cluster =
                         LocalCluster.start(ClusterSpec.named("bridge").root(directory()));
                 KvClient db = Clients.open(cluster.endpoints(), "bridge")) {

@@ -14,6 +14,7 @@ import java.util.Locale;
 /**
  * The stores, scenarios and sizes of a comparison.
  *
+ * @param roundTrips the round-trip times between members at which each scenario runs; empty for the loopback interface
  * @param firstTime how long a scenario without a warm-up runs
  * @param keys the number of keys that are written before the workloads start
  * @param loadKeys the number of keys that the {@code load} scenario writes
@@ -23,6 +24,7 @@ import java.util.Locale;
 record ComparisonPlan(
         List<Store> stores,
         List<Scenario> scenarios,
+        List<Duration> roundTrips,
         Timing timing,
         Duration firstTime,
         int keys,
@@ -42,6 +44,7 @@ record ComparisonPlan(
     ComparisonPlan {
         stores = List.copyOf(stores);
         scenarios = List.copyOf(scenarios);
+        roundTrips = List.copyOf(roundTrips);
     }
 
     /** Returns the stores in the order for a round. The order rotates, so that no store is always first. */
@@ -62,10 +65,11 @@ record ComparisonPlan(
         List<String> lines = new ArrayList<>();
         lines.add(String.format(
                 Locale.ROOT,
-                "Method: each round starts a new cluster of 3 members for each store, on loopback, with fsync on."
+                "Method: each round starts a new cluster of 3 members for each store, %s, with fsync on."
                         + " Workloads choose uniformly from %,d keys of %d bytes with values of %,d bytes. Each runs"
                         + " for %s s unmeasured and %s s measured. CPU time is the user and system time of all"
                         + " members.",
+                roundTrips.isEmpty() ? "on loopback" : "with delayed packets between the members but not to clients",
                 keys,
                 ClusterSize.KEY_SIZE,
                 valueSize,

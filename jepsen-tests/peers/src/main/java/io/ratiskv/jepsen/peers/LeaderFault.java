@@ -41,7 +41,7 @@ enum LeaderFault {
                 process.pause();
                 yield () -> {};
             }
-            case ISOLATED -> isolate(cluster.hosts(), member);
+            case ISOLATED -> isolate(cluster.hosts().orElseThrow().all(), member);
             case DISK_STALLED -> stallSyncs(process);
         };
     }

@@ -1,5 +1,7 @@
 package io.ratiskv.jepsen.peers;
 
+import io.ratiskv.jepsen.cluster.Hosts;
+import io.ratiskv.jepsen.cluster.Links;
 import io.ratiskv.jepsen.cluster.ShippedPrograms;
 import io.ratiskv.jepsen.peers.harness.Benchmark;
 import io.ratiskv.jepsen.peers.harness.Machine;
@@ -24,6 +26,7 @@ import io.ratiskv.jepsen.peers.tpcc.TpccCommand;
 import io.ratiskv.jepsen.peers.transfer.TransfersCommand;
 import io.ratiskv.testing.rabbitmq.RabbitInstallation;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -63,7 +66,8 @@ import picocli.CommandLine.ParseResult;
             "",
             "Workloads: put@N, get@N, local-get@N, mixed@N, cas@N, txn@N, queue@N, add@N and transact@N keep N"
                     + " operations in flight; add and transact increment one key;"
-                    + " put:R/s and the others start R operations per second; first:WORKLOAD runs a workload on a new cluster without a warm-up;"
+                    + " put:R/s and the others start R operations per second, and put:R/s:random does so at random times;"
+                    + " first:WORKLOAD runs a workload on a new cluster without a warm-up;"
                     + " watch@NxW keeps N puts in flight for W watchers; load writes many keys and restarts the"
                     + " cluster; failover kills the leader, and failover:frozen, failover:isolated and failover:disk"
                     + " make it fail in other ways. A name without @N selects all of its entries in this list,"
@@ -101,6 +105,15 @@ public final class PeersCommand extends Benchmark {
 
     @Option(names = "--workloads", paramLabel = "LIST", description = "Comma-separated workloads; see below.")
     private String workloads = "all";
+
+    @Option(
+            names = "--round-trip",
+            split = ",",
+            paramLabel = "TIME",
+            showDefaultValue = CommandLine.Help.Visibility.NEVER,
+            description = "Round-trip times between the members, such as 2ms,10ms. Every workload runs at each of them."
+                    + " Clients are not delayed. Needs root, ip, nft and gcc. Default: the loopback interface")
+    private List<String> roundTrips = new ArrayList<>();
 
     @Option(names = "--rounds", paramLabel = "N", description = "Number of rounds. Each round starts new clusters.")
     private int rounds = 3;
@@ -209,6 +222,11 @@ public final class PeersCommand extends Benchmark {
         requireAtLeast("--settle", settle, 0);
         requireAtLeast("--seconds", seconds, 0.001);
         requireAtLeast("--first-seconds", firstSeconds, 1);
+        if (!parsedRoundTrips().isEmpty()) {
+            Hosts.unavailable().or(Links::unavailable).ifPresent(reason -> {
+                throw new IllegalArgumentException("--round-trip is unavailable: " + reason);
+            });
+        }
         List<Scenario> scenarios = Scenario.parseAll(workloads);
         List<Store> selected = stores.stream().map(this::store).toList();
         if (selected.stream().noneMatch(store -> scenarios.stream().anyMatch(scenario -> scenario.runsOn(store)))) {
@@ -221,6 +239,7 @@ public final class PeersCommand extends Benchmark {
         ComparisonPlan plan = new ComparisonPlan(
                 stores.stream().map(this::store).toList(),
                 Scenario.parseAll(workloads),
+                parsedRoundTrips(),
                 new Timing(duration(warmUp), duration(settle), duration(seconds)),
                 duration(firstSeconds),
                 keys,
@@ -239,6 +258,18 @@ public final class PeersCommand extends Benchmark {
             }
         }
         return tables(plan, samples);
+    }
+
+    private List<Duration> parsedRoundTrips() {
+        return roundTrips.stream().map(PeersCommand::roundTrip).distinct().toList();
+    }
+
+    private static Duration roundTrip(String typed) {
+        if (!typed.matches("\\d{1,3}(\\.\\d{1,2})?ms")) {
+            throw new IllegalArgumentException(
+                    "--round-trip accepts times from 0ms to 999ms, such as 0.5ms or 10ms, but not '" + typed + "'");
+        }
+        return Duration.ofNanos(Math.round(Double.parseDouble(typed.replace("ms", "")) * 1e6));
     }
 
     private static List<Table> tables(ComparisonPlan plan, List<Sample> samples) {

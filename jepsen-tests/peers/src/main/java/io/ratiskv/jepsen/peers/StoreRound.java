@@ -13,6 +13,7 @@ import io.ratiskv.jepsen.peers.report.Metric;
 import io.ratiskv.jepsen.peers.report.Sample;
 import io.ratiskv.jepsen.peers.store.Store;
 import io.ratiskv.jepsen.peers.store.StoreCluster;
+import java.math.BigDecimal;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -29,10 +30,15 @@ final class StoreRound {
     private static final int FIRST_PARTS = 4;
     private static final Duration NO_TIME = Duration.ofMillis(1);
 
+    /** Members estimate the round-trip time from the heartbeats of about this long. */
+    private static final Duration ADAPTATION = Duration.ofSeconds(4);
+
     private final ComparisonPlan plan;
     private final Store store;
     private final int round;
     private final Consumer<Sample> samples;
+    /** Follows the name of each workload while the members are separated. */
+    private String distance = "";
 
     StoreRound(ComparisonPlan plan, Store store, int round, Consumer<Sample> samples) {
         this.plan = plan;
@@ -53,26 +59,49 @@ final class StoreRound {
         }
         for (Scenario scenario : scenarios) {
             if (scenario.first()) {
-                inNewCluster(List.of(scenario), cluster -> withoutWarmUp(cluster, scenario));
+                inOwnClusters(scenario, cluster -> withoutWarmUp(cluster, scenario));
             }
         }
         if (scenarios.contains(Scenario.LOAD)) {
-            inNewCluster(
-                    List.of(Scenario.LOAD),
+            inOwnClusters(
+                    Scenario.LOAD,
                     cluster -> report(Scenario.LOAD, new BulkLoad(cluster, data(plan.loadKeys())).run()));
         }
         for (Scenario scenario : scenarios) {
             if (scenario.fault().isPresent()) {
-                inNewCluster(List.of(scenario), cluster -> failover(cluster, scenario));
+                inOwnClusters(scenario, cluster -> failover(cluster, scenario));
             }
         }
     }
 
+    private void inOwnClusters(Scenario scenario, Measurement measurement) throws InterruptedException {
+        for (Measurement each : atEachRoundTrip(measurement)) {
+            inNewCluster(List.of(scenario), each);
+        }
+    }
+
+    private List<Measurement> atEachRoundTrip(Measurement measurement) {
+        if (plan.roundTrips().isEmpty()) {
+            return List.of(measurement);
+        }
+        return plan.roundTrips().stream()
+                .<Measurement>map(roundTrip -> cluster -> {
+                    distance = " at "
+                            + BigDecimal.valueOf(roundTrip.toNanos(), 6)
+                                    .stripTrailingZeros()
+                                    .toPlainString() + " ms";
+                    cluster.separate(roundTrip);
+                    measurement.of(cluster);
+                })
+                .toList();
+    }
+
     private void inNewCluster(List<Scenario> scenarios, Measurement measurement) throws InterruptedException {
+        distance = "";
+        boolean onHosts = scenarios.get(0).needsHosts() || !plan.roundTrips().isEmpty();
         succeeds(scenarios, () -> {
             Path directory = plan.directory().resolve(store.name());
-            try (StoreCluster cluster =
-                    scenarios.get(0).needsHosts() ? store.startOnHosts(directory) : store.start(directory)) {
+            try (StoreCluster cluster = onHosts ? store.startOnHosts(directory) : store.start(directory)) {
                 measurement.of(cluster);
             }
         });
@@ -92,7 +121,7 @@ final class StoreRound {
     }
 
     private void report(Scenario scenario, Sample sample) {
-        samples.accept(StoreComparison.labeled(sample, store.name(), round, scenario.name()));
+        samples.accept(StoreComparison.labeled(sample, store.name(), round, scenario.name() + distance));
     }
 
     private void workloads(StoreCluster cluster, List<Scenario> scenarios) throws Exception {
@@ -104,7 +133,17 @@ final class StoreRound {
                 load(cluster, target, data);
             }
         }
-        for (Scenario scenario : warmUp(cluster, data, scenarios)) {
+        List<Scenario> working = warmUp(cluster, data, scenarios);
+        for (Measurement each : atEachRoundTrip(warm -> measure(warm, data, working))) {
+            each.of(cluster);
+        }
+    }
+
+    private void measure(StoreCluster cluster, Data data, List<Scenario> scenarios) throws InterruptedException {
+        if (!plan.roundTrips().isEmpty()) {
+            Thread.sleep(ADAPTATION.toMillis());
+        }
+        for (Scenario scenario : scenarios) {
             succeeds(List.of(scenario), () -> {
                 restartDeadMembers(cluster);
                 run(
@@ -134,7 +173,8 @@ final class StoreRound {
             for (int i = 1; i <= FIRST_PARTS; i++) {
                 Sample sample = Sample.of(BenchRun.run(target, workload, settings));
                 String until = " until " + Metric.format(part.multipliedBy(i).toMillis() / 1e3) + " s";
-                samples.accept(StoreComparison.labeled(sample, store.name(), round, scenario.name() + until));
+                samples.accept(
+                        StoreComparison.labeled(sample, store.name(), round, scenario.name() + distance + until));
             }
         }
     }

@@ -31,6 +31,7 @@ class PeersCommandTest {
                 "--stores=previous          | needs --previous",
                 "--stores=previous --previous=. | is not an unpacked release archive",
                 "--stores=limit --workloads=get@1 | none of the stores",
+                "--round-trip=2ms,10        | --round-trip accepts times",
                 "-o xml                     | --output",
                 "keyz                       | Unmatched argument",
                 "keys --keys=1000000,1      | --keys must be at least 1,000",

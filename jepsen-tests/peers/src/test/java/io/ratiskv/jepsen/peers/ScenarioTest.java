@@ -55,6 +55,7 @@ class ScenarioTest {
         ComparisonPlan plan = new ComparisonPlan(
                 stores,
                 Scenario.ALL,
+                List.of(),
                 new Timing(Duration.ZERO, Duration.ZERO, Duration.ofSeconds(1)),
                 Duration.ofSeconds(1),
                 1_000,

@@ -5,7 +5,6 @@ import io.grpc.CallOptions;
 import io.grpc.ManagedChannel;
 import io.ratiskv.cli.bench.load.Data;
 import io.ratiskv.cli.bench.load.Target;
-import io.ratiskv.jepsen.cluster.Host;
 import io.ratiskv.jepsen.cluster.Hosts;
 import io.ratiskv.jepsen.cluster.ServerProcess;
 import io.ratiskv.testing.FreePorts;
@@ -41,10 +40,10 @@ final class EtcdCluster implements StoreCluster {
         List<Integer> ports = FreePorts.free(2 * MEMBERS);
         hosts = onHosts ? Optional.of(Hosts.up(MEMBERS, false)) : Optional.empty();
         for (int i = 0; i < MEMBERS; i++) {
-            String host = onHosts ? hosts().get(i).address() : "127.0.0.1";
+            String host = address(i);
             clientAddresses.add(host + ":" + ports.get(i));
             peerAddresses.add(host + ":" + ports.get(MEMBERS + i));
-            processes.add(new ServerProcess("etcd " + i, directory.resolve("n" + (i + 1))));
+            processes.add(new ServerProcess("etcd " + i, directory.resolve("n" + (i + 1)), host(i)));
             channels.add(EtcdTarget.channel(endpoint(i)));
         }
     }
@@ -88,18 +87,13 @@ final class EtcdCluster implements StoreCluster {
     }
 
     @Override
-    public List<Host> hosts() {
-        return hosts.map(Hosts::all).orElse(List.of());
+    public Optional<Hosts> hosts() {
+        return hosts;
     }
 
     @Override
     public void start(int member) {
-        List<String> line = new ArrayList<>();
-        if (hosts.isPresent()) {
-            line.addAll(List.of("ip", "netns", "exec", hosts().get(member).namespace()));
-        }
-        line.addAll(commandLine(binary, directory, member, clientAddresses, peerAddresses));
-        processes.get(member).start(line);
+        processes.get(member).start(commandLine(binary, directory, member, clientAddresses, peerAddresses));
         channels.get(member).resetConnectBackoff();
     }
 
@@ -176,6 +170,5 @@ final class EtcdCluster implements StoreCluster {
     public void close() {
         channels.forEach(ManagedChannel::shutdownNow);
         StoreCluster.super.close();
-        hosts.ifPresent(Hosts::close);
     }
 }

@@ -4,6 +4,7 @@ import io.grpc.ManagedChannel;
 import io.ratiskv.cli.bench.load.Data;
 import io.ratiskv.cli.bench.load.Target;
 import io.ratiskv.jepsen.cluster.GatewayProcess;
+import io.ratiskv.jepsen.cluster.Hosts;
 import io.ratiskv.jepsen.cluster.LocalCluster;
 import io.ratiskv.jepsen.cluster.Member;
 import io.ratiskv.jepsen.cluster.ServerProcess;
@@ -11,6 +12,7 @@ import io.ratiskv.jepsen.cluster.ShippedPrograms;
 import io.ratiskv.testing.FreePorts;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.stream.Stream;
 
@@ -27,7 +29,12 @@ final class GatewayCluster implements StoreCluster {
         List<Integer> ports = FreePorts.free(cluster.members().size());
         for (Member member : cluster.members()) {
             GatewayProcess gateway = new GatewayProcess(
-                    member, ports.get(gateways.size()), programs, programs.gatewayFlags(HEAP), List.of());
+                    member,
+                    host(gateways.size()),
+                    ports.get(gateways.size()),
+                    programs,
+                    programs.gatewayFlags(HEAP),
+                    List.of());
             gateways.add(gateway);
             channels.add(EtcdTarget.channel(gateway.endpoint()));
         }
@@ -42,6 +49,11 @@ final class GatewayCluster implements StoreCluster {
     public List<ServerProcess> allProcesses() {
         return Stream.concat(processes().stream(), gateways.stream().map(GatewayProcess::process))
                 .toList();
+    }
+
+    @Override
+    public Optional<Hosts> hosts() {
+        return members.hosts();
     }
 
     @Override

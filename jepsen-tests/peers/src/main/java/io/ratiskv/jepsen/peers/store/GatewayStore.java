@@ -45,11 +45,19 @@ public final class GatewayStore implements Store {
 
     @Override
     public StoreCluster start(Path directory) {
-        GatewayCluster cluster = new GatewayCluster(
-                LocalCluster.prepare(ClusterSpec.named(directory.getFileName().toString())
-                        .root(directory.resolveSibling(""))
-                        .productionJvm(programs, memberHeap)),
-                programs);
-        return ClusterStarter.started(cluster);
+        return launch(directory, false);
+    }
+
+    @Override
+    public StoreCluster startOnHosts(Path directory) {
+        return launch(directory, true);
+    }
+
+    private StoreCluster launch(Path directory, boolean onHosts) {
+        ClusterSpec spec = ClusterSpec.named(directory.getFileName().toString())
+                .root(directory.resolveSibling(""))
+                .productionJvm(programs, memberHeap);
+        return ClusterStarter.started(
+                new GatewayCluster(LocalCluster.prepare(onHosts ? spec.hosts() : spec), programs));
     }
 }

@@ -13,6 +13,7 @@ import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -38,7 +39,8 @@ public final class PostgresStore implements Store {
     @Override
     public List<String> settings() {
         return List.of(
-                "one server without replication, with fsync on", "client: JDBC, " + CONNECTIONS + " connections");
+                "one server without replication, which --round-trip does not affect, with fsync on",
+                "client: JDBC, " + CONNECTIONS + " connections");
     }
 
     @Override
@@ -63,11 +65,21 @@ public final class PostgresStore implements Store {
         }
     }
 
+    @Override
+    public StoreCluster startOnHosts(Path directory) {
+        return start(directory);
+    }
+
     /** Reports no members, because each session is a process of its own. Its CPU time is therefore not measured. */
     private record Server(PostgresServer server) implements StoreCluster {
         @Override
         public List<ServerProcess> processes() {
             return List.of();
+        }
+
+        @Override
+        public void separate(Duration roundTrip) {
+            // A single server has no links to delay.
         }
 
         @Override

@@ -3,6 +3,7 @@ package io.ratiskv.jepsen.peers.store;
 import com.rabbitmq.client.ConnectionFactory;
 import io.ratiskv.cli.bench.load.Data;
 import io.ratiskv.cli.bench.load.Target;
+import io.ratiskv.jepsen.cluster.Hosts;
 import io.ratiskv.jepsen.cluster.Poll;
 import io.ratiskv.jepsen.cluster.ServerProcess;
 import io.ratiskv.testing.rabbitmq.RabbitInstallation;
@@ -13,25 +14,34 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.stream.IntStream;
 
-/** Runs a cluster of three RabbitMQ nodes on the loopback interface. */
+/** Runs a cluster of three RabbitMQ nodes. */
 public final class RabbitCluster implements StoreCluster {
     static final int MEMBERS = 3;
 
     private final RabbitNodes nodes;
-    private final ServerProcess portMapper;
+    private final Optional<Hosts> hosts;
+    private final List<ServerProcess> portMappers = new ArrayList<>();
     private final List<ServerProcess> processes = new ArrayList<>();
 
-    private RabbitCluster(RabbitInstallation installation, Path directory) {
-        nodes = new RabbitNodes(installation, directory, MEMBERS);
-        portMapper = new ServerProcess("epmd", directory.toAbsolutePath().resolve("epmd"));
-        portMapper.start(nodes.portMapperCommand());
+    private RabbitCluster(RabbitInstallation installation, Path directory, boolean onHosts) {
+        hosts = onHosts ? Optional.of(Hosts.up(MEMBERS, false)) : Optional.empty();
+        nodes = new RabbitNodes(
+                installation,
+                directory,
+                IntStream.range(0, MEMBERS).mapToObj(this::address).toList());
+        for (int i = 0; i < (onHosts ? MEMBERS : 1); i++) {
+            portMappers.add(
+                    new ServerProcess("epmd " + i, directory.toAbsolutePath().resolve("epmd" + i), host(i)));
+            portMappers.get(i).start(nodes.portMapperCommand(i));
+        }
         Poll.until(
                 "epmd to listen",
                 START_TIMEOUT,
                 () -> nodes.portMapperListens() ? Optional.of(true) : Optional.empty());
         for (int i = 0; i < MEMBERS; i++) {
-            processes.add(new ServerProcess("rabbitmq " + i, nodes.directory(i)));
+            processes.add(new ServerProcess("rabbitmq " + i, nodes.directory(i), host(i)));
         }
     }
 
@@ -40,15 +50,25 @@ public final class RabbitCluster implements StoreCluster {
      *
      * @param directory an empty directory for logs and data
      */
-    public static RabbitCluster started(RabbitInstallation installation, Path directory) {
-        RabbitCluster cluster = ClusterStarter.started(new RabbitCluster(installation, directory));
-        cluster.nodes.control("await_online_nodes", Integer.toString(MEMBERS));
+    public static RabbitCluster started(RabbitInstallation installation, Path directory, boolean onHosts) {
+        RabbitCluster cluster = ClusterStarter.started(new RabbitCluster(installation, directory, onHosts));
+        cluster.nodes.control(
+                cluster.host(0)
+                        .map(host -> List.of("ip", "netns", "exec", host.namespace()))
+                        .orElse(List.of()),
+                "await_online_nodes",
+                Integer.toString(MEMBERS));
         return cluster;
     }
 
     @Override
     public List<ServerProcess> processes() {
         return Collections.unmodifiableList(processes);
+    }
+
+    @Override
+    public Optional<Hosts> hosts() {
+        return hosts;
     }
 
     @Override
@@ -80,6 +100,6 @@ public final class RabbitCluster implements StoreCluster {
     @Override
     public void close() {
         StoreCluster.super.close();
-        portMapper.close();
+        portMappers.forEach(ServerProcess::close);
     }
 }

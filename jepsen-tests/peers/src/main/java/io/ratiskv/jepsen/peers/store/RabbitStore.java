@@ -48,12 +48,21 @@ public final class RabbitStore implements Store {
 
     @Override
     public StoreCluster start(Path directory) {
+        return launch(directory, false);
+    }
+
+    @Override
+    public StoreCluster startOnHosts(Path directory) {
+        return launch(directory, true);
+    }
+
+    private StoreCluster launch(Path directory, boolean onHosts) {
         try {
             Directories.delete(directory);
             Files.createDirectories(directory);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        return RabbitCluster.started(installation, directory);
+        return RabbitCluster.started(installation, directory, onHosts);
     }
 }

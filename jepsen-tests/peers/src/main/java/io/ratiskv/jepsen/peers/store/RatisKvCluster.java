@@ -4,7 +4,6 @@ import io.ratiskv.cli.bench.load.Data;
 import io.ratiskv.cli.bench.load.Target;
 import io.ratiskv.cli.bench.store.RatisKvTarget;
 import io.ratiskv.client.KvClient;
-import io.ratiskv.jepsen.cluster.Host;
 import io.ratiskv.jepsen.cluster.Hosts;
 import io.ratiskv.jepsen.cluster.LocalCluster;
 import io.ratiskv.jepsen.cluster.Member;
@@ -16,6 +15,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalInt;
 
 /** Runs ratis-kv members with the harness of the fault tests. */
@@ -38,8 +38,8 @@ final class RatisKvCluster implements StoreCluster {
     }
 
     @Override
-    public List<Host> hosts() {
-        return cluster.hosts().map(Hosts::all).orElse(List.of());
+    public Optional<Hosts> hosts() {
+        return cluster.hosts();
     }
 
     @Override

@@ -48,7 +48,5 @@ public interface Store {
     StoreCluster start(Path directory);
 
     /** Like {@link #start}, with each member in its own network namespace. This needs root. */
-    default StoreCluster startOnHosts(@SuppressWarnings("unused") Path directory) { // Used by overriding methods.
-        throw new UnsupportedOperationException("the store " + name() + " runs only on the loopback interface");
-    }
+    StoreCluster startOnHosts(Path directory);
 }

@@ -3,10 +3,12 @@ package io.ratiskv.jepsen.peers.store;
 import io.ratiskv.cli.bench.load.Data;
 import io.ratiskv.cli.bench.load.Target;
 import io.ratiskv.jepsen.cluster.Host;
+import io.ratiskv.jepsen.cluster.Hosts;
 import io.ratiskv.jepsen.cluster.Poll;
 import io.ratiskv.jepsen.cluster.ServerProcess;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 
@@ -24,8 +26,22 @@ public interface StoreCluster extends AutoCloseable {
     }
 
     /** The members' hosts; empty on the loopback interface. */
-    default List<Host> hosts() {
-        return List.of();
+    default Optional<Hosts> hosts() {
+        return Optional.empty();
+    }
+
+    default Optional<Host> host(int member) {
+        return hosts().map(hosts -> hosts.all().get(member));
+    }
+
+    /** Returns the IP address of a member. */
+    default String address(int member) {
+        return host(member).map(Host::address).orElse("127.0.0.1");
+    }
+
+    /** Sets the round-trip time between the members' hosts. The packets of clients are not delayed. */
+    default void separate(Duration roundTrip) {
+        hosts().orElseThrow().links().want("peers", Map.of("distance", roundTrip.toNanos() / 2e6));
     }
 
     /** Starts a stopped member with its existing data. Does not wait until it serves. */
@@ -100,5 +116,6 @@ public interface StoreCluster extends AutoCloseable {
     @Override
     default void close() {
         processes().forEach(ServerProcess::close);
+        hosts().ifPresent(Hosts::close);
     }
 }

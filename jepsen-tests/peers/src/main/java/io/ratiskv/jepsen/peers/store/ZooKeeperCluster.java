@@ -2,12 +2,12 @@ package io.ratiskv.jepsen.peers.store;
 
 import io.ratiskv.cli.bench.load.Data;
 import io.ratiskv.cli.bench.load.Target;
+import io.ratiskv.jepsen.cluster.Hosts;
 import io.ratiskv.jepsen.cluster.ServerCommand;
 import io.ratiskv.jepsen.cluster.ServerProcess;
 import io.ratiskv.testing.FreePorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
@@ -16,9 +16,11 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.stream.IntStream;
 
-/** Runs ZooKeeper servers on the loopback interface, each in a JVM with this process's class path. */
+/** Runs ZooKeeper servers, each in a JVM with this process's class path. */
 final class ZooKeeperCluster implements StoreCluster {
     static final int MEMBERS = 3;
     static final String MAIN = "org.apache.zookeeper.server.quorum.QuorumPeerMain";
@@ -38,23 +40,27 @@ final class ZooKeeperCluster implements StoreCluster {
 
     private final Path directory;
     private final String heap;
+    private final Optional<Hosts> hosts;
     private final List<Integer> clientPorts;
     private final List<ServerProcess> processes = new ArrayList<>();
 
-    ZooKeeperCluster(Path directory, int members, String heap) {
+    ZooKeeperCluster(Path directory, int members, String heap, boolean onHosts) {
         this.directory = directory;
         this.heap = heap;
         List<Integer> ports = FreePorts.free(3 * members);
+        hosts = onHosts ? Optional.of(Hosts.up(members, false)) : Optional.empty();
         clientPorts = ports.subList(0, members);
-        List<Integer> quorum = ports.subList(members, 2 * members);
-        List<Integer> election = ports.subList(2 * members, 3 * members);
+        List<String> servers = IntStream.range(0, members)
+                .mapToObj(i -> address(i) + ":" + ports.get(members + i) + ":" + ports.get(2 * members + i))
+                .toList();
         for (int i = 0; i < members; i++) {
-            processes.add(new ServerProcess("zookeeper " + i, home(i)));
+            processes.add(new ServerProcess("zookeeper " + i, home(i), host(i)));
             try {
                 Files.createDirectories(home(i).resolve("data"));
                 Files.writeString(home(i).resolve("data").resolve("myid"), (i + 1) + "\n");
                 Files.writeString(
-                        configuration(i), configuration(home(i).resolve("data"), clientPorts.get(i), quorum, election));
+                        configuration(i),
+                        configuration(home(i).resolve("data"), address(i), clientPorts.get(i), servers));
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }
@@ -64,13 +70,13 @@ final class ZooKeeperCluster implements StoreCluster {
     /**
      * Returns the content of a server's {@code zoo.cfg}. A single server has no quorum settings, as ZooKeeper requires.
      */
-    static String configuration(Path data, int clientPort, List<Integer> quorum, List<Integer> election) {
+    static String configuration(Path data, String address, int clientPort, List<String> servers) {
         List<String> lines = new ArrayList<>(SETTINGS);
         lines.add("dataDir=" + data);
         lines.add("clientPort=" + clientPort);
-        lines.add("clientPortAddress=127.0.0.1");
-        for (int i = 0; quorum.size() > 1 && i < quorum.size(); i++) {
-            lines.add("server." + (i + 1) + "=127.0.0.1:" + quorum.get(i) + ":" + election.get(i));
+        lines.add("clientPortAddress=" + address);
+        for (int i = 0; servers.size() > 1 && i < servers.size(); i++) {
+            lines.add("server." + (i + 1) + "=" + servers.get(i));
         }
         return String.join("\n", lines) + "\n";
     }
@@ -88,12 +94,17 @@ final class ZooKeeperCluster implements StoreCluster {
     }
 
     private String endpoint(int member) {
-        return "127.0.0.1:" + clientPorts.get(member);
+        return address(member) + ":" + clientPorts.get(member);
     }
 
     @Override
     public List<ServerProcess> processes() {
         return Collections.unmodifiableList(processes);
+    }
+
+    @Override
+    public Optional<Hosts> hosts() {
+        return hosts;
     }
 
     @Override
@@ -122,8 +133,7 @@ final class ZooKeeperCluster implements StoreCluster {
 
     private String mode(int member) {
         try (Socket socket = new Socket()) {
-            socket.connect(
-                    new InetSocketAddress(InetAddress.getLoopbackAddress(), clientPorts.get(member)), ASK_MILLIS);
+            socket.connect(new InetSocketAddress(address(member), clientPorts.get(member)), ASK_MILLIS);
             socket.setSoTimeout(ASK_MILLIS);
             socket.getOutputStream().write("srvr".getBytes(StandardCharsets.US_ASCII));
             String response = new String(socket.getInputStream().readAllBytes(), StandardCharsets.US_ASCII);

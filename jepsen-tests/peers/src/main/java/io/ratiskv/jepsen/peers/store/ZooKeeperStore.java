@@ -41,12 +41,21 @@ public final class ZooKeeperStore implements Store {
 
     @Override
     public StoreCluster start(Path directory) {
+        return launch(directory, false);
+    }
+
+    @Override
+    public StoreCluster startOnHosts(Path directory) {
+        return launch(directory, true);
+    }
+
+    private StoreCluster launch(Path directory, boolean onHosts) {
         try {
             Directories.delete(directory);
             Files.createDirectories(directory);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        return ClusterStarter.started(new ZooKeeperCluster(directory, ZooKeeperCluster.MEMBERS, heap));
+        return ClusterStarter.started(new ZooKeeperCluster(directory, ZooKeeperCluster.MEMBERS, heap, onHosts));
     }
 }

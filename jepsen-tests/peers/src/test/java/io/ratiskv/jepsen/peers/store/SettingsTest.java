@@ -40,7 +40,8 @@ class SettingsTest {
 
     @Test
     void zookeeper_runs_with_its_sample_configuration_and_without_the_admin_server() {
-        String text = ZooKeeperCluster.configuration(Path.of("/data"), 11, List.of(21, 22), List.of(31, 32));
+        String text = ZooKeeperCluster.configuration(
+                Path.of("/data"), "127.0.0.1", 11, List.of("127.0.0.1:21:31", "127.0.0.1:22:32"));
         assertThat(text.lines())
                 .contains(
                         "tickTime=2000",
@@ -50,7 +51,7 @@ class SettingsTest {
                         "server.1=127.0.0.1:21:31",
                         "server.2=127.0.0.1:22:32")
                 .noneMatch(line -> line.startsWith("forceSync"));
-        assertThat(ZooKeeperCluster.configuration(Path.of("/data"), 11, List.of(21), List.of(31)))
+        assertThat(ZooKeeperCluster.configuration(Path.of("/data"), "127.0.0.1", 11, List.of("127.0.0.1:21:31")))
                 .doesNotContain("server.");
     }
 

@@ -23,7 +23,7 @@ class ZooKeeperIT {
 
     @Test
     void the_zookeeper_target_supports_writes_reads_compare_and_set_and_watches() throws Exception {
-        try (StoreCluster cluster = ClusterStarter.started(new ZooKeeperCluster(directory, 1, "128m"));
+        try (StoreCluster cluster = ClusterStarter.started(new ZooKeeperCluster(directory, 1, "128m", false));
                 Target target = cluster.connect(DATA, StoreCluster.Access.LEADER)) {
             target.prepare();
             assertThat(target.count().join()).isZero();
