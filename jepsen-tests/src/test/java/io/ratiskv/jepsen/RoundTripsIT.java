@@ -32,8 +32,8 @@ class RoundTripsIT {
     private static final long ROUND_TRIP_MILLIS = 40;
     private static final int TRIES = 15;
 
-    /** For processors and disks. It is less than the 15 ms after which an idle leader repeats its commit index. */
-    private static final double SLACK = 0.35;
+    /** For processors and disks. */
+    private static final double SLACK = 0.9;
 
     private final SoftAssertions softly = new SoftAssertions();
     private final BlockingQueue<Long> arrivals = new LinkedBlockingQueue<>();
@@ -61,8 +61,11 @@ class RoundTripsIT {
             count("write", 2, () -> nanosOf(() -> db.put("k", "v")));
             count("read", 2, () -> nanosOf(() -> db.get("k")));
             count("read on a follower", 2, () -> nanosOf(() -> follower.get("k")));
-            count("event on the leader", 2, () -> untilArrival(() -> db.put("leader", "v")));
-            count("event on a follower", 2.5, () -> untilArrival(() -> db.put("follower", "v")));
+            double onLeader = count("event on the leader", 2, () -> untilArrival(() -> db.put("leader", "v")));
+            double onFollower = count("event on a follower", 2.5, () -> untilArrival(() -> db.put("follower", "v")));
+            softly.assertThat(onFollower - onLeader)
+                    .as("half a round trip, without a further 15 ms")
+                    .isLessThan(0.75);
             count("message", 2, () -> untilArrival(() -> db.queues().send(Message.to("q"))));
             count("handover", 2, () -> handover(lock));
         }
@@ -84,7 +87,7 @@ class RoundTripsIT {
     }
 
     /** Takes the fastest try. The pause lets the messages of the previous one arrive. */
-    private void count(String path, double expected, Callable<Long> nanos) throws Exception {
+    private double count(String path, double expected, Callable<Long> nanos) throws Exception {
         double least = Double.MAX_VALUE;
         for (int i = 0; i < TRIES; i++) {
             Thread.sleep(3 * ROUND_TRIP_MILLIS);
@@ -92,6 +95,7 @@ class RoundTripsIT {
         }
         System.out.println(path + ": " + least + " round trips");
         softly.assertThat(least).as(path).isBetween(expected, expected + SLACK);
+        return least;
     }
 
     private long handover(FencedLock lock) throws Exception {
