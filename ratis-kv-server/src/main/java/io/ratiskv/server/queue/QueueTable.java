@@ -97,7 +97,11 @@ public final class QueueTable {
         MessageQueue known = queues.find(settings.name());
         MessageQueue letters = queues.find(settings.deadLetterQueue());
         if (letters != null && letters.settings.lease() != 0 && letters.settings.lease() != settings.lease()) {
-            throw QueueRefusedException.otherLease(letters.settings);
+            throw new QueueRefusedException(
+                    Reason.OTHER_LEASE,
+                    "queue.define.dead_letter_queue",
+                    0,
+                    "queue " + letters.id.name() + " is temporary, and only serves queues with the same lease");
         }
         boolean addsLetters = !settings.holdsDeadLetters() && needsPlace(settings.deadLetterQueue());
         int more = (needsPlace(settings.name()) ? 1 : 0) + (addsLetters ? 1 : 0);

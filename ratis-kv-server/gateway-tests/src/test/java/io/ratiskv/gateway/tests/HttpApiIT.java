@@ -404,6 +404,23 @@ class HttpApiIT {
     }
 
     @Test
+    void a_queue_and_its_dead_letter_queue_end_with_a_lease_or_are_deleted_together() {
+        String lease = api.ok("POST /v1/leases", "{'ttl': 600}").at("/lease");
+        define("pod", "{'lease': '" + lease + "'}");
+        define("retired", "{}");
+        assertThat(api.ok("GET /v1/queues/pod", "").at("/settings/lease")).isEqualTo(lease);
+        assertThat(api.call("PUT /v1/queues/retired", "{'deadLetterQueue': 'pod.dead'}")
+                        .at("/field"))
+                .isEqualTo("deadLetterQueue");
+
+        api.ok("DELETE /v1/leases/" + lease, "");
+        api.ok("DELETE /v1/queues/retired?withDeadLetterQueue=true", "");
+
+        assertThat(List.of("pod", "pod.dead", "retired", "retired.dead"))
+                .allMatch(queue -> db.queues().find(queue).isEmpty());
+    }
+
+    @Test
     void a_message_arrives_through_a_topic_with_all_its_options() {
         define("bound", "{}");
         String binding = " /v1/topics/news/bindings/bound?pattern=a.%23";
