@@ -25,6 +25,7 @@ import java.util.concurrent.Executor;
  * @param batchWait see {@link #batch}
  * @param notRetried see {@link #noRetryOn}
  * @param extensionLimit see {@link #extendUpTo}; zero if not set
+ * @param throttled see {@link #throttleRedeliveries}
  */
 public record Consume(
         String queue,
@@ -35,7 +36,8 @@ public record Consume(
         int batchSize,
         Duration batchWait,
         List<Class<? extends Throwable>> notRetried,
-        Duration extensionLimit) {
+        Duration extensionLimit,
+        boolean throttled) {
     private static final Duration BATCH_WAIT_MAX = Duration.ofMinutes(1);
 
     public Consume {
@@ -56,6 +58,20 @@ public record Consume(
         QueueBounds.time("consumer.extensionLimit", extensionLimit);
     }
 
+    /** Creates settings that do not throttle redeliveries. */
+    public Consume(
+            String queue,
+            int prefetch,
+            int workers,
+            String name,
+            Optional<Executor> executor,
+            int batchSize,
+            Duration batchWait,
+            List<Class<? extends Throwable>> notRetried,
+            Duration extensionLimit) {
+        this(queue, prefetch, workers, name, executor, batchSize, batchWait, notRetried, extensionLimit, false);
+    }
+
     /** Creates settings without batching, non-retryable exceptions or automatic extension. */
     public Consume(String queue, int prefetch, int workers, String name, Optional<Executor> executor) {
         this(queue, prefetch, workers, name, executor, 0, Duration.ZERO, List.of(), Duration.ZERO);
@@ -70,19 +86,46 @@ public record Consume(
     public Consume prefetch(int newPrefetch) {
         QueueBounds.within("consumer.prefetch", newPrefetch, 1, QueueBounds.PREFETCH_MAX);
         return new Consume(
-                queue, newPrefetch, workers, name, executor, batchSize, batchWait, notRetried, extensionLimit);
+                queue,
+                newPrefetch,
+                workers,
+                name,
+                executor,
+                batchSize,
+                batchWait,
+                notRetried,
+                extensionLimit,
+                throttled);
     }
 
     /** Sets how many handlers run concurrently, from 1 to 1,000. */
     public Consume workers(int newWorkers) {
         return new Consume(
-                queue, prefetch, newWorkers, name, executor, batchSize, batchWait, notRetried, extensionLimit);
+                queue,
+                prefetch,
+                newWorkers,
+                name,
+                executor,
+                batchSize,
+                batchWait,
+                notRetried,
+                extensionLimit,
+                throttled);
     }
 
     /** Sets the name that operators see. */
     public Consume named(String newName) {
         return new Consume(
-                queue, prefetch, workers, newName, executor, batchSize, batchWait, notRetried, extensionLimit);
+                queue,
+                prefetch,
+                workers,
+                newName,
+                executor,
+                batchSize,
+                batchWait,
+                notRetried,
+                extensionLimit,
+                throttled);
     }
 
     /**
@@ -99,7 +142,8 @@ public record Consume(
                 batchSize,
                 batchWait,
                 notRetried,
-                extensionLimit);
+                extensionLimit,
+                throttled);
     }
 
     /**
@@ -110,7 +154,7 @@ public record Consume(
      */
     public Consume batch(int size, Duration wait) {
         QueueBounds.within("consumer.batchSize", size, 1, QueueBounds.PREFETCH_MAX);
-        return new Consume(queue, prefetch, workers, name, executor, size, wait, notRetried, extensionLimit);
+        return new Consume(queue, prefetch, workers, name, executor, size, wait, notRetried, extensionLimit, throttled);
     }
 
     /**
@@ -124,7 +168,8 @@ public record Consume(
         for (Class<? extends Throwable> type : types) {
             all.add(type);
         }
-        return new Consume(queue, prefetch, workers, name, executor, batchSize, batchWait, all, extensionLimit);
+        return new Consume(
+                queue, prefetch, workers, name, executor, batchSize, batchWait, all, extensionLimit, throttled);
     }
 
     /**
@@ -138,6 +183,16 @@ public record Consume(
             throw new InvalidArgumentException(
                     "consumer.extensionLimit", "must be at least a millisecond, is " + limit);
         }
-        return new Consume(queue, prefetch, workers, name, executor, batchSize, batchWait, notRetried, limit);
+        return new Consume(
+                queue, prefetch, workers, name, executor, batchSize, batchWait, notRetried, limit, throttled);
+    }
+
+    /**
+     * Limits the consumer to about 20 redeliveries a second while no message succeeds, whatever its backlog. Use it if
+     * all messages depend on the same resource: one that could succeed may wait for minutes behind those that cannot.
+     */
+    public Consume throttleRedeliveries() {
+        return new Consume(
+                queue, prefetch, workers, name, executor, batchSize, batchWait, notRetried, extensionLimit, true);
     }
 }

@@ -96,6 +96,23 @@ final class QueuesGuide {
         System.out.println(sql + item);
     }
 
+    static void request(Queues queues, Lease instance) {
+        queues.defineTopic("replies", Unrouted.DISCARD);
+        String inbox = "replies." + UUID.randomUUID();
+        queues.declare(QueueSpec.of(inbox).withLease(instance.id()));
+        queues.bind("replies", inbox, inbox);
+        queues.send(Message.to("quotes").header("reply-to", inbox).header("request", "17"));
+    }
+
+    static void reply(Queues queues) {
+        queues.consume(Consume.from("quotes"), (request, tx) -> {
+            tx.send(Message.toTopic("replies")
+                    .routingKey(request.header("reply-to").orElseThrow())
+                    .header("request", request.header("request").orElseThrow())
+                    .body("9.90"));
+        });
+    }
+
     static void temporary(KvClient db) {
         Lease instance = db.leases().grant(Duration.ofSeconds(30));
         String queue = "prices." + UUID.randomUUID();

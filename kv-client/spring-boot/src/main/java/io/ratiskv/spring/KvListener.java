@@ -93,6 +93,9 @@ public @interface KvListener {
      */
     String extendUpTo() default "";
 
+    /** Whether to bound the work while no message succeeds; see {@link io.ratiskv.client.Consume#throttleRedeliveries}. */
+    boolean throttleRedeliveries() default false;
+
     /**
      * The maximum number of messages in one call of a batch listener. Multiplied by {@link #workers}, it must not
      * exceed 1,000. The default, 0, means up to 100.

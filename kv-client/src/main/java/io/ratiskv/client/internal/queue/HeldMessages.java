@@ -30,10 +30,11 @@ final class HeldMessages {
 
     private final int batchSize;
     private final long batchWaitNanos;
+    private final boolean mayThrottle;
     private final Map<Long, HeldMessage> byToken = new LinkedHashMap<>();
     private final NavigableMap<Long, HeldMessage> waiting = new TreeMap<>();
     private final Postponements postponements = new Postponements();
-    final RedeliveryThrottle throttle = new RedeliveryThrottle();
+    private final RedeliveryThrottle throttle = new RedeliveryThrottle();
 
     /** Whether the throttle has held back a message since the last {@link #unpark}. */
     private boolean throttled;
@@ -48,6 +49,7 @@ final class HeldMessages {
     HeldMessages(Consume consume) {
         this.batchSize = ConsumerSettings.messagesPerCall(consume);
         this.batchWaitNanos = consume.batchWait().toNanos();
+        this.mayThrottle = consume.throttled();
     }
 
     /** The greatest token received. Tokens rise, also from one registration to the next. */
@@ -151,7 +153,7 @@ final class HeldMessages {
         for (HeldMessage held : batchAfter(0, nowNanos)) {
             move(held, State.ACTIVE);
             held.start(nowNanos);
-            throttle.taken(held.message.deliveries() <= 1, nowNanos);
+            throttle.taken(nowNanos);
             messages.add(held.message);
         }
         return List.copyOf(messages);
@@ -232,7 +234,7 @@ final class HeldMessages {
         boolean returns = settlement.kind() == Settlement.Kind.RELEASE || settlement.kind() == Settlement.Kind.RETRY;
         if (returns && held != null && held.state == State.ACTIVE && !held.returning) {
             held.returning = true;
-            if (held.message.deliveries() > 1) {
+            if (mayThrottle && held.message.deliveries() > 1) {
                 throttle.returned(held.message.id(), nowNanos);
             }
         }

@@ -10,7 +10,6 @@ import io.ratiskv.client.KvException;
 import io.ratiskv.client.LeaseNotFoundException;
 import io.ratiskv.client.Outcome;
 import io.ratiskv.client.OutcomeUnknownException;
-import io.ratiskv.client.QueuedMessage;
 import io.ratiskv.client.ReceivedMessage;
 import io.ratiskv.client.ServerFaultException;
 import io.ratiskv.client.SessionFencedException;
@@ -119,9 +118,6 @@ final class OpenConsumer {
     private long caughtUpNanos = System.nanoTime();
 
     private boolean behind;
-
-    /** The greatest id of a message that this consumer has received or looked at. */
-    private long newestId;
 
     OpenConsumer(Cluster cluster, CallOptions options, ConsumerLease leases, Consume consume, Owner owner) {
         this.cluster = cluster;
@@ -260,7 +256,8 @@ final class OpenConsumer {
                 .map(Settlement::token)
                 .collect(Collectors.toSet());
         tx.settlements().forEach(this::postponing);
-        if (!settled.isEmpty()
+        if (consume.throttled()
+                && !settled.isEmpty()
                 && tx.commit().orElseThrow().writes().size() == tx.settlements().size()) {
             tx.settlements().forEach(this::noteReturn);
         }
@@ -453,27 +450,6 @@ final class OpenConsumer {
         extender.check(now);
         if (notifies) {
             owner.ready();
-            if (locked(() -> held.throttle.mayInterrupt(now))) {
-                lookForNewMessage();
-            }
-        }
-    }
-
-    /** Interrupts a pause if a new message waits behind the returned ones. After a failure, the next probe looks again. */
-    private void lookForNewMessage() {
-        cluster.peek(consume.queue(), locked(() -> newestId), 1, options)
-                .thenAccept(found -> found.forEach(this::lookedAt));
-    }
-
-    private void lookedAt(QueuedMessage message) {
-        lock.lock();
-        try {
-            newestId = Math.max(newestId, message.id());
-            if (message.state() == QueuedMessage.State.READY && message.failures() == 0) {
-                held.throttle.interrupt(System.nanoTime());
-            }
-        } finally {
-            lock.unlock();
         }
     }
 
@@ -644,7 +620,6 @@ final class OpenConsumer {
             long nowNanos = System.nanoTime();
             caughtUpNanos = behind ? caughtUpNanos : nowNanos;
             behind = isLarge(taken);
-            taken.messages().forEach(message -> newestId = Math.max(newestId, message.id()));
             revoked = held.update(taken, caughtUpNanos, nowNanos);
             if (!taken.messages().isEmpty()) {
                 membersReportHandlerTime = !taken.handlerTime().isZero();

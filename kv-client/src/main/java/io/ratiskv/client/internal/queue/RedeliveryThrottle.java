@@ -7,8 +7,7 @@ import java.time.Duration;
  *
  * <p>A steady rate would starve the messages behind the returned ones, because members deliver the oldest first. The
  * consumer therefore alternates between a burst at full speed and a pause that pays for it. Bursts double until one
- * covers all returned messages. During a pause, one attempt a second detects a recovery. A new message may well
- * succeed, so it interrupts the pause, but at doubling intervals.
+ * covers all returned messages. During a pause, one attempt a second detects a recovery.
  *
  * <p>Not thread-safe.
  */
@@ -31,9 +30,6 @@ final class RedeliveryThrottle {
     private boolean coversAll;
     private boolean throttling;
     private long lastTakenNanos;
-    private long interruptedUntilNanos;
-    private long nextInterruptionNanos;
-    private long interruptionGapNanos;
 
     void progressed() {
         burst = 0;
@@ -46,9 +42,6 @@ final class RedeliveryThrottle {
         if (burst == 0) {
             burst = FIRST_BURST;
             burstStartNanos = nowNanos + GRACE_NANOS;
-            interruptedUntilNanos = nowNanos;
-            nextInterruptionNanos = nowNanos;
-            interruptionGapNanos = GRACE_NANOS;
         }
         if (nowNanos - burstStartNanos < 0) {
             return;
@@ -63,29 +56,12 @@ final class RedeliveryThrottle {
         }
     }
 
-    boolean mayInterrupt(long nowNanos) {
-        return throttling && nowNanos - nextInterruptionNanos >= 0;
-    }
-
-    /** Lets the consumer run at full speed until it reaches a new message, for a limited time. */
-    void interrupt(long nowNanos) {
-        if (mayInterrupt(nowNanos)) {
-            interruptionGapNanos *= 2;
-            interruptedUntilNanos = nowNanos + GRACE_NANOS;
-            nextInterruptionNanos = nowNanos + interruptionGapNanos;
-        }
-    }
-
-    void taken(boolean isNew, long nowNanos) {
-        interruptedUntilNanos = isNew ? nowNanos : interruptedUntilNanos;
+    void taken(long nowNanos) {
         lastTakenNanos = nowNanos;
     }
 
     /** Whether the consumer may take a redelivered message now. */
     boolean admits(long nowNanos) {
-        return !throttling
-                || nowNanos - interruptedUntilNanos < 0
-                || nowNanos - burstStartNanos >= 0
-                || nowNanos - lastTakenNanos >= PROBE_NANOS;
+        return !throttling || nowNanos - burstStartNanos >= 0 || nowNanos - lastTakenNanos >= PROBE_NANOS;
     }
 }

@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class RedeliveryThrottleTest {
     private static final long MILLI = 1_000_000;
 
-    private final HeldMessages held = new HeldMessages(Consume.from("jobs"));
+    private HeldMessages held = new HeldMessages(Consume.from("jobs").throttleRedeliveries());
     private long now;
     private long token;
 
@@ -36,6 +36,17 @@ class RedeliveryThrottleTest {
             assertThat(held.take(now)).hasSize(1);
         }
         return message;
+    }
+
+    @Test
+    void by_default_no_message_is_held_back() {
+        held = new HeldMessages(Consume.from("jobs"));
+        for (int id = 1; id <= 20_000; id++) {
+            held.noteReturn(Settlement.later(take(id), Duration.ofSeconds(30)), now);
+            held.forget(token);
+        }
+
+        assertThat(now).isEqualTo(20_000 * MILLI);
     }
 
     @ParameterizedTest
@@ -61,22 +72,5 @@ class RedeliveryThrottleTest {
         long recovered = now;
         take(2);
         assertThat(now - recovered).isEqualTo(MILLI);
-    }
-
-    @Test
-    void a_new_message_interrupts_a_pause_but_the_next_one_does_not_if_it_fails_too() {
-        RedeliveryThrottle throttle = new RedeliveryThrottle();
-        throttle.returned(1, 0);
-        now = 10_000 * MILLI;
-        LongStream.rangeClosed(1, 100).forEach(id -> throttle.returned(id, now));
-        throttle.taken(false, now);
-        assertThat(throttle.admits(now)).isFalse();
-
-        throttle.interrupt(now);
-        assertThat(throttle.admits(now)).isTrue();
-
-        throttle.taken(true, now);
-        throttle.interrupt(now);
-        assertThat(throttle.admits(now)).isFalse();
     }
 }

@@ -58,13 +58,14 @@ final class ChangeListener implements Listener {
                 || settings.noRetryOn().length > 0
                 || settings.prefetch() != 0
                 || !settings.errorHandler().isEmpty()
+                || settings.throttleRedeliveries()
                 || settings.batchSize() != 0
                 || !settings.batchWait().isEmpty()
                 || !settings.extendUpTo().isEmpty()) {
             throw method.refusal(
                     "names a watch, but has settings for a queue.",
                     "Remove declare, prefetch, errorHandler, noRetryOn, extendUpTo, batchSize and batchWait."
-                            + " A watch also has no temporary, topic or patterns.");
+                            + " A watch also has no throttleRedeliveries, temporary, topic or patterns.");
         }
         if (settings.workers() != 1) {
             LOG.warn("{} ignores workers: a watch delivers its changes one after the other", method.name());

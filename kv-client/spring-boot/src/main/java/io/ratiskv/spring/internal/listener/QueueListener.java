@@ -131,7 +131,8 @@ final class QueueListener implements Listener {
                 .workers(settings.workers())
                 .noRetryOn(settings.noRetryOn())
                 .noRetryOn(UndecodableMessageException.class, ListenerErrors.DeadLetterException.class);
-        Consume prefetching = settings.prefetch() == 0 ? plain : plain.prefetch(settings.prefetch());
+        Consume paced = settings.throttleRedeliveries() ? plain.throttleRedeliveries() : plain;
+        Consume prefetching = settings.prefetch() == 0 ? paced : paced.prefetch(settings.prefetch());
         Consume extending = duration("extendUpTo", placeholders.apply(settings.extendUpTo()))
                 .map(prefetching::extendUpTo)
                 .orElse(prefetching);
