@@ -292,7 +292,7 @@ public final class Call implements Executor {
 
     private boolean tryAdmit() {
         if (!admitted && !ended) {
-            admitted = budget.tryReserve(OVERHEAD_BYTES, true);
+            admitted = budget.tryReserve(OVERHEAD_BYTES, 0);
         }
         return admitted || ended;
     }
@@ -303,7 +303,7 @@ public final class Call implements Executor {
      * @throws BusyException if it does
      */
     public void admitLongLived() {
-        if (!budget.tryReserve(0, false)) {
+        if (!budget.tryReserve(0, Long.MAX_VALUE)) {
             throw busy();
         }
     }
@@ -327,7 +327,7 @@ public final class Call implements Executor {
     /** Like {@link #reserve}, but returns whether it succeeded. */
     public boolean tryReserve(long bytes) {
         long total = reservedBytes + partialRequestBytes + unsentBytes + bytes;
-        if (ended || !budget.tryReserve(bytes, total <= MemoryBudget.SMALL_BYTES)) {
+        if (ended || !budget.tryReserve(bytes, total)) {
             return false;
         }
         reservedBytes += bytes;

@@ -4,7 +4,8 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Limits the bytes of all requests and responses that the gateway holds. The last eighth is kept for small calls, so
- * that keep-alives and health checks succeed while large ones are rejected. Thread-safe.
+ * that keep-alives and health checks succeed while large ones are rejected. Half of that also serves calls of up to
+ * 1/128 of the budget, so that a caller who does not read its large ranges blocks no ordinary read. Thread-safe.
  */
 public final class MemoryBudget {
     /** The size up to which a call counts as small. */
@@ -37,8 +38,9 @@ public final class MemoryBudget {
         return limit - limit / 8;
     }
 
-    boolean tryReserve(long bytes, boolean small) {
-        long max = small ? limit : largeLimit();
+    /** @param total what the call holds if it gets these bytes */
+    boolean tryReserve(long bytes, long total) {
+        long max = total <= SMALL_BYTES ? limit : total <= limit / 128 ? limit - limit / 16 : largeLimit();
         // A refused amount must never be visible, or other threads would be refused too.
         return used.getAndUpdate(now -> now + bytes <= max ? now + bytes : now) + bytes <= max;
     }

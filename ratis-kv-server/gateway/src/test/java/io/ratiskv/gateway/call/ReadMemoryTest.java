@@ -51,6 +51,14 @@ class ReadMemoryTest {
         assertThat(calls.budget.used()).isEqualTo(11 << 20);
     }
 
+    @Test
+    void an_ordinary_read_is_served_while_large_responses_hold_all_their_memory() {
+        calls.of("eve").reserve(calls.budget.largeLimit() - 50_000);
+
+        assertThat(ReadMemory.run(calls.of("bob"), memory -> memory.reserve(100_000, true, "value")))
+                .isCompletedWithValue("value");
+    }
+
     private void poll() {
         Optional.ofNullable(calls.timers.poll()).ifPresent(timer -> timer.handle(null));
         calls.runTasks();
