@@ -15,6 +15,7 @@ final class EntryPacing {
 
     private final BatchLimits.Pipelining limits;
     private final RecentMinimum latencies = new RecentMinimum(SAMPLES);
+    private volatile long networkNanos;
     private volatile boolean networkBound;
     private volatile long intervalNanos;
 
@@ -25,12 +26,17 @@ final class EntryPacing {
 
     /** Records the latency of an applied entry with writes, and the network's round trip, which is 0 if unknown. */
     synchronized void applied(long tookNanos, long networkNanos) {
+        this.networkNanos = networkNanos;
         long latency = latencies.add(tookNanos);
         double work = Math.max(0, latency - networkNanos);
         // With a shorter interval, the window would fill in a burst and then stay closed for a round trip.
         long interval = Math.max(latency / limits.inFlightMax(), (long) (work * work / Math.max(1, networkNanos)));
         networkBound = interval < latency;
         intervalNanos = Math.min(limits.after().toNanos(), networkBound ? interval : Long.MAX_VALUE);
+    }
+
+    long networkNanos() {
+        return networkNanos;
     }
 
     /** Whether the interval is expected to end before the entry in flight has settled. */

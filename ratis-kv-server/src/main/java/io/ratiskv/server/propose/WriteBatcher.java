@@ -342,17 +342,17 @@ public final class WriteBatcher implements AutoCloseable {
         WriteDeadlines.setAlarm(batch, alarm); // A tick in between found these writes neither waiting nor in flight.
         CompletableFuture<Boolean> time = timeToPass.getAndSet(null);
         proposed(status, flight).whenComplete((answers, failure) -> {
+            long now = nanoTime.getAsLong();
             if (!batch.isEmpty()) {
-                long now = nanoTime.getAsLong();
-                long network = log.roundTripNanos();
-                intake.settled(batch, begun, now, full, network);
-                if (failure == null) {
-                    pacing.applied(now - begun, network);
-                }
+                intake.settled(batch, begun, now, full, pacing.networkNanos());
             }
             settle(flight, answers, failure);
             if (time != null) {
                 time.complete(failure == null);
+            }
+            if (!batch.isEmpty() && failure == null) {
+                // After the responses, which need not wait for it.
+                pacing.applied(now - begun, log.roundTripNanos());
             }
         });
     }

@@ -240,11 +240,13 @@ final class ReadRound {
         private final Set<String> possible = new HashSet<>();
         // These voters are asked only if the first ones do not confirm, or not in time.
         private volatile List<Peer> spared;
+        private final List<Peer> sparedAtFirst;
         private boolean won;
 
         Ballot(LogStatus asked, Voters voters, Set<String> others, List<Peer> spared) {
             this.asked = asked;
             this.spared = spared;
+            this.sparedAtFirst = spared;
             this.voters = voters;
             this.possible.addAll(others);
             this.possible.add(voters.self());
@@ -280,7 +282,8 @@ final class ReadRound {
                     return;
                 }
                 won = true;
-                if (!sparesSome()) {
+                // A member that wins with a head start has not shown that it is the fastest.
+                if (sparedAtFirst.isEmpty() || sparedAtFirst.stream().anyMatch(p -> yes.contains(p.memberId()))) {
                     fastQuorum.found(yes, nanoTime.getAsLong());
                 }
             }

@@ -235,6 +235,20 @@ class ReadBarrierTest {
         assertThat(probe.open()).containsExactly("n2", "n3");
     }
 
+    @Test
+    void a_distant_member_does_not_remain_preferred_because_of_its_head_start() {
+        secondRound();
+        probe.fail("n3");
+        clock.advance(FastQuorum.TRUST.dividedBy(2));
+        barrier.tick();
+        probe.answer("n2", 5);
+        probe.answer("n3", 5);
+        clock.advance(FastQuorum.TRUST.dividedBy(2));
+        barrier.readIndex();
+
+        assertThat(probe.open()).containsExactly("n2", "n3");
+    }
+
     /** {@code n2} has decided the first round; {@code n3} has not responded to it yet. */
     private CompletableFuture<Long> secondRound() {
         barrier.readIndex();
