@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
 import org.assertj.core.data.Percentage;
 import org.junit.jupiter.api.Tag;
@@ -116,6 +117,17 @@ class PublishedFiguresTest {
         List<Measured> all = measured();
         assertThat(all.stream().filter(row -> Math.abs(row.expected().p99Millis() / row.p99() - 1) <= 0.4))
                 .hasSizeGreaterThanOrEqualTo(all.size() * 3 / 4);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2, 3.3 2.3 3.7 2.7", "10, 11.3 10.2 12.0 10.7"})
+    void the_predicted_medians_between_zones_match_the_manual(double roundTrip, String medians) {
+        Cluster cluster = Cluster.of(3, LogNormal.of(0.25, 1.3), roundTrip, new Cluster.Machines(2, 3, true));
+        Load load = new Load(200, 200, 0, 0, new Load.Data(1_000, 16, 256));
+        Plan plan = new Plan(new Situation(cluster, load, Costs.REFERENCE));
+        assertThat(List.of(plan.writes(), plan.reads(), plan.writesOf(16), plan.readsOf(16)))
+                .map(expected -> String.format(Locale.ROOT, "%.1f", expected.p50Millis()))
+                .containsExactly(medians.split(" ", -1));
     }
 
     static List<Measured> measuredWithoutDelays() throws IOException {
