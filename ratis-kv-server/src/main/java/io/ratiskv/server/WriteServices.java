@@ -50,6 +50,8 @@ record WriteServices(FormatGate formats, WriteBatcher writes, SpaceMonitor space
         LiveQuotaFacts facts = new LiveQuotaFacts(on.member().state());
         StorageAdmission quotas = new StorageAdmission(facts);
         writes.countCopiesWith(facts::copies);
+        LiveState live = on.member().state();
+        writes.weighLeasesWith(id -> ask(live, state -> state.leases().weightOf(id), 1));
         writes.admitWith(command -> quotas.admit(command).and(() -> space.admitMessages(command, formats.inUse())));
         return new WriteServices(formats, writes, space, quotas);
     }
@@ -63,15 +65,15 @@ record WriteServices(FormatGate formats, WriteBatcher writes, SpaceMonitor space
     private static FormatGate formatGate(LogFormats formats, LiveState live, int raised) {
         return new FormatGate(
                 formats,
-                () -> formatOf(formats, live, ReplicatedState::format),
-                () -> Math.max(raised, formatOf(formats, live, ReplicatedState::beganWith)));
+                () -> ask(live, ReplicatedState::format, formats.oldest()),
+                () -> Math.max(raised, ask(live, ReplicatedState::beganWith, formats.oldest())));
     }
 
-    private static int formatOf(LogFormats formats, LiveState live, ToIntFunction<ReplicatedState> format) {
+    private static int ask(LiveState live, ToIntFunction<ReplicatedState> question, int withoutState) {
         try {
-            return format.applyAsInt(live.get());
+            return question.applyAsInt(live.get());
         } catch (NotAppendedException installing) {
-            return formats.oldest(); // This member is not the leader.
+            return withoutState; // This member is not the leader.
         }
     }
 

@@ -79,6 +79,10 @@ public final class LeaseQueries {
         }));
     }
 
+    public int weightOf(long lease) {
+        return leases.weightOf(lease); // Needs no lock.
+    }
+
     public LeaseKind kindOf(long lease) {
         return underLock(() -> leases.kindOf(lease));
     }

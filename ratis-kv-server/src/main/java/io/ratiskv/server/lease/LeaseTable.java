@@ -17,6 +17,7 @@ import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Consumer;
 import java.util.function.LongUnaryOperator;
 
@@ -76,6 +77,7 @@ public final class LeaseTable {
     private final Map<Long, Integer> perSession = new TreeMap<>();
     private final UserShares shares = new UserShares(LEASES_MAX);
     private final WaiterIndex waiters = new WaiterIndex();
+    private final Map<Long, Integer> sizes = new ConcurrentSkipListMap<>();
     private final List<Lease> touched = new ArrayList<>();
     /** Rows to be written or deleted, in this order. */
     private final List<Consumer<StoreBatch>> rows = new ArrayList<>();
@@ -90,6 +92,7 @@ public final class LeaseTable {
         this.given = given;
         for (Lease lease : leases.values()) {
             byDeadline.add(lease);
+            publishSize(lease);
             perSession.merge(lease.session, 1, Integer::sum);
             shares.add(lease.owner, 1);
             lease.keys.keySet().forEach(key -> waiters.attached(lease, key));
@@ -353,6 +356,11 @@ public final class LeaseTable {
         return keyBytes;
     }
 
+    /** The number of keys of a lease, but at least 1. Thread: any. */
+    public int weightOf(long id) {
+        return sizes.getOrDefault(id, 1);
+    }
+
     public UserShares shares() {
         return shares;
     }
@@ -389,6 +397,7 @@ public final class LeaseTable {
         if (before == null) {
             waiters.attached(lease, key);
             keys++;
+            publishSize(lease);
             keyBytes += key.length;
         }
         lease.bytes += bytes - (before == null ? 0 : before);
@@ -402,10 +411,15 @@ public final class LeaseTable {
         if (before != null) {
             waiters.detached(lease, key);
             keys--;
+            publishSize(lease);
             keyBytes -= key.length;
             lease.bytes -= before;
             rows.add(batch -> batch.delete(Family.LEASES, LeaseRows.memberKey(lease.id, key)));
         }
+    }
+
+    private void publishSize(Lease lease) {
+        sizes.compute(lease.id, (id, before) -> lease.keys.size() > 1 ? lease.keys.size() : null);
     }
 
     private long nextId() {

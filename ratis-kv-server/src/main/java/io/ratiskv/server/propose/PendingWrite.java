@@ -53,7 +53,8 @@ final class PendingWrite {
             long submittedNanos,
             long deadlineNanos,
             WriteReply reply,
-            ToIntFunction<SendRequest> copies) {
+            ToIntFunction<SendRequest> copies,
+            int revokedKeys) {
         this.submittedNanos = submittedNanos;
         this.command = command;
         this.bytes = command.getSerializedSize() + COMMAND_OVERHEAD_BYTES;
@@ -68,7 +69,7 @@ final class PendingWrite {
                 || !command.getDeleteRange().getRangeEnd().isEmpty();
         int operations =
                 inspect(command.getTxn(), copies) + inspect(command.getCommit().getWritesList(), copies);
-        this.cost = bytes + OPERATION_COST * Math.max(1, operations);
+        this.cost = bytes + OPERATION_COST * Math.max(1, operations + revokedKeys);
     }
 
     private int inspect(TxnRequest txn, ToIntFunction<SendRequest> copies) {

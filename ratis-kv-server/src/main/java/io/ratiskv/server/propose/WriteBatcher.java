@@ -25,6 +25,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.LongToIntFunction;
 import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
@@ -73,6 +74,7 @@ public final class WriteBatcher implements AutoCloseable {
     private volatile Function<Command, Admission> admission = command -> Admission.Granted.FREE;
     private volatile Supplier<String> historyId = () -> "";
     private volatile ToIntFunction<SendRequest> copies = send -> 1;
+    private volatile LongToIntFunction leaseKeys = id -> 1;
 
     /** @param nanoTime the clock of the deadlines given to {@link #submit} */
     public WriteBatcher(
@@ -127,6 +129,11 @@ public final class WriteBatcher implements AutoCloseable {
         copies = count;
     }
 
+    /** Sets the source of a lease's number of keys, which is the cost of revoking it. It must not block. */
+    public void weighLeasesWith(LongToIntFunction keys) {
+        leaseKeys = keys;
+    }
+
     /** Sets the source of the history id that entries carry while the state lacks one. It must not block. */
     public void identifyWith(Supplier<String> idToStore) {
         historyId = idToStore;
@@ -140,7 +147,10 @@ public final class WriteBatcher implements AutoCloseable {
      * @param deadlineNanos when the caller stops waiting, on this batcher's clock
      */
     public void submit(Command command, long deadlineNanos, WriteReply reply) {
-        PendingWrite write = new PendingWrite(command, nanoTime.getAsLong(), deadlineNanos, reply, copies);
+        int keys = command.hasLeaseRevoke()
+                ? leaseKeys.applyAsInt(command.getLeaseRevoke().getId())
+                : 0;
+        PendingWrite write = new PendingWrite(command, nanoTime.getAsLong(), deadlineNanos, reply, copies, keys);
         Optional<Refusal> refusal = closed ? Optional.of(shuttingDown()) : intake.admit(write);
         if (refusal.isPresent()) {
             write.refuse(refusal.get());

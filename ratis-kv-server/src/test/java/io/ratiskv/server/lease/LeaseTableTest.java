@@ -264,6 +264,17 @@ class LeaseTableTest {
         assertDenied(() -> leases.end(1), Reason.LEASE_NOT_FOUND, 0);
     }
 
+    @Test
+    void a_lease_weighs_as_much_as_its_keys_until_it_ends() {
+        grant(1);
+        List.of("a", "b", "c").forEach(key -> attach(1, key, 10));
+        assertThat(leases.weightOf(1)).isEqualTo(3);
+        reload();
+        assertThat(leases.weightOf(1)).isEqualTo(3);
+        end(1);
+        assertThat(leases.weightOf(1)).isEqualTo(1);
+    }
+
     private static void assertDenied(ThrowingCallable what, Reason reason, long limit) {
         assertThatThrownBy(what)
                 .isInstanceOfSatisfying(

@@ -7,6 +7,7 @@ import com.google.protobuf.ByteString;
 import io.ratiskv.protocol.CommitRequest;
 import io.ratiskv.protocol.DeleteRangeRequest;
 import io.ratiskv.protocol.LeaseKeepAliveRequest;
+import io.ratiskv.protocol.LeaseRevokeRequest;
 import io.ratiskv.protocol.Operation;
 import io.ratiskv.protocol.SendRequest;
 import io.ratiskv.protocol.SettleRequest;
@@ -140,6 +141,18 @@ class FairWritesTest extends BatchedWrites {
         propose.runAll();
 
         assertThat(log.batchSizes()).containsExactly(1, 1);
+    }
+
+    @Test
+    void a_revocation_costs_as_much_as_the_keys_of_its_lease() {
+        batcher.weighLeasesWith(id -> id == 7 ? 10_000 : 0);
+        Command revoke = Command.newBuilder()
+                .setLeaseRevoke(LeaseRevokeRequest.newBuilder().setId(7))
+                .build();
+        List.of("a", "b", "c").forEach(client -> send(client, revoke, 1));
+        propose.runAll();
+
+        assertThat(log.batchSizes()).containsExactly(1);
     }
 
     private void send(String client, Command command, int times) {

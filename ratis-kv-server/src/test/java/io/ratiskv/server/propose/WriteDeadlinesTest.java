@@ -78,7 +78,7 @@ class WriteDeadlinesTest {
 
     private void waits(String name, Duration timeout) {
         PendingWrite write =
-                new PendingWrite(put(name), clock.getAsLong(), clock.in(timeout), outcomes.of(name), send -> 1);
+                new PendingWrite(put(name), clock.getAsLong(), clock.in(timeout), outcomes.of(name), send -> 1, 0);
         assertThat(waiting.offer(write)).isTrue();
     }
 
