@@ -47,6 +47,7 @@ public final class Call implements Executor {
     private boolean awaitsRequest;
     private boolean paused;
     private long reservedBytes;
+    long requestBytes;
 
     /** The part of the reserved memory that the next writes take over. */
     private long responseBytes;
@@ -403,6 +404,7 @@ public final class Call implements Executor {
 
     /** Turns bytes that were {@link #received} into reserved memory, because their message is complete. */
     public void completed(long bytes) {
+        requestBytes = bytes;
         long moved = Math.min(bytes, partialRequestBytes);
         awaitsRequest = false;
         checkEstablished();

@@ -14,6 +14,8 @@ public final class MemoryBudget {
     /** One slot, because two reads that wait for memory could each hold what the other needs. */
     final RangeSlots largeReads = new RangeSlots("large reads", 1);
 
+    final LargeWrites largeWrites = new LargeWrites();
+
     private final long limit;
     private final AtomicLong used = new AtomicLong();
 

@@ -7,6 +7,7 @@ import io.ratiskv.client.Op;
 import io.ratiskv.client.OpResult;
 import io.ratiskv.client.Range;
 import io.ratiskv.gateway.call.Call;
+import io.ratiskv.gateway.call.LargeWrites;
 import io.ratiskv.gateway.cluster.ClusterView;
 import io.ratiskv.gateway.rpc.EtcdError;
 import io.ratiskv.gateway.rpc.Methods;
@@ -64,7 +65,7 @@ final class KvService {
     }
 
     private CompletableFuture<PutResponse> put(PutRequest request, Call call) {
-        return call.resume(call.db().put(Operations.put(request)))
+        return LargeWrites.run(call, 1, () -> call.resume(call.db().put(Operations.put(request))))
                 .thenApply(result -> Results.put(result, cluster.header(result.revision())));
     }
 
@@ -77,7 +78,8 @@ final class KvService {
     }
 
     private CompletableFuture<TxnResponse> txn(TxnRequest request, Call call) {
-        return call.resume(call.db().txn(Operations.txn(request)))
+        int operations = Math.max(request.getSuccessCount(), request.getFailureCount());
+        return LargeWrites.run(call, operations, () -> call.resume(call.db().txn(Operations.txn(request))))
                 .thenCompose(result -> locks.check(request, result, call).thenApply(checked -> result))
                 .thenApply(result -> Results.txn(request, result, cluster.header(result.revision())));
     }

@@ -16,6 +16,7 @@ import io.ratiskv.client.SendResult;
 import io.ratiskv.client.Txn;
 import io.ratiskv.client.TxnResult;
 import io.ratiskv.gateway.call.Call;
+import io.ratiskv.gateway.call.LargeWrites;
 import io.ratiskv.gateway.call.RangeSlots;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -76,9 +77,12 @@ final class CommitRoute {
         }
         body.objects("fences").forEach(json -> fences.add(Fences.read(json)));
         Txn txn = new Txn(comparisons.stream().map(Comparison::compare).toList(), operations, List.of());
-        return call.client()
-                .withFences(fences.toArray(Fence[]::new))
-                .txn(txn)
+        return LargeWrites.run(
+                        call.transport(),
+                        operations.size(),
+                        () -> call.client()
+                                .withFences(fences.toArray(Fence[]::new))
+                                .txn(txn))
                 .exceptionallyCompose(failure -> CompletableFuture.failedFuture(named(Call.cause(failure))))
                 .thenCompose(result -> result.succeeded()
                         ? CompletableFuture.completedFuture(reply(result))

@@ -12,6 +12,7 @@ import io.ratiskv.client.Settlement;
 import io.ratiskv.gateway.call.BodyTooLargeException;
 import io.ratiskv.gateway.call.BusyException;
 import io.ratiskv.gateway.call.Call;
+import io.ratiskv.gateway.call.LargeWrites;
 import io.ratiskv.gateway.call.LimitGauge;
 import io.ratiskv.gateway.call.RangeSlots;
 import io.ratiskv.gateway.call.ReadMemory;
@@ -33,6 +34,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
@@ -79,7 +81,7 @@ public final class RestApi implements RequestHandler {
                         "descending"),
                 read("/v1/keys/{key}", call -> queued(call, () -> KeyRoutes.get(call)))
                         .conditional(),
-                write("PUT", "/v1/keys/{key}", KeyRoutes::put).conditional(),
+                write("PUT", "/v1/keys/{key}", inTurn(KeyRoutes::put)).conditional(),
                 write("DELETE", "/v1/keys/{key}", KeyRoutes::delete).conditional(),
                 write("POST", "/v1/counters/{key}", KeyRoutes::add),
                 read("/v1/watch", watch::serve, "prefix", "after", "wait"),
@@ -96,14 +98,14 @@ public final class RestApi implements RequestHandler {
                 write("PUT", "/v1/queues/{queue}", QueueRoutes::define, "ifAbsent"),
                 write("DELETE", "/v1/queues/{queue}", QueueRoutes::delete, "force", "withDeadLetterQueue"),
                 read("/v1/queues/{queue}/messages", call -> QueueAdminRoutes.peek(call, slots), "limit", "cursor"),
-                write("POST", "/v1/queues/{queue}/messages", QueueRoutes::sendToQueue),
+                write("POST", "/v1/queues/{queue}/messages", inTurn(QueueRoutes::sendToQueue)),
                 waiting("/v1/queues/{queue}/receive", polls::serve),
                 write("POST", "/v1/queues/{queue}/pause", QueueAdminRoutes::pause),
                 write("POST", "/v1/queues/{queue}/resume", QueueAdminRoutes::resume),
                 write("POST", "/v1/queues/{queue}/purge", QueueAdminRoutes::purge),
                 write("POST", "/v1/queues/{queue}/redrive", QueueAdminRoutes::redrive),
                 write("PUT", "/v1/topics/{topic}", QueueRoutes::defineTopic),
-                write("POST", "/v1/topics/{topic}/messages", QueueRoutes::sendToTopic),
+                write("POST", "/v1/topics/{topic}/messages", inTurn(QueueRoutes::sendToTopic)),
                 write("PUT", "/v1/topics/{topic}/bindings/{queue}", QueueRoutes::bind, "pattern"),
                 write("DELETE", "/v1/topics/{topic}/bindings/{queue}", QueueRoutes::unbind, "pattern"),
                 read(OPENAPI_PATH, call -> CompletableFuture.completedFuture(openApi))));
@@ -196,6 +198,11 @@ public final class RestApi implements RequestHandler {
                 call,
                 memory ->
                         call.resume(read.get()).thenCompose(reply -> memory.reserve(reply.body().length, true, reply)));
+    }
+
+    private static Function<RestCall, CompletableFuture<Reply>> inTurn(
+            Function<RestCall, CompletableFuture<Reply>> write) {
+        return call -> LargeWrites.run(call.transport(), 1, () -> write.apply(call));
     }
 
     private void respond(Call call, Reply reply, String route, long startNanos) {

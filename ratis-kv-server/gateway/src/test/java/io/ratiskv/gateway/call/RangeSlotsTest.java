@@ -113,6 +113,23 @@ class RangeSlotsTest {
         assertThatExactlyOneSlotIsFree();
     }
 
+    @Test
+    void smaller_writes_overtake_large_ones_that_wait() {
+        Stream.of("a", "b", "c", "d", "bytes").forEach(name -> write(name, 1 << 20, 1));
+        write("operations", 20_000, 1_000);
+        write("medium", 50_000, 1);
+        write("small", 100, 1);
+        finish("a");
+
+        assertThat(started.keySet()).containsExactly("a", "b", "c", "d", "medium", "small", "bytes");
+    }
+
+    private void write(String name, int bytes, int operations) {
+        Call call = calls.of("");
+        call.completed(bytes);
+        assertThat(LargeWrites.run(call, operations, () -> start(name))).isNotDone();
+    }
+
     private void assertThatExactlyOneSlotIsFree() {
         Stream.of("zoe 1", "zoe 2").forEach(this::read);
         assertThat(started).containsKey("zoe 1").doesNotContainKey("zoe 2");
