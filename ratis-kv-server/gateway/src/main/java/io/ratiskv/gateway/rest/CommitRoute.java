@@ -16,7 +16,6 @@ import io.ratiskv.client.SendResult;
 import io.ratiskv.client.Txn;
 import io.ratiskv.client.TxnResult;
 import io.ratiskv.gateway.call.Call;
-import io.ratiskv.gateway.call.LargeWrites;
 import io.ratiskv.gateway.call.RangeSlots;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -77,8 +76,7 @@ final class CommitRoute {
         }
         body.objects("fences").forEach(json -> fences.add(Fences.read(json)));
         Txn txn = new Txn(comparisons.stream().map(Comparison::compare).toList(), operations, List.of());
-        return LargeWrites.run(
-                        call.transport(),
+        return call.inTurn(
                         operations.size(),
                         () -> call.client()
                                 .withFences(fences.toArray(Fence[]::new))

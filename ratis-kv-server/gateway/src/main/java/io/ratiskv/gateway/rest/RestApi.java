@@ -12,7 +12,6 @@ import io.ratiskv.client.Settlement;
 import io.ratiskv.gateway.call.BodyTooLargeException;
 import io.ratiskv.gateway.call.BusyException;
 import io.ratiskv.gateway.call.Call;
-import io.ratiskv.gateway.call.LargeWrites;
 import io.ratiskv.gateway.call.LimitGauge;
 import io.ratiskv.gateway.call.RangeSlots;
 import io.ratiskv.gateway.call.ReadMemory;
@@ -202,7 +201,7 @@ public final class RestApi implements RequestHandler {
 
     private static Function<RestCall, CompletableFuture<Reply>> inTurn(
             Function<RestCall, CompletableFuture<Reply>> write) {
-        return call -> LargeWrites.run(call.transport(), 1, () -> write.apply(call));
+        return call -> call.inTurn(1, () -> write.apply(call));
     }
 
     private void respond(Call call, Reply reply, String route, long startNanos) {

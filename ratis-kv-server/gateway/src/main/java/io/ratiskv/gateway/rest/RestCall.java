@@ -5,6 +5,7 @@ import io.ratiskv.client.AsyncQueues;
 import io.ratiskv.client.Bytes;
 import io.ratiskv.client.ProtocolMismatchException;
 import io.ratiskv.gateway.call.Call;
+import io.ratiskv.gateway.call.LargeWrites;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -12,6 +13,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -79,6 +81,11 @@ final class RestCall {
 
     AsyncKvClient client() {
         return idempotencyKey.map(call.db()::withIdempotencyKey).orElseGet(call::db);
+    }
+
+    /** See {@link LargeWrites#run}. */
+    <T> CompletableFuture<T> inTurn(int operations, Supplier<CompletableFuture<T>> write) {
+        return LargeWrites.run(call, operations, write);
     }
 
     AsyncQueues queues() {
