@@ -181,9 +181,16 @@ final class KvStateMachine extends BaseStateMachine implements ElectionFence.Own
      */
     @Override
     public void pause() {
+        long end;
+        try {
+            // This fails if the member is stopping. Nothing has changed yet, so that only cancels the installation.
+            end = logEnd();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
         getLifeCycle().transition(LifeCycle.State.PAUSING);
         try {
-            install.begins(logEnd());
+            install.begins(end);
             live.closeCurrent();
             archive.syncReceived();
         } catch (IOException | RuntimeException | Error e) {
