@@ -4,6 +4,7 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 
 /**
@@ -80,6 +81,24 @@ public interface AccessControl {
 
     /** Removes a user's password, so that the user can authenticate only with a certificate. */
     void removePassword(String user);
+
+    /**
+     * Lets the signed tokens of a subject log in as this user. A subject belongs to at most one user, and a user has at
+     * most 100 subjects. Adding a subject again has no effect. Requires log format 8.
+     */
+    default void addTokenSubject(String user, TokenSubject subject) {
+        throw new UnsupportedOperationException("addTokenSubject");
+    }
+
+    /** Removes a subject from its user, and closes the connections that have logged in with its tokens. */
+    default void removeTokenSubject(String user, TokenSubject subject) {
+        throw new UnsupportedOperationException("removeTokenSubject");
+    }
+
+    /** Returns the token subjects of the users who have any, sorted by user. */
+    default Map<String, List<TokenSubject>> tokenSubjects() {
+        return Map.of();
+    }
 
     /** Assigns roles to a user. */
     void addRoles(String user, Collection<String> roles);

@@ -11,6 +11,8 @@ import io.ratiskv.protocol.PasswordVerifier;
 import io.ratiskv.protocol.Quota;
 import io.ratiskv.protocol.RevokedCertificate;
 import io.ratiskv.protocol.RoleGrants;
+import io.ratiskv.protocol.SubjectBinding;
+import io.ratiskv.protocol.TokenSubject;
 import io.ratiskv.protocol.UserRevocation;
 import io.ratiskv.protocol.UserRoles;
 import io.ratiskv.server.access.AccessRefusedException.Reason;
@@ -31,6 +33,7 @@ final class AccessChange {
     static final int ROLES_MAX = 1_000;
     static final int GRANTS_PER_ROLE_MAX = 1_000;
     static final int ROLES_PER_USER_MAX = 32;
+    static final int SUBJECTS_PER_USER_MAX = 100;
     static final int CERTIFICATES_MAX = 10_000;
     static final int USER_REVOCATIONS_MAX = 10_000;
 
@@ -100,6 +103,8 @@ final class AccessChange {
             case REVOKE_USER_CERTIFICATES -> revokeCertificates(request.getRevokeUserCertificates());
             case REINSTATE_USER_CERTIFICATES -> reinstateCertificates(request.getReinstateUserCertificates());
             case DISCARD_RETAINED_PASSWORD -> discardRetainedPassword(request.getDiscardRetainedPassword());
+            case ADD_TOKEN_SUBJECT -> addSubject(request.getAddTokenSubject());
+            case REMOVE_TOKEN_SUBJECT -> removeSubject(request.getRemoveTokenSubject());
             case SET_QUOTA -> setQuota(request.getSetQuota());
             case MODE -> row.setMode(request.getMode());
             case BEGIN -> begin();
@@ -191,6 +196,30 @@ final class AccessChange {
             throw AccessRefusedException.of(Reason.NOT_FOUND, "user " + name + " has no retained password");
         }
         change(name, UserRow.Builder::clearRetainedPassword);
+    }
+
+    private void addSubject(SubjectBinding added) {
+        User user = user(added.getUser());
+        User bound = before.userOf(added.getSubject());
+        if (bound == null) {
+            if (user.row().getTokenSubjectsCount() >= SUBJECTS_PER_USER_MAX) {
+                throw AccessRefusedException.tooMany("token subjects of one user", SUBJECTS_PER_USER_MAX);
+            }
+            put(user.row().toBuilder().addTokenSubjects(added.getSubject()).build());
+        } else if (bound.id() != user.id()) {
+            throw AccessRefusedException.of(
+                    Reason.EXISTS, "this token subject is bound to user " + bound.name() + ": remove it there first");
+        }
+    }
+
+    private void removeSubject(SubjectBinding removed) {
+        List<TokenSubject> subjects = user(removed.getUser()).row().getTokenSubjectsList();
+        int index = subjects.indexOf(removed.getSubject());
+        if (index < 0) {
+            throw AccessRefusedException.of(
+                    Reason.NOT_FOUND, "user " + removed.getUser() + " does not have this token subject");
+        }
+        change(removed.getUser(), user -> user.removeTokenSubjects(index));
     }
 
     private void addRoles(UserRoles added) {

@@ -133,6 +133,7 @@ public final class AccessReport {
                 .addAllRoles(user.roles())
                 .setDisabled(user.isDisabled())
                 .setHasPassword(user.password() != null)
+                .addAllTokenSubjects(user.row().getTokenSubjectsList())
                 .build();
     }
 

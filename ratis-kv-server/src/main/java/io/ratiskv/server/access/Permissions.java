@@ -9,6 +9,7 @@ import io.ratiskv.protocol.Grant.Verb;
 import io.ratiskv.protocol.NewPassword;
 import io.ratiskv.protocol.PutRequest;
 import io.ratiskv.protocol.RevokedCertificate;
+import io.ratiskv.protocol.TokenSubject;
 import io.ratiskv.protocol.UserRevocation;
 import io.ratiskv.server.command.Command;
 import io.ratiskv.server.mvcc.KeyInterval;
@@ -56,6 +57,7 @@ public final class Permissions {
     private final Map<String, User> byName = new LinkedHashMap<>();
 
     private final NavigableMap<String, UserRevocation> userRevocations = new TreeMap<>();
+    private final Map<TokenSubject, User> bySubject = new LinkedHashMap<>();
     private final Quotas quotas;
 
     /** The maps are its own from now on. */
@@ -70,8 +72,16 @@ public final class Permissions {
         this.certificates = Collections.unmodifiableNavigableMap(certificates);
         users.values().forEach(user -> byId.put(user.id(), user));
         byName.putAll(users);
+        for (User user : users.values()) {
+            user.row().getTokenSubjectsList().forEach(subject -> bySubject.put(subject, user));
+        }
         row.getUserRevocationsList().forEach(revocation -> userRevocations.put(revocation.getUser(), revocation));
         this.quotas = new Quotas(row.getQuotasList(), users, roles);
+    }
+
+    /** Returns the user, enabled or not, to whom the subject of a signed token is bound; null if there is none. */
+    public @Nullable User userOf(TokenSubject subject) {
+        return bySubject.get(subject);
     }
 
     public Quotas quotas() {

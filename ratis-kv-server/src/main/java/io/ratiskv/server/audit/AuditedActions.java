@@ -12,6 +12,8 @@ import io.ratiskv.protocol.QueueRequest;
 import io.ratiskv.protocol.Request;
 import io.ratiskv.protocol.Response;
 import io.ratiskv.protocol.RoleGrants;
+import io.ratiskv.protocol.SubjectBinding;
+import io.ratiskv.protocol.TokenSubject;
 import io.ratiskv.protocol.TxnRequest;
 import io.ratiskv.protocol.TxnResponse;
 import io.ratiskv.protocol.shell.BindCommand;
@@ -190,6 +192,8 @@ final class AuditedActions {
                         access.getRevokeCertificate().getSubject(),
                         hex(access.getRevokeCertificate().getFingerprint()));
             case FORGET_CERTIFICATE -> about(change, "", hex(access.getForgetCertificate()));
+            case ADD_TOKEN_SUBJECT -> binding(change, access.getAddTokenSubject());
+            case REMOVE_TOKEN_SUBJECT -> binding(change, access.getRemoveTokenSubject());
             case SET_QUOTA ->
                 about(
                         change,
@@ -200,6 +204,11 @@ final class AuditedActions {
             case ISSUE_TOKEN -> about(change, access.getIssueToken().getUser(), "");
             case BEGIN, RENEW_TOKENS, CHANGE_NOT_SET -> about(change, "", "");
         }
+    }
+
+    private void binding(String change, SubjectBinding binding) {
+        TokenSubject subject = binding.getSubject();
+        about(change, binding.getUser(), subject.getIssuer() + " " + subject.getSubject());
     }
 
     private void affected(AccessResponse response) {

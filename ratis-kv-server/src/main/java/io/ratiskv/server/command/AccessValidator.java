@@ -14,6 +14,7 @@ import io.ratiskv.protocol.PasswordVerifier;
 import io.ratiskv.protocol.Quota;
 import io.ratiskv.protocol.RevokedCertificate;
 import io.ratiskv.protocol.RoleGrants;
+import io.ratiskv.protocol.SubjectBinding;
 import io.ratiskv.protocol.UserRevocation;
 import io.ratiskv.protocol.UserRoles;
 import java.util.List;
@@ -58,6 +59,8 @@ final class AccessValidator {
                 QueueValidator.name("reinstate_user_certificates", request.getReinstateUserCertificates());
             case DISCARD_RETAINED_PASSWORD ->
                 QueueValidator.name("discard_retained_password", request.getDiscardRetainedPassword());
+            case ADD_TOKEN_SUBJECT -> Problem.in("add_token_subject", binding(request.getAddTokenSubject()));
+            case REMOVE_TOKEN_SUBJECT -> Problem.in("remove_token_subject", binding(request.getRemoveTokenSubject()));
             case SET_QUOTA -> Problem.in("set_quota", quota(request.getSetQuota()));
             case ISSUE_TOKEN -> Problem.in("issue_token", token(request.getIssueToken()));
             case RENEW_TOKENS ->
@@ -99,6 +102,16 @@ final class AccessValidator {
             problem = sha256("stored_key", token.getStoredKey());
         }
         return problem != null ? problem : sha256("digest", token.getDigest());
+    }
+
+    private static @Nullable Error binding(SubjectBinding binding) {
+        Error problem = QueueValidator.name("user", binding.getUser());
+        if (problem == null) {
+            problem = QueueValidator.name("subject.issuer", binding.getSubject().getIssuer());
+        }
+        return problem != null
+                ? problem
+                : QueueValidator.name("subject.subject", binding.getSubject().getSubject());
     }
 
     private static @Nullable Error count(String field, int count) {

@@ -101,6 +101,9 @@ public final class LogFormat {
     /** The first format with queues that end with a lease, and that are deleted with their dead-letter queue. */
     public static final int LEASED_QUEUES = 8;
 
+    /** The first format that binds the subjects of signed tokens to users. */
+    public static final int TOKEN_SUBJECTS = 8;
+
     /** The first with queues. */
     private static final int QUEUES = 4;
 
@@ -148,6 +151,9 @@ public final class LogFormat {
     }
 
     private static int neededBy(AccessRequest request) {
+        if (request.hasAddTokenSubject() || request.hasRemoveTokenSubject()) {
+            return TOKEN_SUBJECTS;
+        }
         if (request.hasIssueToken() || request.hasRenewTokens()) {
             return GATEWAY;
         }

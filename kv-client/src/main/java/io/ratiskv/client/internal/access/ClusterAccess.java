@@ -17,6 +17,7 @@ import io.ratiskv.client.QuotaUsage;
 import io.ratiskv.client.RetainedPassword;
 import io.ratiskv.client.RevokedCertificate;
 import io.ratiskv.client.RoleInfo;
+import io.ratiskv.client.TokenSubject;
 import io.ratiskv.client.UnavailableException;
 import io.ratiskv.client.UserInfo;
 import io.ratiskv.client.UserRevocation;
@@ -36,7 +37,9 @@ import io.ratiskv.protocol.PasswordVerifier;
 import io.ratiskv.protocol.QuotaQuestion;
 import io.ratiskv.protocol.RetainedPasswordUse;
 import io.ratiskv.protocol.RoleGrants;
+import io.ratiskv.protocol.SubjectBinding;
 import io.ratiskv.protocol.UserRoles;
+import io.ratiskv.protocol.UserStatus;
 import io.ratiskv.protocol.login.PasswordKeys;
 import io.ratiskv.protocol.login.PasswordSalt;
 import io.ratiskv.protocol.shell.BindCommand;
@@ -45,6 +48,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -245,9 +249,42 @@ public final class ClusterAccess implements AccessControl {
 
     @Override
     public List<UserInfo> users() {
+        return userStatuses().stream().map(AccessMessages::user).toList();
+    }
+
+    private List<UserStatus> userStatuses() {
         return all(
-                last -> AccessQueryRequest.newBuilder().setUsersAfter(last == null ? "" : last.name()),
-                page -> page.getUsersList().stream().map(AccessMessages::user).toList());
+                last -> AccessQueryRequest.newBuilder().setUsersAfter(last == null ? "" : last.getName()),
+                AccessQueryResponse::getUsersList);
+    }
+
+    @Override
+    public void addTokenSubject(String user, TokenSubject subject) {
+        change(AccessRequest.newBuilder().setAddTokenSubject(binding(user, subject)));
+    }
+
+    @Override
+    public void removeTokenSubject(String user, TokenSubject subject) {
+        change(AccessRequest.newBuilder().setRemoveTokenSubject(binding(user, subject)));
+    }
+
+    private static SubjectBinding binding(String user, TokenSubject subject) {
+        SubjectBinding.Builder binding = SubjectBinding.newBuilder().setUser(user);
+        binding.getSubjectBuilder().setIssuer(subject.issuer()).setSubject(subject.subject());
+        return binding.build();
+    }
+
+    @Override
+    public Map<String, List<TokenSubject>> tokenSubjects() {
+        Map<String, List<TokenSubject>> subjects = new TreeMap<>();
+        for (UserStatus user : userStatuses()) {
+            List<TokenSubject> own = user.getTokenSubjectsList().stream()
+                    .map(bound -> new TokenSubject(bound.getIssuer(), bound.getSubject()))
+                    .toList();
+            subjects.put(user.getName(), own);
+        }
+        subjects.values().removeIf(List::isEmpty);
+        return Collections.unmodifiableMap(subjects);
     }
 
     @Override
