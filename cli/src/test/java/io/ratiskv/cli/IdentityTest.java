@@ -87,6 +87,28 @@ final class IdentityTest {
         assertThat(access(named, "--certificates", "trusted").login()).isEmpty();
     }
 
+    @Test
+    void the_source_of_highest_precedence_chooses_between_a_token_and_other_credentials() throws IOException {
+        Path settings =
+                Files.writeString(directory.resolve("kvctl.properties"), "certificates=ca.crt\ntoken-file=filed");
+        Map<String, String> named =
+                new HashMap<>(Map.of("KVCTL_CONFIG", settings.toString(), "KVCTL_ENDPOINTS", "kv-1:7100"));
+        assertThat(access(named).tokenFile()).contains(directory.resolve("filed"));
+
+        named.put("KVCTL_USER", "ann");
+        assertThat(access(named).tokenFile()).isEmpty();
+        assertThat(access(named, "--token-file", "given").login()).isEmpty();
+
+        named.remove("KVCTL_USER");
+        named.put("KVCTL_TOKEN_FILE", "named");
+        assertThat(access(named).tokenFile()).contains(directory.resolve("named"));
+        assertThat(access(named, "--user", "bob").tokenFile()).isEmpty();
+        Files.createDirectories(directory.resolve("of-admin"));
+        assertThat(access(named, "--certificates", "of-admin").tokenFile()).isEmpty();
+        assertThat(certificates(named, "--certificates", "of-admin", "--token-file", "given"))
+                .contains(directory.resolve("of-admin/ca.crt"));
+    }
+
     private Optional<Path> certificates(Map<String, String> environment, String... options) {
         return access(environment, options).certificates();
     }
@@ -116,7 +138,8 @@ final class IdentityTest {
                         Duration.ofSeconds(5),
                         Optional.empty(),
                         Optional.of(Path.of("ca.crt")),
-                        Optional.of(new PasswordLogin(user, Optional.of(Path.of("secret"))))));
+                        Optional.of(new PasswordLogin(user, Optional.of(Path.of("secret")))),
+                        Optional.empty()));
             }
         }
         assertThat(made)

@@ -22,8 +22,19 @@ public interface Credentials {
      *     member's certificate names none
      * @param refused whether the token is unknown or has ended, or the certificate is revoked, expired or not trusted
      * @param remaining the time until a token expires; zero for a certificate
+     * @param reason why a JWT names no user; otherwise empty
      */
-    record Identity(Optional<String> user, boolean refused, Duration remaining) {}
+    record Identity(Optional<String> user, boolean refused, Duration remaining, String reason) {
+        /** Creates an identity without a reason. */
+        public Identity(Optional<String> user, boolean refused, Duration remaining) {
+            this(user, refused, remaining, "");
+        }
+
+        /** Returns whether the member cannot check the JWT now, for example because it is fetching the issuer's keys. */
+        public boolean undecided() {
+            return !refused && !reason.isEmpty();
+        }
+    }
 
     /**
      * Returns a new token, which expires after 7 minutes; empty if the password is wrong or the user cannot log in with
@@ -48,4 +59,13 @@ public interface Credentials {
      * TLS handshake, that its caller has the private key. A chain of more than 60 KiB is refused.
      */
     List<Identity> identifyCertificates(List<List<X509Certificate>> chains);
+
+    /**
+     * Identifies each of the signed tokens (JWTs) as a login would. Unlike other tokens, these are sent to a member.
+     *
+     * @param addresses for each token, its caller's address for the audit log, which may be empty
+     */
+    default List<Identity> identifyJwts(List<String> tokens, List<String> addresses) {
+        throw new UnsupportedOperationException("identifyJwts");
+    }
 }

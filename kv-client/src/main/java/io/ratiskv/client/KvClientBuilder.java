@@ -4,6 +4,9 @@ import static java.util.Objects.requireNonNull;
 
 import io.ratiskv.client.internal.BlockingKvClient;
 import io.ratiskv.client.internal.support.Durations;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -269,6 +272,30 @@ public final class KvClientBuilder {
     }
 
     /**
+     * Logs in with a signed token (JWT), in place of {@link #login} or a certificate. Requires {@link #trust}. Open
+     * connections present a renewed token without interruption. All tokens must name the same user.
+     *
+     * @param token returns the current token. Each connection calls it after a third of its token's remaining lifetime,
+     *     and at least once a minute. Calls do not overlap, and may block for a limited time. If one fails, the last
+     *     token is used until it expires
+     */
+    public KvClientBuilder token(Supplier<String> token) {
+        login = new Login("", null, "", "", requireNonNull(token));
+        return this;
+    }
+
+    /** Like {@link #token}, for a file in which another program, such as the kubelet, renews the token. */
+    public KvClientBuilder tokenFile(Path file) {
+        return token(() -> {
+            try {
+                return Files.readString(file);
+            } catch (IOException e) {
+                throw new UncheckedIOException("cannot read the token file: " + e, e);
+            }
+        });
+    }
+
+    /**
      * Makes the client act with the permissions of this user. Requires a member's {@link #certificates}. This is for a
      * program that has authenticated the user itself, such as a member's web console.
      */
@@ -286,7 +313,7 @@ public final class KvClientBuilder {
      * @throws InvalidArgumentException if neither of these methods was called before
      */
     public KvClientBuilder forwardedFor(String address, String proof) {
-        if (login == null) {
+        if (login == null || login.token() != null) {
             throw new InvalidArgumentException("forwardedFor", "must follow login() or onBehalfOf()");
         }
         login = new Login(login.user(), login.password(), requireNonNull(address), requireNonNull(proof));
@@ -315,11 +342,12 @@ public final class KvClientBuilder {
                 certificates == null || keyStores == null,
                 "keyStores",
                 "cannot be combined with certificates() or trust()");
+        boolean hasToken = login != null && login.token() != null;
         check(
                 login == null || certificates != null || keyStores != null,
-                "login",
+                hasToken ? "token" : "login",
                 "needs TLS: call trust() with the CA certificates of the members");
-        check(login == null || !login.user().isEmpty(), "login", "the user's name must not be empty");
+        check(login == null || hasToken || !login.user().isEmpty(), "login", "the user's name must not be empty");
         check(identity == null || !identity.isEmpty(), "identity", "must not be empty");
         return new ClientSettings(
                 List.copyOf(endpoints),

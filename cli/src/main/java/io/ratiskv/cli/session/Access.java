@@ -12,11 +12,13 @@ import java.util.Optional;
  * @param timeout timeout of one call, including retries
  * @param clusterId the expected cluster name, if one was given
  * @param certificates a directory with the user's key and certificate, or a file with the member CAs; empty for no TLS
- * @param login empty if the certificate identifies the user
+ * @param login empty if the certificate or a token identifies the user
+ * @param tokenFile a file with a signed token, in place of {@code login}
  */
 public record Access(
         List<String> endpoints,
         Duration timeout,
         Optional<String> clusterId,
         Optional<Path> certificates,
-        Optional<PasswordLogin> login) {}
+        Optional<PasswordLogin> login,
+        Optional<Path> tokenFile) {}

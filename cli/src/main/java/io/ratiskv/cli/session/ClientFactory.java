@@ -67,6 +67,7 @@ public interface ClientFactory {
             access.clusterId().ifPresent(builder::clusterId);
             access.certificates().ifPresent(builder::certificates);
             access.login().ifPresent(login -> builder.login(login.user(), login.password()));
+            access.tokenFile().ifPresent(builder::tokenFile);
             return builder;
         }
     }

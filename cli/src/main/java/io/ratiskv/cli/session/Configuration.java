@@ -26,8 +26,8 @@ final class Configuration {
     /** Allows for password hashing, which takes seconds on a busy machine. */
     static final Duration TIMEOUT_WITH_PASSWORD = Duration.ofSeconds(20);
 
-    private static final Set<String> KEYS =
-            Set.of("endpoints", "timeout", "output", "cluster.id", "certificates", "user", "user.password-file");
+    private static final Set<String> KEYS = Set.of(
+            "endpoints", "timeout", "output", "cluster.id", "certificates", "user", "user.password-file", "token-file");
 
     private final GlobalOptions options;
     private final Console console;
@@ -122,6 +122,31 @@ final class Configuration {
         return variable(console, "KVCTL_USER")
                 .or(() -> certified ? Optional.empty() : Optional.ofNullable(file.getProperty("user")))
                 .map(this::login);
+    }
+
+    /** Returns the token file, unless a source of higher precedence names a user or a client certificate. */
+    Optional<Path> tokenFile(List<String> endpoints) {
+        boolean certified = certificatesOutsideOfFile(endpoints)
+                .filter(Configuration::saysWho)
+                .isPresent();
+        if (options.tokenFile != null || options.user != null || (certified && options.certificates != null)) {
+            return withoutUser(Optional.ofNullable(options.tokenFile), options.user != null, "--token-file and --user");
+        }
+        Optional<Path> named = variable(console, "KVCTL_TOKEN_FILE").map(Path::of);
+        boolean hasUser = variable(console, "KVCTL_USER").isPresent();
+        if (named.isPresent() || hasUser || certified) {
+            return withoutUser(named, hasUser, "KVCTL_TOKEN_FILE and KVCTL_USER");
+        }
+        Optional<Path> filed =
+                Optional.ofNullable(file.getProperty("token-file")).map(path::resolveSibling);
+        return withoutUser(filed, file.containsKey("user"), "token-file and user in the config file");
+    }
+
+    private Optional<Path> withoutUser(Optional<Path> tokenFile, boolean hasUser, String both) {
+        if (tokenFile.isPresent() && hasUser) {
+            throw new UsageException(both + " cannot be combined, because the token identifies the user");
+        }
+        return tokenFile.map(console.directory()::resolve);
     }
 
     /** Returns whether the path holds a client certificate. A plain file holds only the member CAs. */

@@ -51,8 +51,8 @@ public final class GlobalOptions {
             names = "--config",
             scope = ScopeType.INHERIT,
             paramLabel = "FILE",
-            description = "Properties file with the keys endpoints, timeout, output, cluster.id, certificates, user"
-                    + " and user.password-file. Default: $KVCTL_CONFIG, then"
+            description = "Properties file with the keys endpoints, timeout, output, cluster.id, certificates, user,"
+                    + " user.password-file and token-file. Default: $KVCTL_CONFIG, then"
                     + " ~/.config/ratis-kv/kvctl.properties if it exists.")
     @Nullable
     Path config;
@@ -95,6 +95,15 @@ public final class GlobalOptions {
     @Nullable
     Path userPasswordFile;
 
+    @Option(
+            names = "--token-file",
+            scope = ScopeType.INHERIT,
+            paramLabel = "FILE",
+            description = "Log in with the signed token (JWT) in this file; --certificates is then the members' ca.crt."
+                    + " Default: $KVCTL_TOKEN_FILE, then 'token-file' in the config file.")
+    @Nullable
+    Path tokenFile;
+
     @Option(names = "--verbose", scope = ScopeType.INHERIT, description = "Print stack traces of errors.")
     boolean verbose;
 
@@ -136,6 +145,9 @@ public final class GlobalOptions {
         }
         if (userPasswordFile != null) {
             given.put(PasswordLogin.FILE_OPTION, userPasswordFile.toString());
+        }
+        if (tokenFile != null) {
+            given.put("--token-file", tokenFile.toString());
         }
         return given;
     }

@@ -19,7 +19,8 @@ public record NamedCluster(
         List<String> endpoints,
         @Nullable Path certificates,
         @Nullable String user,
-        @Nullable Path passwordFile) {
+        @Nullable Path passwordFile,
+        @Nullable Path tokenFile) {
 
     /**
      * Returns the connection settings.
@@ -27,8 +28,8 @@ public record NamedCluster(
      * @throws UsageException if they are incomplete, or a global option selects a cluster or a user
      */
     public Access access(Session session) throws IOException {
-        for (String global :
-                List.of("--endpoints", "--cluster-id", "--certificates", "--user", PasswordLogin.FILE_OPTION)) {
+        for (String global : List.of(
+                "--endpoints", "--cluster-id", "--certificates", "--user", PasswordLogin.FILE_OPTION, "--token-file")) {
             if (session.givenOptions().containsKey(global)) {
                 throw new UsageException(
                         global + " does not apply to this command, which has options for each cluster, such as "
@@ -37,8 +38,13 @@ public record NamedCluster(
         }
         List<String> checked = Configuration.checked(endpoints, option);
         Optional<Path> place = Optional.ofNullable(certificates).map(session::resolve);
+        Optional<Path> token = Optional.ofNullable(tokenFile).map(session::resolve);
+        if (token.isPresent() && (user != null || place.isEmpty())) {
+            throw new UsageException(option + "-token-file needs ca.crt as " + option + "-certificates, and no user");
+        }
         if (user == null && passwordFile == null) {
-            return new Access(checked, session.timeout(), Optional.empty(), place, Optional.empty());
+            Optional<Path> used = token.isPresent() ? Optional.of(Session.authorities(option, place)) : place;
+            return new Access(checked, session.timeout(), Optional.empty(), used, Optional.empty(), token);
         }
         if (user == null || passwordFile == null || place.isEmpty()) {
             throw new UsageException("a login needs " + option + "-user, " + option
@@ -50,7 +56,7 @@ public record NamedCluster(
                 ? session.timeout()
                 : Collections.max(List.of(session.timeout(), Configuration.TIMEOUT_WITH_PASSWORD));
         PasswordLogin login = new PasswordLogin(user, Optional.of(file));
-        return new Access(
-                checked, timeout, Optional.empty(), Optional.of(Session.authorities(login, place)), Optional.of(login));
+        Optional<Path> trusted = Optional.of(Session.authorities(user, place));
+        return new Access(checked, timeout, Optional.empty(), trusted, Optional.of(login), Optional.empty());
     }
 }

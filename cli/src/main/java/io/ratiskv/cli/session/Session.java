@@ -72,6 +72,7 @@ public final class Session {
                 timeout,
                 clusterId,
                 cluster.directory().certificates(),
+                Optional.empty(),
                 Optional.empty());
     }
 
@@ -87,23 +88,20 @@ public final class Session {
 
     private Access access(List<String> endpoints, Duration timeout) {
         Configuration configuration = configuration();
-        Optional<PasswordLogin> login = configuration.login(endpoints);
+        Optional<Path> token = configuration.tokenFile(endpoints);
+        Optional<PasswordLogin> login = token.isPresent() ? Optional.empty() : configuration.login(endpoints);
         Optional<Path> certificates = configuration.certificates(endpoints);
-        return new Access(
-                endpoints,
-                timeout,
-                configuration.clusterId(),
-                login.isPresent() ? Optional.of(authorities(login.get(), certificates)) : certificates,
-                login);
+        if (login.isPresent() || token.isPresent()) {
+            String who = login.map(named -> "user " + named.user()).orElse("a user with a token");
+            certificates = Optional.of(authorities(who, certificates));
+        }
+        return new Access(endpoints, timeout, configuration.clusterId(), certificates, login, token);
     }
 
-    /**
-     * Returns only the CA file for a password login, because a client certificate would take precedence over the
-     * password.
-     */
-    static Path authorities(PasswordLogin login, Optional<Path> certificates) {
-        Path place = certificates.orElseThrow(() -> new UsageException("user " + login.user()
-                + " can log in only over TLS: specify the members' CA file with --certificates ca.crt"));
+    /** Returns only the CA file, because a client certificate would take precedence over a password or token. */
+    static Path authorities(String who, Optional<Path> certificates) {
+        Path place = certificates.orElseThrow(() -> new UsageException(
+                who + " can log in only over TLS: specify the members' CA file with --certificates ca.crt"));
         return Files.isDirectory(place) ? place.resolve("ca.crt") : place;
     }
 

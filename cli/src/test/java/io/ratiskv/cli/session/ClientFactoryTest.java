@@ -17,6 +17,7 @@ class ClientFactoryTest {
                 Units.parseDuration(timeout),
                 Optional.empty(),
                 Optional.empty(),
+                Optional.empty(),
                 Optional.empty());
 
         assertThatThrownBy(() -> ClientFactory.OVER_NETWORK.connect(access))

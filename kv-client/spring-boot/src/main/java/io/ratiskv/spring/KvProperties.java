@@ -36,6 +36,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param sync the properties {@code ratis-kv.sync.*}
  * @param defaults the release whose defaults apply, such as {@code 0.5}, or null for the earlier ones
  * @param passwordFile a file with the password of {@code user}, which is read for each login, or null
+ * @param tokenFile a file with a signed token (JWT), in place of {@code user}, or null
  */
 @ConfigurationProperties(prefix = "ratis-kv", ignoreUnknownFields = false)
 public record KvProperties(
@@ -61,10 +62,63 @@ public record KvProperties(
         @DefaultValue Outbox outbox,
         @DefaultValue KvSyncProperties sync,
         @Nullable String defaults,
-        @Nullable Path passwordFile) {
+        @Nullable Path passwordFile,
+        @Nullable Path tokenFile) {
     /** The constructor that Spring uses to bind the properties. */
     @ConstructorBinding
     public KvProperties {}
+
+    /** Uses no token. */
+    public KvProperties(
+            List<String> endpoints,
+            @Nullable String name,
+            @Nullable String clusterId,
+            @Nullable String identity,
+            Duration deadline,
+            @Nullable Path certificates,
+            @Nullable Path authorities,
+            @Nullable String sslBundle,
+            @Nullable String user,
+            @Nullable String password,
+            Unreachable ifUnreachable,
+            Listeners listeners,
+            Cache cache,
+            Locks locks,
+            Transactions transactions,
+            Sagas sagas,
+            Map<String, KvQueueProperties> queues,
+            Declarations declarations,
+            @Nullable Boolean required,
+            Outbox outbox,
+            KvSyncProperties sync,
+            @Nullable String defaults,
+            @Nullable Path passwordFile) {
+        this(
+                endpoints,
+                name,
+                clusterId,
+                identity,
+                deadline,
+                certificates,
+                authorities,
+                sslBundle,
+                user,
+                password,
+                ifUnreachable,
+                listeners,
+                cache,
+                locks,
+                transactions,
+                sagas,
+                queues,
+                declarations,
+                required,
+                outbox,
+                sync,
+                defaults,
+                passwordFile,
+                null);
+    }
 
     /** Chooses no release's defaults. */
     public KvProperties(

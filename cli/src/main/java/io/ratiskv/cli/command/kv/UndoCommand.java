@@ -189,7 +189,8 @@ public final class UndoCommand implements Callable<Integer> {
                         sourceCertificates == null
                                 ? own.certificates()
                                 : Optional.of(session.resolve(sourceCertificates)),
-                        sourceCertificates == null ? own.login() : Optional.empty()));
+                        sourceCertificates == null ? own.login() : Optional.empty(),
+                        sourceCertificates == null ? own.tokenFile() : Optional.empty()));
     }
 
     /** The command that was typed, with revisions in place of times, and with {@code --apply}. */

@@ -83,7 +83,7 @@ public final class LinkCommand extends CommandGroup {
                 names = "--from-certificates",
                 paramLabel = "PATH",
                 description =
-                        "For a secured source: a directory with tls.crt, tls.key and ca.crt, or with --from-user the members' ca.crt.")
+                        "For a secured source: a directory with tls.crt, tls.key and ca.crt, or for a login the members' ca.crt.")
         private @Nullable Path fromCertificates;
 
         @Option(names = "--from-user", paramLabel = "NAME", description = "Log in to the source as this user.")
@@ -94,6 +94,9 @@ public final class LinkCommand extends CommandGroup {
                 paramLabel = "FILE",
                 description = "File with the password of --from-user on a single line.")
         private @Nullable Path fromPasswordFile;
+
+        @Option(names = "--from-token-file", paramLabel = "FILE", description = "Log in to the source with this JWT.")
+        private @Nullable Path fromTokenFile;
 
         @Option(
                 names = "--to",
@@ -107,7 +110,7 @@ public final class LinkCommand extends CommandGroup {
                 names = "--to-certificates",
                 paramLabel = "PATH",
                 description =
-                        "For a secured target: a directory with tls.crt, tls.key and ca.crt, or with --to-user the members' ca.crt.")
+                        "For a secured target: a directory with tls.crt, tls.key and ca.crt, or for a login the members' ca.crt.")
         private @Nullable Path toCertificates;
 
         @Option(names = "--to-user", paramLabel = "NAME", description = "Log in to the target as this user.")
@@ -118,6 +121,9 @@ public final class LinkCommand extends CommandGroup {
                 paramLabel = "FILE",
                 description = "File with the password of --to-user on a single line.")
         private @Nullable Path toPasswordFile;
+
+        @Option(names = "--to-token-file", paramLabel = "FILE", description = "Log in to the target with this JWT.")
+        private @Nullable Path toTokenFile;
 
         @Option(
                 names = "--name",
@@ -149,9 +155,11 @@ public final class LinkCommand extends CommandGroup {
         public Integer call() throws IOException, InterruptedException {
             List<LinkRoute> routes = queues.stream().map(this::route).toList();
             InetSocketAddress metricsAddress = metrics == null ? null : MetricsPort.address(metrics);
-            Access sourceAccess =
-                    new NamedCluster("--from", from, fromCertificates, fromUser, fromPasswordFile).access(session);
-            Access targetAccess = new NamedCluster("--to", to, toCertificates, toUser, toPasswordFile).access(session);
+            Access sourceAccess = new NamedCluster(
+                            "--from", from, fromCertificates, fromUser, fromPasswordFile, fromTokenFile)
+                    .access(session);
+            Access targetAccess =
+                    new NamedCluster("--to", to, toCertificates, toUser, toPasswordFile, toTokenFile).access(session);
             RowSink shown = session.output(Format.SIMPLE).live();
             CountDownLatch ended = new CountDownLatch(1);
             // The shutdown signal is closed last: the process must not exit before the link has released its messages.

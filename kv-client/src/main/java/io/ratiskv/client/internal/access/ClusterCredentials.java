@@ -33,6 +33,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.ToIntFunction;
+import java.util.stream.IntStream;
 
 /** Implements {@link Credentials} with requests to the cluster. */
 final class ClusterCredentials implements Credentials {
@@ -160,6 +161,16 @@ final class ClusterCredentials implements Credentials {
                 .toList());
     }
 
+    @Override
+    public List<Identity> identifyJwts(List<String> tokens, List<String> addresses) {
+        return identify(IntStream.range(0, tokens.size())
+                .mapToObj(i -> Credential.newBuilder()
+                        .setJwt(tokens.get(i))
+                        .setClientAddress(addresses.get(i))
+                        .build())
+                .toList());
+    }
+
     private List<Identity> identify(List<Credential> credentials) {
         List<Identity> identities = new ArrayList<>();
         for (List<Credential> batch : batches(credentials, Credential::getSerializedSize)) {
@@ -173,7 +184,8 @@ final class ClusterCredentials implements Credentials {
                 identities.add(new Identity(
                         Optional.of(one.getUser()).filter(user -> !user.isEmpty()),
                         one.getRefused(),
-                        Duration.ofMillis(one.getRemainingMs())));
+                        Duration.ofMillis(one.getRemainingMs()),
+                        one.getReason()));
             }
         }
         return List.copyOf(identities);

@@ -8,7 +8,8 @@ public interface Caller extends AutoCloseable {
     /** What has stopped being valid. */
     enum Invalid {
         TOKEN,
-        CERTIFICATE_OR_ANONYMOUS_ACCESS
+        /** A certificate, a JWT or anonymous access, which no call outlives. */
+        OTHER
     }
 
     /** Returns the user's name, which is empty for an anonymous caller. */

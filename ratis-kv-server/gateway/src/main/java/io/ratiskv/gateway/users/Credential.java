@@ -17,6 +17,13 @@ sealed interface Credential {
         }
     }
 
+    record Jwt(String text, String address) implements Credential {
+        @Override
+        public String toString() {
+            return "a JWT";
+        }
+    }
+
     record Chain(List<X509Certificate> certificates) implements Credential {
         X509Certificate leaf() {
             return certificates.get(0);

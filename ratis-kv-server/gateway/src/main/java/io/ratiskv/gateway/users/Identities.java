@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
@@ -38,6 +39,8 @@ final class Identities {
     static final Duration RENEW_BELOW = Duration.ofMinutes(5);
 
     private static final long NEVER_READ = -1;
+    private static final Identity EXPIRED =
+            new Identity(Optional.empty(), true, Duration.ZERO, "the token has expired");
 
     /** One credential and the calls that rely on it. */
     private static final class Cached {
@@ -48,6 +51,8 @@ final class Identities {
         long revision;
 
         long dueNanos;
+        long expiryNanos;
+        boolean expires;
         boolean usedSinceCheck;
 
         Cached(Credential credential) {
@@ -66,7 +71,7 @@ final class Identities {
         }
 
         CompletableFuture<Identity> identity() {
-            return cached.identity;
+            return hasExpired(cached) ? CompletableFuture.completedFuture(EXPIRED) : cached.identity;
         }
 
         boolean isToken() {
@@ -191,8 +196,11 @@ final class Identities {
             synchronized (this) {
                 cached.revision = before;
                 cached.dueNanos = nanoTime.getAsLong() + (needsRenewal(cached, identity) ? 0 : RECHECK_AFTER.toNanos());
+                boolean isJwt = cached.credential instanceof Credential.Jwt;
+                cached.expires = isJwt && identity.user().isPresent();
+                cached.expiryNanos = nanoTime.getAsLong() + TimeUnit.NANOSECONDS.convert(identity.remaining());
                 // Callers can invent any number of tokens.
-                if (identity.refused() && cached.credential instanceof Credential.Token) {
+                if (identity.user().isEmpty() && (isJwt || cached.credential instanceof Credential.Token)) {
                     cache.remove(cached.credential, cached);
                 }
             }
@@ -232,6 +240,19 @@ final class Identities {
         if (failure != null) {
             throw failure;
         }
+    }
+
+    /** Ends the calls of expired JWTs. This needs no member, so an outage extends no access. */
+    void endExpired() {
+        forget(expired()).forEach(use -> use.invalid.complete(true));
+    }
+
+    private synchronized List<Cached> expired() {
+        return cache.values().stream().filter(this::hasExpired).toList();
+    }
+
+    private synchronized boolean hasExpired(Cached cached) {
+        return cached.expires && nanoTime.getAsLong() - cached.expiryNanos >= 0;
     }
 
     /** Makes the next {@link #recheck} ask about every credential, even if the access revision is the same. */
@@ -280,6 +301,9 @@ final class Identities {
 
     /** Returns the uses that the result invalidates. */
     private synchronized List<Use> checked(Cached cached, Identity identity, long current) {
+        if (identity.undecided()) {
+            return List.of();
+        }
         Identity before = cached.identity.join();
         if (before.refused() != identity.refused() || !before.user().equals(identity.user())) {
             return forget(List.of(cached));
@@ -299,7 +323,8 @@ final class Identities {
     /** Each batch has credentials of one kind. */
     private static List<List<Cached>> batches(List<Cached> all) {
         List<List<Cached>> batches = new ArrayList<>();
-        for (Class<?> kind : List.of(Credential.Token.class, Credential.None.class, Credential.Chain.class)) {
+        for (Class<?> kind :
+                List.of(Credential.Token.class, Credential.None.class, Credential.Chain.class, Credential.Jwt.class)) {
             List<Cached> same = all.stream()
                     .filter(cached -> kind.isInstance(cached.credential))
                     .toList();
@@ -316,6 +341,14 @@ final class Identities {
             return members.identifyTokens(batch.stream()
                     .map(cached -> ((Credential.Token) cached.credential).text())
                     .toList());
+        }
+        if (first instanceof Credential.Jwt) {
+            List<Credential.Jwt> all = batch.stream()
+                    .map(cached -> (Credential.Jwt) cached.credential)
+                    .toList();
+            return members.identifyJwts(
+                    all.stream().map(Credential.Jwt::text).toList(),
+                    all.stream().map(Credential.Jwt::address).toList());
         }
         if (first instanceof Credential.Chain) {
             return members.identifyCertificates(batch.stream()

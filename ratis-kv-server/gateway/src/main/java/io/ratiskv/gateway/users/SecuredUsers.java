@@ -6,6 +6,7 @@ import io.ratiskv.client.Credentials.Identity;
 import io.ratiskv.client.KvClient;
 import io.ratiskv.client.KvClientBuilder;
 import io.ratiskv.client.PermissionDeniedException;
+import io.ratiskv.client.UnavailableException;
 import io.ratiskv.gateway.users.AuthenticationException.Reason;
 import io.vertx.core.http.HttpConnection;
 import io.vertx.core.http.HttpServerRequest;
@@ -15,6 +16,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -37,6 +39,9 @@ final class SecuredUsers implements Users {
     /** Longer ones were not issued by a gateway. */
     private static final int TOKEN_LENGTH_MAX = 128;
 
+    /** Gives a member two seconds to fetch an issuer's new key. */
+    private static final int JWT_RETRIES = 8;
+
     /** Leaves half of the processors to the member. */
     private static final int HASHING_THREADS =
             Math.max(1, Math.min(4, Runtime.getRuntime().availableProcessors() / 2));
@@ -50,8 +55,7 @@ final class SecuredUsers implements Users {
     private final Supplier<KvClientBuilder> builders;
     private final Path certificates;
     private final ExecutorService lookups = Executors.newSingleThreadExecutor(Threads.named("identify"));
-    private final ScheduledExecutorService rechecks =
-            Executors.newSingleThreadScheduledExecutor(Threads.named("recheck"));
+    private final ScheduledExecutorService rechecks = Executors.newScheduledThreadPool(2, Threads.named("recheck"));
     private final ExecutorService clientThreads =
             Executors.newFixedThreadPool(CLIENT_THREADS, Threads.named("user-clients"));
     private final ExecutorService hashingThreads =
@@ -75,6 +79,8 @@ final class SecuredUsers implements Users {
         logins = new Logins(members, own::status, hashingThreads, issuingThreads, System::nanoTime);
         clients = new UserClients(this::build, clientThreads, System::nanoTime);
         rechecks.scheduleWithFixedDelay(this::recheck, RECHECK_MILLIS, RECHECK_MILLIS, TimeUnit.MILLISECONDS);
+        // A separate task, because a recheck blocks during an outage.
+        rechecks.scheduleWithFixedDelay(identities::endExpired, RECHECK_MILLIS, RECHECK_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     private KvClient build(String user, String address) {
@@ -208,10 +214,25 @@ final class SecuredUsers implements Users {
         CompletableFuture<String> ofHeader(String header, HttpServerRequest request) {
             return RequestCredentials.password(header)
                     .map(basic -> ofPassword(attempt(basic.user(), basic.password(), request)))
-                    .orElseGet(() -> ofToken(header))
+                    .orElseGet(() -> header.contains(".") ? ofJwt(header, JWT_RETRIES) : ofToken(header))
                     .thenApply(found -> found.orElseThrow(() -> new AuthenticationException(
                             Reason.INVALID_TOKEN,
                             "the token is unknown, has expired, or its password has changed: authenticate again")));
+        }
+
+        private CompletableFuture<Optional<String>> ofJwt(String token, int retries) {
+            return identify(new Credential.Jwt(token, address)).thenCompose(identity -> {
+                if (identity.reason().isEmpty()) {
+                    return CompletableFuture.completedFuture(identity.user());
+                } else if (identity.refused()) {
+                    throw new AuthenticationException(Reason.INVALID_TOKEN, identity.reason());
+                } else if (retries == 0) {
+                    throw new UnavailableException(identity.reason(), List.of(), null);
+                }
+                Executor later = CompletableFuture.delayedExecutor(RECHECK_MILLIS, TimeUnit.MILLISECONDS, rechecks);
+                return CompletableFuture.completedFuture(retries - 1)
+                        .thenComposeAsync(left -> ofJwt(token, left), later);
+            });
         }
 
         private CompletableFuture<Optional<String>> ofToken(String token) {
@@ -251,8 +272,7 @@ final class SecuredUsers implements Users {
 
         @Override
         public void onInvalid(Consumer<Invalid> action) {
-            uses.forEach(use -> use.onInvalid(
-                    () -> action.accept(use.isToken() ? Invalid.TOKEN : Invalid.CERTIFICATE_OR_ANONYMOUS_ACCESS)));
+            uses.forEach(use -> use.onInvalid(() -> action.accept(use.isToken() ? Invalid.TOKEN : Invalid.OTHER)));
         }
 
         @Override

@@ -31,6 +31,7 @@ class IdentitiesTest {
     private long revision = 1;
     private int renewals;
     private boolean reachable = true;
+    private boolean hasKeys = true;
     private final Identities identities = new Identities(new FakeMembers(), this::status, lookups::add, () -> nanos);
 
     @Test
@@ -157,6 +158,40 @@ class IdentitiesTest {
         assertThatThrownBy(() -> use(chain(ann, authority))).isInstanceOf(OverloadedException.class);
     }
 
+    @Test
+    void a_jwt_is_never_renewed_and_ends_at_its_expiry_even_during_an_outage() {
+        AtomicBoolean ended = new AtomicBoolean();
+        Credential jwt = new Credential.Jwt("a", "");
+        use(jwt).onInvalid(() -> ended.set(true));
+        nanos = LIFETIME_NANOS - 1;
+        identities.recheck();
+        identities.endExpired();
+        assertThat(ended).isFalse();
+        assertThat(renewals).isZero();
+
+        reachable = false;
+        nanos++;
+
+        assertThat(use(jwt).identity().join().refused()).isTrue();
+        identities.endExpired();
+        assertThat(ended).isTrue();
+    }
+
+    @Test
+    void a_member_without_the_keys_of_a_jwt_ends_no_call_and_is_asked_again() {
+        AtomicBoolean ended = new AtomicBoolean();
+        use(new Credential.Jwt("a", "")).onInvalid(() -> ended.set(true));
+        hasKeys = false;
+        identities.recheck();
+        assertThat(ended).isFalse();
+        assertThat(use(new Credential.Jwt("b", "")).identity().join().undecided())
+                .isTrue();
+
+        hasKeys = true;
+
+        assertThat(use(new Credential.Jwt("b", "")).identity().join().user()).contains("ann");
+    }
+
     private static void reject() {
         throw new InvalidArgumentException("chains", "cannot be read");
     }
@@ -184,6 +219,13 @@ class IdentitiesTest {
     }
 
     private final class FakeMembers implements Credentials {
+        @Override
+        public List<Identity> identifyJwts(List<String> tokens, List<String> addresses) {
+            return hasKeys
+                    ? identifyTokens(tokens)
+                    : List.of(new Identity(Optional.empty(), false, Duration.ZERO, "no keys"));
+        }
+
         @Override
         public List<Identity> identifyTokens(List<String> tokens) {
             status();

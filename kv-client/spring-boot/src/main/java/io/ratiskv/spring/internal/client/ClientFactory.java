@@ -69,7 +69,13 @@ public final class ClientFactory {
         if (properties.sslBundle() != null) {
             builder.keyStores(keyStores(properties, properties.sslBundle(), bundles));
         }
-        if (properties.user() != null) {
+        if (properties.tokenFile() != null) {
+            if (properties.user() != null) {
+                throw new KvSetupException(
+                        "Both ratis-kv.token-file and ratis-kv.user are set.", "Keep only one of them.", null);
+            }
+            builder.tokenFile(properties.tokenFile());
+        } else if (properties.user() != null) {
             builder.login(properties.user(), password(properties));
         }
         return builder;
@@ -149,6 +155,7 @@ public final class ClientFactory {
             case "keyStores" -> "the SSL bundle that ratis-kv.ssl-bundle names";
             case "trust" -> "ratis-kv.authorities";
             case "login" -> "ratis-kv.user, which also requires ratis-kv.authorities";
+            case "token" -> "ratis-kv.token-file, which requires ratis-kv.authorities";
             default -> "ratis-kv." + field.replaceAll("([A-Z])", "-$1").toLowerCase(Locale.ROOT);
         };
     }

@@ -93,7 +93,7 @@ public final class Reachability {
             return "Upgrade the members or this application, whichever is older, or, if the members require"
                     + " TLS, set ratis-kv.certificates or ratis-kv.authorities";
         } else if (cause instanceof PermissionDeniedException) {
-            return "Correct ratis-kv.user and ratis-kv.password, or ratis-kv.certificates";
+            return "Correct ratis-kv.user and ratis-kv.password, ratis-kv.token-file, or ratis-kv.certificates";
         }
         return START;
     }

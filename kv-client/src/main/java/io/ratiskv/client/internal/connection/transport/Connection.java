@@ -207,7 +207,7 @@ public final class Connection extends ChannelInboundHandlerAdapter {
         return ready;
     }
 
-    /** Returns whether the member is waiting for this process to hash a password. */
+    /** Returns whether the member is waiting for this process to hash a password or fetch a token. */
     boolean isLoggingIn() {
         return loggingIn;
     }

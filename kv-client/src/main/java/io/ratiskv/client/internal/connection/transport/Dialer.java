@@ -45,6 +45,7 @@ public final class Dialer {
     private final Hello hello;
     private final Duration timeout;
     private final @Nullable Tls tls;
+    private final @Nullable Tokens tokens;
 
     /** @param tls null for unencrypted connections */
     public Dialer(EventLoop loop, Executor lookUps, HostNames names, Hello hello, Duration timeout, @Nullable Tls tls) {
@@ -54,6 +55,9 @@ public final class Dialer {
         this.hello = hello;
         this.timeout = timeout;
         this.tls = tls;
+        Supplier<String> token =
+                tls == null ? null : tls.login().map(Login::token).orElse(null);
+        this.tokens = token == null ? null : new Tokens(token, lookUps);
     }
 
     /**
@@ -153,7 +157,9 @@ public final class Dialer {
                             channel.pipeline().addLast(tls.handler(greeting.member(), connection::advanced));
                         }
                         channel.pipeline().addLast(new ResponseDecoder());
-                        if (tls != null) {
+                        if (tokens != null) {
+                            channel.pipeline().addLast(new TokenLogin(tokens, connection, channel));
+                        } else if (tls != null) {
                             tls.login().ifPresent(login -> channel.pipeline().addLast(loginAs(login, connection)));
                         }
                         if (connection.isTunnel()) {

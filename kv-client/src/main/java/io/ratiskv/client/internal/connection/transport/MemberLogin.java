@@ -3,7 +3,6 @@ package io.ratiskv.client.internal.connection.transport;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.ratiskv.protocol.LoginRequest;
-import io.ratiskv.protocol.Request;
 import io.ratiskv.protocol.Response;
 import org.jspecify.annotations.Nullable;
 
@@ -28,11 +27,7 @@ final class MemberLogin extends ChannelInboundHandlerAdapter {
     public void channelRead(ChannelHandlerContext context, Object message) {
         if (message instanceof Response response && response.hasWelcome()) {
             welcome = response;
-            Request request = Request.newBuilder()
-                    .setLogin(origin.toBuilder().setOnBehalfOf(user))
-                    .build();
-            // The greeting has its response, so its request id is free again.
-            new FrameWriter(context).write(Outgoing.of(Connection.HELLO_ID, request));
+            PasswordLogin.send(context, origin.toBuilder().setOnBehalfOf(user));
         } else if (message instanceof Response response && response.hasLogin() && welcome != null) {
             context.pipeline().remove(this);
             context.fireChannelRead(welcome);

@@ -105,13 +105,13 @@ final class PasswordLogin extends ChannelInboundHandlerAdapter {
         }
     }
 
-    private static void send(ChannelHandlerContext context, LoginRequest.Builder step) {
+    static void send(ChannelHandlerContext context, LoginRequest.Builder step) {
         Request request = Request.newBuilder().setLogin(step).build();
         // The greeting has its response, so its request id is free again.
         new FrameWriter(context).write(Outgoing.of(Connection.HELLO_ID, request));
     }
 
-    private static void refuse(ChannelHandlerContext context, String reason) {
+    static void refuse(ChannelHandlerContext context, String reason) {
         context.fireChannelRead(Response.newBuilder()
                 .setError(Error.newBuilder().setCode(ErrorCode.UNAUTHENTICATED).setMessage(reason))
                 .build());

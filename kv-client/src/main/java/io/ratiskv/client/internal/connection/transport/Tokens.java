@@ -1,0 +1,72 @@
+package io.ratiskv.client.internal.connection.transport;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Provides the signed tokens of one client. New connections reuse the token that a member has last accepted, so that a
+ * failover depends on neither the supplier nor its newest token.
+ *
+ * <p>Thread: network, except for the supplier.
+ */
+final class Tokens {
+    /** Any other text may be another secret, and is not sent. */
+    private static final Pattern JWT = Pattern.compile("[\\w=-]+\\.[\\w=-]+\\.[\\w=-]*");
+
+    private static final int LENGTH_MAX = 16 * 1024;
+
+    /** Leaves a new connection the time to renew its token. */
+    private static final long REUSE_NANOS_MIN = TimeUnit.SECONDS.toNanos(5);
+
+    private final Supplier<String> supplier;
+    private final Executor mayWait;
+    private CompletableFuture<String> fetching = CompletableFuture.completedFuture("");
+    private @Nullable String accepted;
+    private long expiryNanos;
+    private String user = "";
+
+    Tokens(Supplier<String> supplier, Executor mayWait) {
+        this.supplier = supplier;
+        this.mayWait = mayWait;
+    }
+
+    /** Calls the supplier, or joins a call in progress. */
+    CompletableFuture<String> fetch() {
+        if (fetching.isDone()) {
+            fetching = CompletableFuture.supplyAsync(() -> checked(supplier.get()), mayWait);
+        }
+        return fetching;
+    }
+
+    private static String checked(@Nullable String text) {
+        String token = text == null ? "" : text.strip();
+        if (token.length() > LENGTH_MAX || !JWT.matcher(token).matches()) {
+            throw new IllegalArgumentException("the token is empty, or is not a JWT of at most 16 KiB");
+        }
+        return token;
+    }
+
+    @Nullable
+    String reusable() {
+        return expiryNanos - System.nanoTime() > REUSE_NANOS_MIN ? accepted : null;
+    }
+
+    void stopReusing() {
+        accepted = null;
+    }
+
+    /** Records a member's acceptance. Returns false if the token names another user than the first one did. */
+    boolean accept(String token, String itsUser, long itsExpiryNanos) {
+        if (!user.isEmpty() && !user.equals(itsUser)) {
+            return false;
+        }
+        user = itsUser;
+        accepted = token;
+        expiryNanos = itsExpiryNanos;
+        return true;
+    }
+}

@@ -1,0 +1,153 @@
+package io.ratiskv.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.ratiskv.client.fake.FakeMember;
+import io.ratiskv.client.fake.FakeStore;
+import io.ratiskv.protocol.ErrorCode;
+import io.ratiskv.protocol.Request;
+import io.ratiskv.protocol.Response;
+import io.ratiskv.protocol.Welcome;
+import io.ratiskv.protocol.tls.LiveCertificates;
+import io.ratiskv.protocol.tls.LiveCertificates.Callers;
+import io.ratiskv.testing.tls.TestCertificates;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Clients with a token of the form USER.LIFETIME_MILLIS.SIGNATURE, and a member that never enforces the lifetime. */
+class TokenLoginTest {
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+    private static final TestCertificates CA = TestCertificates.authority("members");
+
+    @TempDir
+    Path directory;
+
+    private volatile String token = "ann.1.first";
+    private volatile String refused = "";
+    private FakeMember member;
+
+    @BeforeEach
+    void start() throws IOException {
+        CA.localMember("n1").writeOwn(directory);
+        TestCertificates.writeMembersCa(directory, CA);
+        TestCertificates.writeUsersCa(directory, TestCertificates.authority("users"));
+        member = FakeMember.start(
+                        new FakeStore(),
+                        LiveCertificates.ofMember(directory, anybody -> true).context(Callers.ANYBODY),
+                        0)
+                .welcome(Welcome.newBuilder().setVersion(1).setAcceptsJwt(true))
+                .script(request -> request.hasLogin() ? this::login : FakeMember.Action.SERVE);
+    }
+
+    @AfterEach
+    void stop() {
+        member.close();
+    }
+
+    @Test
+    void renewal_continues_after_a_failed_supplier_and_a_refused_token() {
+        AtomicInteger calls = new AtomicInteger();
+        List<String> tokens = List.of("ann.1.first", "", "ann.1.forged", "ann.1.second");
+        refused = "ann.1.forged";
+        try (KvClient db = client().token(() -> tokens.get(Math.min(3, calls.getAndIncrement())))
+                .build()) {
+            db.put("greeting", "hello");
+            await().atMost(TIMEOUT).until(() -> presented().contains("ann.1.second"));
+        }
+        assertThat(presented()).startsWith("ann.1.first", "ann.1.forged", "ann.1.second");
+    }
+
+    @Test
+    void a_new_connection_reuses_the_accepted_token_until_that_is_refused() {
+        token = "ann.3600000.first";
+        try (KvClient db = client().build()) {
+            db.put("greeting", "hello");
+            token = "";
+            member.breakConnections();
+            assertThat(db.get("greeting")).isPresent();
+
+            refused = "ann.3600000.first";
+            token = "ann.3600000.second";
+            member.breakConnections();
+            assertThat(db.get("greeting")).isPresent();
+        }
+    }
+
+    @Test
+    void a_client_never_becomes_another_user() {
+        try (KvClient db = client().build()) {
+            db.put("greeting", "hello");
+            token = "bob.1.first";
+            member.breakConnections();
+            assertDenied(db, "another user");
+        }
+    }
+
+    @Test
+    void a_missing_file_or_one_with_other_text_fails_the_call_and_is_not_sent() throws IOException {
+        Path file = directory.resolve("token");
+        try (KvClient db = client().tokenFile(file).build()) {
+            assertDenied(db, file.toString());
+        }
+        try (KvClient db =
+                client().tokenFile(Files.writeString(file, "a password")).build()) {
+            assertDenied(db, "not a JWT");
+        }
+        assertThat(presented()).isEmpty();
+    }
+
+    @Test
+    void an_older_member_does_not_get_the_token() {
+        member.welcome(Welcome.newBuilder().setVersion(1));
+        try (KvClient db = client().build()) {
+            assertDenied(db, "release 0.6");
+        }
+        assertThat(presented()).isEmpty();
+    }
+
+    private static void assertDenied(KvClient db, String reason) {
+        assertThatThrownBy(() -> db.get("greeting"))
+                .isInstanceOf(PermissionDeniedException.class)
+                .hasMessageContaining(reason);
+    }
+
+    private KvClientBuilder client() {
+        return KvClient.builder()
+                .endpoints(member.address())
+                .deadline(TIMEOUT)
+                .connectTimeout(TIMEOUT)
+                .attemptTimeout(TIMEOUT)
+                .trust(directory.resolve("ca.crt"))
+                .token(() -> token);
+    }
+
+    private List<String> presented() {
+        return member.seen().stream()
+                .filter(Request::hasLogin)
+                .map(request -> request.getLogin().getJwt())
+                .toList();
+    }
+
+    private void login(FakeMember served, Request request, DataOutputStream out) throws IOException {
+        String jwt = request.getLogin().getJwt();
+        String[] parts = jwt.split("[.]");
+        Response.Builder response = Response.newBuilder();
+        if (jwt.equals(refused)) {
+            response.getErrorBuilder().setCode(ErrorCode.UNAUTHENTICATED).setMessage("wrong signature");
+        } else {
+            response.getLoginBuilder().setUser(parts[0]).setRemainingMs(Long.parseLong(parts[1]));
+        }
+        served.answer(out, request, response.build());
+    }
+}
