@@ -89,6 +89,7 @@
         <protobuf.version>4.36.2</protobuf.version>
         <caffeine.version>3.3.1</caffeine.version>
         <bouncycastle.version>1.87</bouncycastle.version>
+        <nimbus.version>10.10</nimbus.version>
         <picocli.version>4.7.7</picocli.version>
         <jline.version>4.6.0</jline.version>
         <slf4j.version>2.0.20</slf4j.version>
@@ -206,6 +207,7 @@
             <dependency><groupId>org.rocksdb</groupId><artifactId>rocksdbjni</artifactId><version>${rocksdb.version}</version></dependency>
             <dependency><groupId>com.github.ben-manes.caffeine</groupId><artifactId>caffeine</artifactId><version>${caffeine.version}</version></dependency>
             <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId><version>${bouncycastle.version}</version></dependency>
+            <dependency><groupId>com.nimbusds</groupId><artifactId>nimbus-jose-jwt</artifactId><version>${nimbus.version}</version></dependency>
             <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId><version>${picocli.version}</version></dependency>
             <dependency><groupId>org.jline</groupId><artifactId>jline-reader</artifactId><version>${jline.version}</version></dependency>
             <dependency><groupId>io.micrometer</groupId><artifactId>micrometer-bom</artifactId><version>${micrometer.version}</version><type>pom</type><scope>import</scope></dependency>

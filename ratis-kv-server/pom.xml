@@ -23,6 +23,7 @@
         <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-metrics-default</artifactId></dependency>
         <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-thirdparty-misc</artifactId></dependency>
         <dependency><groupId>org.rocksdb</groupId><artifactId>rocksdbjni</artifactId></dependency>
+        <dependency><groupId>com.nimbusds</groupId><artifactId>nimbus-jose-jwt</artifactId></dependency>
         <dependency><groupId>io.netty</groupId><artifactId>netty-buffer</artifactId></dependency>
         <dependency><groupId>io.netty</groupId><artifactId>netty-codec-base</artifactId></dependency>
         <dependency><groupId>io.netty</groupId><artifactId>netty-codec-http</artifactId></dependency>

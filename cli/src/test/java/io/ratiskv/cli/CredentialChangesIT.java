@@ -167,6 +167,27 @@ final class CredentialChangesIT {
         }
     }
 
+    @Test
+    void a_token_subject_belongs_to_one_user_until_it_is_removed() throws Exception {
+        run("user", "add", "billing", "--service-account", "shop/billing");
+        run("user", "add-subject", "billing", "--service-account", "shop/billing");
+        assertThat(run("user", "show", "billing").out())
+                .containsOnlyOnce("system:serviceaccount:shop:billing from kubernetes");
+        assertThat(kvctl.here("user", "add", "invoices", "--service-account", "shop/billing")
+                        .err())
+                .contains("added invoices, but", "bound to user billing");
+
+        run("user", "remove-subject", "billing", "--service-account", "shop/billing");
+        run("user", "add-subject", "invoices", "--service-account", "shop/billing");
+        run("user", "remove", "invoices");
+
+        assertThat(run("user", "list").out()).doesNotContain("serviceaccount");
+        assertThat(kvctl.here("user", "add-subject", "billing", "--issuer", "a")
+                        .expect(2)
+                        .err())
+                .contains("--issuer and --subject");
+    }
+
     private static RealKvctl.Run run(String... arguments) throws IOException {
         return kvctl.here(arguments).expect(0);
     }

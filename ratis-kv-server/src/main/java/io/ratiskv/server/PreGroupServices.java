@@ -3,6 +3,7 @@ package io.ratiskv.server;
 import io.ratiskv.server.audit.AuditLog;
 import io.ratiskv.server.config.ServerConfig;
 import io.ratiskv.server.consensus.LogTimeBound;
+import io.ratiskv.server.jwt.JwtVerifier;
 import io.ratiskv.server.live.LogTimeRelay;
 import io.ratiskv.server.membership.HistoryCheck;
 import io.ratiskv.server.monitoring.MemberMonitoring;
@@ -104,6 +105,12 @@ record PreGroupServices(
         stops.push(audit::close);
         monitoring.metrics().audit.lostEvents.from(audit::lost);
         frontEnd.auditTo(audit);
+        if (!config.jwt().audiences().isEmpty()) {
+            JwtVerifier tokens = new JwtVerifier(config.jwt(), directory.root().resolve("issuers"), System::nanoTime);
+            stops.push(tokens::close);
+            monitoring.metrics().jwt.keyAges.from(tokens::keyAges);
+            frontEnd.acceptTokens(tokens, monitoring.metrics().jwt.refused::increment);
+        }
         stops.push(frontEnd::close);
         return new PreGroupServices(
                 directory, peers, logTime, review, join, history, frontEnd, monitoring, console, security);

@@ -135,15 +135,17 @@ class PackageDependenciesTest {
                             "propose",
                             "read",
                             "runtime",
+                            "jwt",
                             "transport.auth",
                             "transport.tls",
                             "reservation",
                             "watch")),
             entry(
                     "transport.auth",
-                    Set.of("access", "audit", "command", "consensus", "propose", "tls", "transport.tls")),
+                    Set.of("access", "audit", "command", "consensus", "jwt", "propose", "tls", "transport.tls")),
             entry("transport.tls", Set.of("access", "runtime", "tls")),
-            entry("audit", Set.of("access", "runtime")),
+            entry("audit", Set.of("access", "jwt", "runtime")),
+            entry("jwt", Set.of("access", "config", "runtime")),
             entry(
                     "restore",
                     Set.of(
@@ -242,6 +244,9 @@ class PackageDependenciesTest {
 
     @ArchTest
     static final ArchRule rocksdb_is_used_only_in_storage = usedOnlyIn("storage", "org.rocksdb..");
+
+    @ArchTest
+    static final ArchRule nimbus_is_used_only_in_jwt = usedOnlyIn("jwt", "com.nimbusds..");
 
     @ArchTest
     static final ArchRule micrometer_is_used_only_in_metrics = usedOnlyIn("metrics", "io.micrometer..");

@@ -14,6 +14,8 @@ public record Caller(Kind kind, String name) {
         CERTIFICATE,
         /** A password, over TLS. */
         PASSWORD,
+        /** A signed token, over TLS. */
+        JWT,
         /** A certificate signed by the members' CA. */
         MEMBER
     }
@@ -36,6 +38,11 @@ public record Caller(Kind kind, String name) {
         return new Caller(Kind.PASSWORD, user);
     }
 
+    /** The user to whom the subject of a signed token is bound. */
+    public static Caller jwt(String user) {
+        return new Caller(Kind.JWT, user);
+    }
+
     /** Another member of this cluster, or any other holder of a member's certificate. */
     public static Caller member(String name) {
         return new Caller(Kind.MEMBER, name);
@@ -47,7 +54,7 @@ public record Caller(Kind kind, String name) {
 
     /** Whether {@link #name} is one of the replicated state's users, if there is one of that name. */
     public boolean isUser() {
-        return kind == Kind.CERTIFICATE || kind == Kind.PASSWORD;
+        return kind == Kind.CERTIFICATE || kind == Kind.PASSWORD || kind == Kind.JWT;
     }
 
     /** For display. */
@@ -55,7 +62,7 @@ public record Caller(Kind kind, String name) {
     public String toString() {
         return switch (kind) {
             case NOBODY -> "nobody";
-            case CERTIFICATE, PASSWORD -> "user " + name;
+            case CERTIFICATE, PASSWORD, JWT -> "user " + name;
             case MEMBER -> "member " + name;
         };
     }

@@ -2,7 +2,9 @@ package io.ratiskv.server.audit;
 
 import com.google.protobuf.ByteString;
 import io.ratiskv.protocol.tls.CertificateFingerprint;
+import io.ratiskv.server.jwt.JwtVerdict;
 import java.security.cert.X509Certificate;
+import java.time.Instant;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -30,6 +32,18 @@ public record AuditCredential(List<Map.Entry<String, String>> fields) {
                 Map.entry("fingerprint", HexFormat.of().formatHex(CertificateFingerprint.of(certificate))),
                 Map.entry("not_before", certificate.getNotBefore().toInstant().toString()),
                 Map.entry("not_after", certificate.getNotAfter().toInstant().toString())));
+    }
+
+    public static AuditCredential jwt(JwtVerdict token) {
+        String expiry = token.expiryMillis() == 0
+                ? ""
+                : Instant.ofEpochMilli(token.expiryMillis()).toString();
+        return new AuditCredential(List.of(
+                Map.entry(KIND, "jwt"),
+                Map.entry("issuer", token.subject().getIssuer()),
+                Map.entry("subject", token.subject().getSubject()),
+                Map.entry("not_after", expiry),
+                Map.entry("reason", token.isValid() ? "" : RequestAudit.word(token.outcome()))));
     }
 
     public static AuditCredential password(boolean retained) {

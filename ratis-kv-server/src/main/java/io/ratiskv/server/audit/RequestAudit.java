@@ -11,6 +11,7 @@ import io.ratiskv.protocol.Request;
 import io.ratiskv.protocol.Response;
 import io.ratiskv.server.audit.AuditEvent.Action;
 import io.ratiskv.server.audit.AuditEvent.Actor;
+import io.ratiskv.server.jwt.JwtVerdict;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -100,7 +101,7 @@ public final class RequestAudit {
     }
 
     /**
-     * Records a login with a certificate at a gateway or the HTTPS port, at most once an hour: gateways ask about it
+     * Records a login with a certificate or JWT at a gateway or the HTTPS port, at most once an hour: gateways ask about it
      * every few seconds, and each scrape of metrics may be a new connection.
      */
     public void presented(Actor actor, AuditCredential credential) {
@@ -118,6 +119,12 @@ public final class RequestAudit {
             }
         }
         loggedIn(actor, credential);
+    }
+
+    /** Records why a signed token was not accepted. */
+    public void tokenRefused(Actor actor, JwtVerdict token) {
+        ErrorCode why = token.outcome().isTransient() ? ErrorCode.UNAVAILABLE : ErrorCode.UNAUTHENTICATED;
+        log.record(new AuditEvent(actor, LOGIN, word(why), AuditCredential.jwt(token)), 0);
     }
 
     /** Records that a valid credential names a user who does not exist or is disabled. */

@@ -30,6 +30,7 @@ public record ServerConfig(
         QueueConfig queue,
         BackupConfig backup,
         SecurityConfig security,
+        JwtConfig jwt,
         Settings settings) {
     /** Every setting, in the order in which it is shown. */
     static final List<Setting<?>> SETTINGS = Stream.of(
@@ -49,7 +50,8 @@ public record ServerConfig(
                     CompareConfig.SETTINGS,
                     QueueConfig.SETTINGS,
                     BackupConfig.SETTINGS,
-                    SecurityConfig.SETTINGS)
+                    SecurityConfig.SETTINGS,
+                    JwtConfig.SETTINGS)
             .<Setting<?>>flatMap(List::stream)
             .toList();
 
@@ -73,6 +75,7 @@ public record ServerConfig(
         RaftConfig.check(settings, problems);
         ProposerConfig.check(settings, problems);
         LimitsConfig.check(settings, problems);
+        JwtConfig.check(settings, problems);
         problems.throwIfAny();
         NetworkConfig network = NetworkConfig.from(settings);
         return new ServerConfig(
@@ -93,6 +96,7 @@ public record ServerConfig(
                 QueueConfig.from(settings),
                 BackupConfig.from(settings),
                 SecurityConfig.from(settings),
+                JwtConfig.from(settings),
                 settings);
     }
 }

@@ -34,6 +34,7 @@ public final class ServerMetrics implements AutoCloseable {
     public final BackupMetrics backup = new BackupMetrics(meters);
     public final CertificateMetrics certificate = new CertificateMetrics(meters);
     public final AuditMetrics audit = new AuditMetrics(meters);
+    public final JwtMetrics jwt = new JwtMetrics(meters);
     public final RatisMetrics ratis = new RatisMetrics();
 
     /** @param version the version of this build */

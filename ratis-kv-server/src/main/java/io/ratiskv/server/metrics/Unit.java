@@ -50,6 +50,7 @@ public enum Unit {
     /** A fraction between 0 and 1. */
     RATIO,
     SYNCS,
+    TOKENS,
     HANDSHAKES;
 
     /** Returns the last word of the metric's name. A counter appends {@code _total} to it. */

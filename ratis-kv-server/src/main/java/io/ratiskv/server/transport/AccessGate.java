@@ -4,6 +4,7 @@ import io.ratiskv.protocol.AccessMode;
 import io.ratiskv.protocol.AccessQueryRequest;
 import io.ratiskv.protocol.AccessQueryResponse;
 import io.ratiskv.protocol.AccessRequest;
+import io.ratiskv.protocol.Credential;
 import io.ratiskv.protocol.Error;
 import io.ratiskv.protocol.ErrorCode;
 import io.ratiskv.protocol.Request;
@@ -84,8 +85,11 @@ final class AccessGate {
     AccessQueryResponse answer(AccessQueryRequest request, PendingReply reply) {
         AccessQueryResponse answer = access.answer(request, reply.caller());
         Permissions now = access.permissions();
+        if (answer.getIdentitiesCount() > 0) {
+            return withSignedTokens(request.getIdentities().getCredentialsList(), answer, now, reply);
+        }
         if (answer.getRetainedPasswordsCount() > 0) {
-            return withLogins(answer, now, reply.connection().retainedLogins());
+            return withLogins(answer, now, reply.connection().security().retainedLogins());
         }
         // The dry run's report names users and keys, so only observers receive it.
         if (!answer.hasStatus() || !DryRun.isOn(now) || !now.isObserver(reply.caller())) {
@@ -96,6 +100,20 @@ final class AccessGate {
                 .setStatus(answer.getStatus().toBuilder()
                         .addAllWouldBeDenied(dryRun.report(REPORTED_MAX, nowNanos(reply))))
                 .build();
+    }
+
+    /** Adds the identities of signed tokens, which the replicated state cannot verify. */
+    private static AccessQueryResponse withSignedTokens(
+            List<Credential> credentials, AccessQueryResponse answer, Permissions now, PendingReply reply) {
+        AccessQueryResponse.Builder completed = answer.toBuilder();
+        String gateway = reply.caller().name();
+        for (int i = 0; i < credentials.size(); i++) {
+            if (!credentials.get(i).getJwt().isEmpty()) {
+                completed.setIdentities(
+                        i, reply.connection().security().identifyToken(credentials.get(i), gateway, now));
+            }
+        }
+        return completed.build();
     }
 
     /** Adds this member's connections and logins to a list of retained passwords. */

@@ -31,7 +31,6 @@ import io.ratiskv.server.consensus.Refusal;
 import io.ratiskv.server.reservation.Reservations;
 import io.ratiskv.server.transport.auth.ConnectionAuthenticator;
 import io.ratiskv.server.transport.auth.PortSecurity;
-import io.ratiskv.server.transport.auth.RetainedLogins;
 import io.ratiskv.server.transport.tls.ChannelTls;
 import io.ratiskv.server.watch.WatchLink;
 import java.io.IOException;
@@ -219,8 +218,8 @@ final class Connection extends ChannelInboundHandlerAdapter
         return caller.usesRetainedPassword(now);
     }
 
-    RetainedLogins retainedLogins() {
-        return security.retainedLogins();
+    PortSecurity security() {
+        return security;
     }
 
     RequestAudit audit() {
@@ -251,7 +250,8 @@ final class Connection extends ChannelInboundHandlerAdapter
         frames.limit(Math.min(bytesMax, limits.request().frameBytesMax()));
     }
 
-    long nowNanos() {
+    @Override
+    public long nowNanos() {
         return shared.nanoTime().getAsLong();
     }
 
@@ -290,14 +290,15 @@ final class Connection extends ChannelInboundHandlerAdapter
     }
 
     /**
-     * Closes the connection if its caller has lost all access, or its password was discarded. An anonymous connection that uses TLS or has not sent
-     * its hello stays open, because it may still log in. A certificate that named an unknown user is checked again.
+     * Closes the connection if its caller has lost all access, or its credential. An anonymous connection that uses TLS
+     * or has not sent its hello stays open, because it may still log in. A certificate that named an unknown user is
+     * checked again.
      */
     void accessChanged(Permissions now) {
         if (!caller().isUser() && (!greeted || caller.isEncrypted())) {
             return;
         }
-        if (now.shutOut(caller()) || caller.usesDiscardedPassword(now)) {
+        if (now.shutOut(caller()) || caller.hasLostCredential(now)) {
             close();
         } else if (caller().isUser()) {
             writer().later(caller::recheck);
@@ -369,6 +370,7 @@ final class Connection extends ChannelInboundHandlerAdapter
             own.close();
         }
         caller.leave();
+        caller.releaseToken();
         writer().close();
         shared.open().remove(this);
         security.releaseSlot(this);
@@ -569,6 +571,7 @@ final class Connection extends ChannelInboundHandlerAdapter
             Tunnel opening = new Tunnel(this, ctx.channel(), requestId, tunnels, shared);
             tunnel = opening;
             TunnelOrigin origin = caller.origin(ctx.pipeline().get(SslHandler.class));
+            caller.releaseToken();
             opening.open(address, greeting.toBuilder().setTunnelOrigin(origin).build(), caller.isUnauthenticated());
         }
     }
@@ -595,7 +598,12 @@ final class Connection extends ChannelInboundHandlerAdapter
 
     private void refuse(Request request, Refusal refusal) {
         observer.refused(refusal.code());
-        reply(request.getRequestId(), Errors.encoded(refusal));
+        refuse(request.getRequestId(), refusal);
+    }
+
+    @Override
+    public void refuse(long requestId, Refusal refusal) {
+        reply(requestId, Errors.encoded(refusal));
     }
 
     private void greet(long requestId, Hello hello) {

@@ -12,6 +12,7 @@ import io.ratiskv.protocol.Introduction;
 import io.ratiskv.protocol.Topology;
 import io.ratiskv.server.access.Permissions;
 import io.ratiskv.server.audit.AuditLog;
+import io.ratiskv.server.jwt.JwtVerifier;
 import io.ratiskv.server.transport.auth.PortSecurity;
 import io.ratiskv.server.transport.auth.UnauthenticatedConnections;
 import io.ratiskv.server.transport.tls.AbandonedConnections;
@@ -188,6 +189,11 @@ public final class FrontEnd implements AutoCloseable {
     /** Sets the listener for the introductions of other members. It must not block. */
     public void whenIntroduced(Consumer<Introduction> listener) {
         introductions = listener;
+    }
+
+    /** Enables logins with signed tokens; {@code refused} receives the reason of each refusal. */
+    public void acceptTokens(JwtVerifier verifier, Consumer<String> refused) {
+        security.acceptTokens(verifier, refused);
     }
 
     /** Sets the audit log. */

@@ -324,7 +324,7 @@ class ServerConfigTest {
         assertThat(ServerConfig.SETTINGS)
                 .extracting(Setting::key)
                 .doesNotHaveDuplicates()
-                .allMatch(key -> key.matches("[a-z]+\\.[a-z]+(-[a-z]+)*"));
+                .allMatch(key -> key.matches("([a-z]+\\.){1,2}[a-z]+(-[a-z]+)*"));
         assertThat(ServerConfig.SETTINGS).extracting(Setting::doc).allMatch(doc -> doc.endsWith("."));
     }
 }

@@ -41,6 +41,7 @@ class ServerMetricsTest {
     void every_metric_of_ours_is_scraped_with_help_and_type() {
         metrics.transport.refusedRequests.increment("OVERLOADED");
         metrics.certificate.refusedHandshakes.increment("revoked");
+        metrics.jwt.refused.increment("expired");
         metrics.transport.requestSeconds.of("write").record(1);
         metrics.transport.refusedSeconds.of("write").record(1);
         metrics.queue.from(() -> Arrays.stream(QueueMetrics.Figure.values())
@@ -51,6 +52,7 @@ class ServerMetricsTest {
                         metrics.compare.outvoted,
                         metrics.compare.hashAge,
                         metrics.compare.rowsAge,
+                        metrics.jwt.keyAges,
                         metrics.certificate.userRemaining,
                         metrics.certificate.userLifetime)
                 .forEach(gauges -> gauges.from(() -> Map.of("n1", 0.0)));

@@ -12,6 +12,7 @@ import io.ratiskv.client.AccessControl;
 import io.ratiskv.client.KvClient;
 import io.ratiskv.client.KvException;
 import io.ratiskv.client.RetainedPassword;
+import io.ratiskv.client.TokenSubject;
 import io.ratiskv.client.UserInfo;
 import java.io.IOException;
 import java.time.Duration;
@@ -32,7 +33,7 @@ import picocli.CommandLine.Parameters;
         name = "user",
         description = {
             "Manages the users of a secured cluster. A user's roles define what the user may do.",
-            "Users authenticate with a certificate that contains their name, with a password, or both."
+            "Users authenticate with a certificate that contains their name, with a password, or with a signed token."
         },
         synopsisSubcommandLabel = "COMMAND",
         footerHeading = "%nExamples:%n",
@@ -53,6 +54,8 @@ public final class UserCommand extends CommandGroup {
                 .addSubcommand(new Disable(session))
                 .addSubcommand(new Enable(session))
                 .addSubcommand(new Password(session))
+                .addSubcommand(new AddSubject(session))
+                .addSubcommand(new RemoveSubject(session))
                 .addSubcommand(new UserRevokeCertificatesCommand(session))
                 .addSubcommand(new GrantRole(session))
                 .addSubcommand(new RevokeRole(session))
@@ -82,10 +85,12 @@ public final class UserCommand extends CommandGroup {
 
     @Command(
             name = "add",
-            description = "Adds a user. A user without a password needs a certificate: 'kvctl cert issue user NAME'.",
+            description =
+                    "Adds a user. A user without a password or token subject needs a certificate: 'kvctl cert issue user NAME'.",
             footerHeading = "%nExamples:%n",
             footer = {
                 "  kvctl user add ann --role orders,reports",
+                "  kvctl user add billing --role orders --service-account shop/billing",
                 "  kvctl user add shop --role orders --password-file shop.password"
             })
     static final class Add extends OfOne {
@@ -102,12 +107,16 @@ public final class UserCommand extends CommandGroup {
         @Mixin
         private PasswordOptions password = new PasswordOptions();
 
+        @Mixin
+        private SubjectOptions tokens = new SubjectOptions();
+
         Add(Session session) {
             super(session);
         }
 
         @Override
         String change(AccessControl access) throws IOException {
+            TokenSubject subject = tokens.isGiven() ? tokens.subject() : null;
             if (ask || password.isGiven()) {
                 access.addUser(name, roles, password.password(session, name));
             } else {
@@ -118,6 +127,16 @@ public final class UserCommand extends CommandGroup {
                 session.console()
                         .note("the certificates of the removed user " + name + " are valid for this one; if that is not"
                                 + " intended, run 'kvctl user revoke-certificates " + Words.quote(name) + "'");
+            }
+            if (subject != null) {
+                try {
+                    access.addTokenSubject(name, subject);
+                } catch (KvException e) {
+                    session.console()
+                            .note("added " + name
+                                    + ", but adding its subject has failed: use 'kvctl user add-subject'");
+                    throw e;
+                }
             }
             return "added " + name;
         }
@@ -249,6 +268,42 @@ public final class UserCommand extends CommandGroup {
         }
     }
 
+    @Command(
+            name = "add-subject",
+            description = "Lets the signed tokens (JWT) of a subject log in as a user. Needs log format 8.")
+    static final class AddSubject extends OfOne {
+        @Mixin
+        private SubjectOptions tokens = new SubjectOptions();
+
+        AddSubject(Session session) {
+            super(session);
+        }
+
+        @Override
+        String change(AccessControl access) {
+            access.addTokenSubject(name, tokens.subject());
+            return name + " has the subject " + SubjectOptions.text(tokens.subject());
+        }
+    }
+
+    @Command(
+            name = "remove-subject",
+            description = "Removes a token subject from a user, and closes the connections that use its tokens.")
+    static final class RemoveSubject extends OfOne {
+        @Mixin
+        private SubjectOptions tokens = new SubjectOptions();
+
+        RemoveSubject(Session session) {
+            super(session);
+        }
+
+        @Override
+        String change(AccessControl access) {
+            access.removeTokenSubject(name, tokens.subject());
+            return name + " no longer has the subject " + SubjectOptions.text(tokens.subject());
+        }
+    }
+
     /** Base class of the commands that change the roles of a user. */
     abstract static class OfRoles extends OfOne {
         @Parameters(index = "1..*", arity = "1..*", paramLabel = "ROLE", description = "One or more roles.")
@@ -329,7 +384,7 @@ public final class UserCommand extends CommandGroup {
             }
         }
 
-        /** The columns for retained passwords and revocations appear only if the cluster has any. */
+        /** The columns for token subjects, retained passwords and revocations appear only if the cluster has any. */
         private static List<Row> rows(AccessControl access, List<UserInfo> users) {
             Map<String, String> retained =
                     access.retainedPasswords().stream().collect(Collectors.toMap(RetainedPassword::user, Show::use));
@@ -342,6 +397,7 @@ public final class UserCommand extends CommandGroup {
                                             + (one.except().isEmpty()
                                                     ? ""
                                                     : ", except " + one.except().size()))));
+            Map<String, List<TokenSubject>> subjects = access.tokenSubjects();
             List<Row> rows = new ArrayList<>();
             for (UserInfo user : users) {
                 Row row = row(user);
@@ -350,6 +406,12 @@ public final class UserCommand extends CommandGroup {
                 }
                 if (!revoked.isEmpty()) {
                     row.text("revokedCertificates", revoked.getOrDefault(user.name(), ""));
+                }
+                if (!subjects.isEmpty()) {
+                    List<TokenSubject> own = subjects.getOrDefault(user.name(), List.of());
+                    row.text(
+                            "tokenSubjects",
+                            own.stream().map(SubjectOptions::text).collect(Collectors.joining(", ")));
                 }
                 rows.add(row);
             }

@@ -167,6 +167,8 @@ final class FormerAuditLogs {
                 "kvctl user revoke-certificates " + name + ", with --except for each certificate that is now in use";
             case "reinstate_user_certificates" -> "kvctl user revoke-certificates " + name + " --undo";
             case "discard_retained_password" -> "kvctl user password " + name + " --discard-retained";
+            case "add_token_subject" -> "kvctl user add-subject " + name + ", with that issuer and subject";
+            case "remove_token_subject" -> "kvctl user remove-subject " + name + ", with that issuer and subject";
             case "mode" -> "kvctl security " + (detail.equals("required") ? "require" : "permit");
             default -> "";
         };

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Authenticates a connection. On a secured member, a connection is anonymous, and subject to tight limits, until a
- * certificate or a password identifies its user. The identity then lasts until the connection closes. The only
+ * certificate, password or token identifies its user. The identity then lasts until the connection closes. The only
  * exception is that a member may switch its own connection to a user on whose behalf it acts, or to the client of a
  * tunnel.
  *
@@ -67,11 +67,16 @@ public final class ConnectionAuthenticator implements PasswordLogin.Session, Una
             "the member at the end of the tunnel cannot confirm the password, which may have just changed:"
                     + " log in again");
 
+    private static final Refusal OTHER_TOKEN = Refusal.of(
+            ErrorCode.UNAVAILABLE,
+            "the member at the end of the tunnel cannot confirm the token: it has expired, its binding has just"
+                    + " changed, or the members have different security.jwt settings");
+
     /** The logged reason for closing a connection because too many are unauthenticated. */
     private static final String PLACE = "place";
 
     /** The timeout of the read barrier during a login. Clients time out after two seconds. */
-    private static final Duration FRESH_MAX = Duration.ofMillis(500);
+    static final Duration FRESH_MAX = Duration.ofMillis(500);
 
     /** The connection that is being authenticated. */
     public interface Link {
@@ -92,11 +97,18 @@ public final class ConnectionAuthenticator implements PasswordLogin.Session, Una
 
         void reply(long requestId, byte[] response);
 
+        void refuse(long requestId, Refusal refusal);
+
         /** Stops accepting requests, sends the refusal after the delay, and then closes the connection. */
         void refuseAndClose(long requestId, Refusal refusal, Duration delay);
 
         /** Runs a task on the connection's event loop. */
         void later(Runnable task);
+
+        /** Schedules a task on the connection's event loop, and returns what cancels it. */
+        Runnable after(long nanos, Runnable task);
+
+        long nowNanos();
 
         void close();
     }
@@ -112,6 +124,7 @@ public final class ConnectionAuthenticator implements PasswordLogin.Session, Una
     private boolean unauthenticated;
     private String address = "";
     private @Nullable PasswordLogin login;
+    private volatile @Nullable JwtLogin jwt;
     private AuditCredential credential = AuditCredential.NONE;
 
     /** The verifier that the client's password has matched. */
@@ -217,7 +230,7 @@ public final class ConnectionAuthenticator implements PasswordLogin.Session, Una
      * Returns whether the client's password was retained and is no longer valid. A password that is replaced without
      * being retained keeps its connections. Must be called for each change of permissions. Thread-safe.
      */
-    public boolean usesDiscardedPassword(Permissions permissions) {
+    private boolean usesDiscardedPassword(Permissions permissions) {
         PasswordVerifier used = password;
         User user = permissions.user(now.name());
         if (used == null || user == null || Objects.equals(used, user.password())) {
@@ -232,13 +245,46 @@ public final class ConnectionAuthenticator implements PasswordLogin.Session, Una
         return wasRetained || (current != null && current.getSalt().equals(used.getSalt()));
     }
 
-    /** Closes the connection if its password was discarded during the login. */
+    /** Returns whether this change of permissions ends the client's password or token. Thread-safe. */
+    public boolean hasLostCredential(Permissions permissions) {
+        JwtLogin token = jwt;
+        return token == null ? usesDiscardedPassword(permissions) : token.isRevoked(permissions);
+    }
+
+    /** Closes the connection if it has lost its credential during the login. */
     private boolean closeIfDiscarded() {
-        boolean discarded = usesDiscardedPassword(port.permissions());
+        boolean discarded = hasLostCredential(port.permissions());
         if (discarded) {
             connection.close();
         }
         return discarded;
+    }
+
+    /** Stops tracking the client's token, because the connection has closed or the end of its tunnel does that. */
+    public void releaseToken() {
+        JwtLogin token = jwt;
+        if (token != null) {
+            token.end();
+        }
+    }
+
+    private JwtLogin jwtLogin() {
+        JwtLogin token = jwt;
+        if (token == null) {
+            token = new JwtLogin(this, connection, port);
+            jwt = token;
+        }
+        return token;
+    }
+
+    /** Completes a login or a renewal, and returns false if the connection was rejected instead. */
+    boolean tokenAccepted(String user, AuditCredential token, long requestId) {
+        credential = token;
+        if (now.equals(Caller.NOBODY)) {
+            return opened(Caller.jwt(user), requestId);
+        }
+        port.audit().loggedIn(actor(), token);
+        return !closeIfDiscarded();
     }
 
     /**
@@ -283,13 +329,16 @@ public final class ConnectionAuthenticator implements PasswordLogin.Session, Una
         if (used != null) {
             origin.setVerifierDigest(UserPasswords.digest(now.name(), used));
         }
+        if (jwt != null) {
+            jwtLogin().describe(origin);
+        }
         return origin.build();
     }
 
     /**
      * Replaces the identity of a relaying member with that of its client. From then on, the connection is treated as if
      * that client had opened it from its own address. The relaying member may lag, so it is trusted only to have
-     * checked that the client holds a key or a password; this member decides whom those identify.
+     * checked that the client holds a key, password or token; this member decides whom those identify.
      *
      * @param certified the caller that the client's certificate identifies at this member
      * @param passwords null if this member does not know the users yet
@@ -312,6 +361,13 @@ public final class ConnectionAuthenticator implements PasswordLogin.Session, Una
             if (!unauthenticated) {
                 connection.takeSlot(Caller.NOBODY, 0);
             }
+        } else if (origin.hasTokenSubject()) {
+            AuditCredential token = passwords == null ? null : jwtLogin().continueFrom(origin, passwords.permissions());
+            if (token == null) {
+                return OTHER_TOKEN;
+            }
+            credential = token;
+            secured(Caller.jwt(name));
         } else if (!origin.getVerifierDigest().isEmpty()) {
             Password used = passwords == null
                     ? null
@@ -349,7 +405,7 @@ public final class ConnectionAuthenticator implements PasswordLogin.Session, Una
     }
 
     /**
-     * Handles one step of a password login, or a member's request to act on behalf of a user. The latter needs no
+     * Handles one step of a login, or a member's request to act on behalf of a user. The latter needs no
      * proof, because a member has full access anyway.
      */
     public void login(Request request, @Nullable SslHandler tls, @Nullable UserPasswords passwords, long nowNanos) {
@@ -366,6 +422,11 @@ public final class ConnectionAuthenticator implements PasswordLogin.Session, Una
                     Response.newBuilder()
                             .setLogin(LoginResponse.getDefaultInstance())
                             .build());
+            return;
+        }
+        String token = request.getLogin().getJwt();
+        if (jwt != null || (!token.isEmpty() && login == null && now.equals(Caller.NOBODY))) {
+            jwtLogin().next(request.getRequestId(), token, passwords);
             return;
         }
         if (!now.equals(Caller.NOBODY)) {

@@ -1,5 +1,7 @@
 package io.ratiskv.server.transport.auth;
 
+import io.ratiskv.protocol.Credential;
+import io.ratiskv.protocol.CredentialIdentity;
 import io.ratiskv.protocol.ErrorCode;
 import io.ratiskv.server.access.Caller;
 import io.ratiskv.server.access.Permissions;
@@ -8,6 +10,9 @@ import io.ratiskv.server.audit.AuditEvent.Actor;
 import io.ratiskv.server.audit.AuditLog;
 import io.ratiskv.server.audit.RequestAudit;
 import io.ratiskv.server.consensus.Refusal;
+import io.ratiskv.server.jwt.JwtOutcome;
+import io.ratiskv.server.jwt.JwtVerdict;
+import io.ratiskv.server.jwt.JwtVerifier;
 import io.ratiskv.server.transport.tls.ChannelTls;
 import java.time.Duration;
 import java.util.Optional;
@@ -30,6 +35,8 @@ public final class PortSecurity {
     private final Consumer<ErrorCode> refusals;
     private volatile Permissions permissions = Permissions.UNUSED;
     private volatile RequestAudit audit = new RequestAudit(AuditLog.NONE);
+    private volatile @Nullable JwtVerifier tokens;
+    private volatile Consumer<String> refusedTokens = reason -> {};
 
     /**
      * @param tls null if the port has no TLS
@@ -73,6 +80,42 @@ public final class PortSecurity {
             tls.whenPresented((user, certificate, via, address) ->
                     audit.presented(new Actor(false, user, address, via), AuditCredential.certificate(certificate)));
         }
+    }
+
+    /** @param refused counts refused tokens by their reason */
+    public void acceptTokens(JwtVerifier verifier, Consumer<String> refused) {
+        refusedTokens = refused;
+        tokens = verifier;
+    }
+
+    @Nullable
+    JwtVerifier tokens() {
+        return tokens;
+    }
+
+    void tokenRefused(Actor client, JwtVerdict token) {
+        refusedTokens.accept(RequestAudit.word(token.outcome()));
+        String user = client.name().isEmpty() ? token.userIn(permissions) : client.name();
+        audit.tokenRefused(new Actor(false, user, client.address(), client.via()), token);
+    }
+
+    /** Identifies the signed token that a caller has presented to a gateway. Never waits for a key. */
+    public CredentialIdentity identifyToken(Credential credential, String gateway, Permissions now) {
+        JwtVerifier verifier = tokens;
+        JwtVerdict token = verifier == null
+                ? JwtVerdict.of(JwtOutcome.ISSUER)
+                : verifier.verifyNow(credential.getJwt()).boundIn(now);
+        Actor client = new Actor(false, token.userIn(now), credential.getClientAddress(), gateway);
+        CredentialIdentity.Builder identity = CredentialIdentity.newBuilder();
+        if (token.isValid()) {
+            audit.presented(client, AuditCredential.jwt(token));
+            identity.setUser(client.name()).setRemainingMs(token.remainingMillis());
+        } else {
+            tokenRefused(client, token);
+            boolean unavailable = token.outcome().isTransient();
+            identity.setUnavailable(unavailable).setRefused(!unavailable).setReason(token.message());
+        }
+        return identity.build();
     }
 
     Permissions permissions() {

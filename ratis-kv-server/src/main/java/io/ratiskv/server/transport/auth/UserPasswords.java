@@ -92,6 +92,10 @@ public final class UserPasswords {
                 .findFirst();
     }
 
+    Permissions permissions() {
+        return permissions.get();
+    }
+
     /** Whether there is such a user, with a password or not. */
     boolean isUser(String name) {
         return permissions.get().user(name) != null;

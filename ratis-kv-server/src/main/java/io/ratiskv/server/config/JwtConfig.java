@@ -1,0 +1,140 @@
+package io.ratiskv.server.config;
+
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Settings for logins with signed tokens.
+ *
+ * @param ca the authorities of the issuers' HTTPS servers; empty means those of the JVM
+ * @param kubernetesApi empty unless the tokens of this Kubernetes cluster are accepted
+ */
+public record JwtConfig(
+        List<String> audiences,
+        List<Issuer> issuers,
+        Optional<Path> ca,
+        Optional<URI> kubernetesApi,
+        Path kubernetesAccount) {
+    /** The name that bindings use for the issuer of this Kubernetes cluster. */
+    public static final String KUBERNETES_ISSUER = "kubernetes";
+
+    private static final String API = "https://kubernetes.default.svc";
+    private static final String ACCOUNT = "/var/run/secrets/kubernetes.io/serviceaccount";
+
+    /** @param keys an HTTPS address or the path of a file; empty for discovery */
+    public record Issuer(String name, String keys) {
+        public boolean hasAddress() {
+            return keys.contains("://");
+        }
+
+        @Override
+        public String toString() {
+            return keys.isEmpty() ? name : name + "=" + keys;
+        }
+    }
+
+    static final Setting<List<String>> AUDIENCE = Setting.list(
+            "security.jwt.audience",
+            JwtConfig::word,
+            "names",
+            "A signed token is accepted only if its claim aud has one of these values. Required with any issuer."
+                    + " Choose a name that no other cluster or service accepts.");
+
+    static final Setting<List<Issuer>> ISSUERS = Setting.list(
+            "security.jwt.issuers",
+            JwtConfig::issuer,
+            "ISSUER or ISSUER=KEYS, separated by commas",
+            "Issuers whose signed tokens can log in, exactly as in the claim iss. KEYS is the HTTPS address or the"
+                    + " file of a JSON Web Key Set; without it, members use OpenID Connect discovery.");
+
+    static final Setting<Optional<Path>> CA = Setting.optional(
+            "security.jwt.ca",
+            Setting::toPath,
+            "the JVM's trust store",
+            "path",
+            "PEM file with the authorities of the HTTPS servers of security.jwt.issuers.");
+
+    static final Setting<Boolean> KUBERNETES = Setting.flag(
+            "security.jwt.kubernetes",
+            false,
+            "Whether the service accounts of the Kubernetes cluster in which this member runs can log in.");
+
+    static final Setting<Optional<URI>> KUBERNETES_API = Setting.optional(
+            "security.jwt.kubernetes-api",
+            JwtConfig::https,
+            API,
+            "HTTPS address",
+            "The Kubernetes API server, which is asked for the name and the keys of its issuer.");
+
+    static final Setting<Optional<Path>> KUBERNETES_ACCOUNT = Setting.optional(
+            "security.jwt.kubernetes-account",
+            Setting::toPath,
+            ACCOUNT,
+            "path",
+            "Directory with the files token and ca.crt of this member's service account.");
+
+    static final List<Setting<?>> SETTINGS =
+            List.of(AUDIENCE, ISSUERS, CA, KUBERNETES, KUBERNETES_API, KUBERNETES_ACCOUNT);
+
+    private static String word(String text) throws InvalidValue {
+        if (text.isEmpty() || text.chars().anyMatch(Character::isWhitespace)) {
+            throw new InvalidValue("has a name that is empty or contains a space");
+        }
+        return text;
+    }
+
+    private static Issuer issuer(String text) throws InvalidValue {
+        String[] parts = text.split("=", 2);
+        Issuer issuer = new Issuer(word(parts[0]), parts.length == 1 ? "" : parts[1]);
+        if (issuer.name().equals(KUBERNETES_ISSUER)) {
+            throw new InvalidValue("has the reserved name kubernetes: set security.jwt.kubernetes instead");
+        }
+        if (issuer.keys().isEmpty() || issuer.hasAddress()) {
+            https(issuer.hasAddress() ? issuer.keys() : issuer.name());
+            return issuer;
+        }
+        return new Issuer(issuer.name(), Setting.toPath(issuer.keys()).toString());
+    }
+
+    private static URI https(String text) throws InvalidValue {
+        try {
+            URI address = new URI(text);
+            if (!"https".equals(address.getScheme()) || address.getHost() == null) {
+                throw new InvalidValue(
+                        "needs an address that begins with https://HOST, because keys are fetched there");
+            }
+            return address;
+        } catch (URISyntaxException e) {
+            throw new InvalidValue("has an invalid address: " + e.getReason());
+        }
+    }
+
+    static void check(Settings settings, Problems problems) {
+        if (!settings.have(AUDIENCE, ISSUERS, KUBERNETES, SecurityConfig.CERTIFICATES)) {
+            return;
+        }
+        List<Issuer> all = settings.get(ISSUERS);
+        if (settings.get(KUBERNETES) || !all.isEmpty()) {
+            String needs = (all.isEmpty() ? KUBERNETES : ISSUERS) + " needs ";
+            problems.check(!settings.get(AUDIENCE).isEmpty(), needs + AUDIENCE);
+            problems.check(
+                    settings.get(SecurityConfig.CERTIFICATES).isPresent(),
+                    needs + SecurityConfig.CERTIFICATES + ", because tokens are accepted only over TLS");
+            problems.check(
+                    all.stream().map(Issuer::name).distinct().count() == all.size(), ISSUERS + " has an issuer twice");
+        }
+    }
+
+    static JwtConfig from(Settings settings) {
+        URI api = settings.get(KUBERNETES_API).orElse(URI.create(API));
+        return new JwtConfig(
+                settings.get(AUDIENCE),
+                settings.get(ISSUERS),
+                settings.get(CA),
+                settings.get(KUBERNETES) ? Optional.of(api) : Optional.empty(),
+                settings.get(KUBERNETES_ACCOUNT).orElse(Path.of(ACCOUNT)));
+    }
+}

@@ -1,0 +1,48 @@
+package io.ratiskv.server.jwt;
+
+import io.ratiskv.protocol.TokenSubject;
+import io.ratiskv.server.access.Permissions;
+import io.ratiskv.server.access.User;
+
+/**
+ * What is known about a token. It has claims only if their signature is valid, so it is safe to log.
+ *
+ * @param expiryMillis the claim {@code exp}, in milliseconds since 1970
+ */
+public record JwtVerdict(JwtOutcome outcome, TokenSubject subject, long expiryMillis) {
+    public static JwtVerdict of(JwtOutcome outcome) {
+        return new JwtVerdict(outcome, TokenSubject.getDefaultInstance(), 0);
+    }
+
+    public JwtVerdict with(JwtOutcome other) {
+        return new JwtVerdict(other, subject, expiryMillis);
+    }
+
+    public boolean isValid() {
+        return outcome == JwtOutcome.OK;
+    }
+
+    /** Refuses a valid token unless its subject is bound to an enabled user. */
+    public JwtVerdict boundIn(Permissions permissions) {
+        User user = permissions.userOf(subject);
+        if (!isValid() || (user != null && !user.isDisabled())) {
+            return this;
+        }
+        return with(user == null ? JwtOutcome.UNBOUND : JwtOutcome.DISABLED);
+    }
+
+    /** Returns the name of the subject's user; empty if there is none. */
+    public String userIn(Permissions permissions) {
+        User user = permissions.userOf(subject);
+        return user == null ? "" : user.name();
+    }
+
+    public long remainingMillis() {
+        return Math.max(0, expiryMillis - System.currentTimeMillis());
+    }
+
+    public String message() {
+        String whose = "of subject " + subject.getSubject() + " from issuer " + subject.getIssuer() + " ";
+        return "the token " + (subject.getSubject().isEmpty() ? "" : whose) + outcome.text;
+    }
+}

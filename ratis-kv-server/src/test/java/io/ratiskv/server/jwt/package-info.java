@@ -1,0 +1,4 @@
+@NullMarked
+package io.ratiskv.server.jwt;
+
+import org.jspecify.annotations.NullMarked;
