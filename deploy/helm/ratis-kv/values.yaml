@@ -94,6 +94,8 @@ networkPolicy:
     - ports:
         - port: 443
           protocol: TCP
+  # Egress rules with which members fetch the keys for security.serviceAccountLogin. Default: ports 443 and 6443.
+  apiServerEgress: []
 
 rollOut:
   # `hooks` for a tool that runs Helm's hooks, or `apply` for manifests that are applied as they are. Default: `hooks`
@@ -111,6 +113,8 @@ security:
   enabled: false
   # The first step in securing a running cluster: members accept connections with and without TLS.
   acceptPlaintext: false
+  # Lets pods log in with a token of their service account for the audience NAME.NAMESPACE.svc. Needs log format 8.
+  serviceAccountLogin: false
   # Creates the users `backup` and `monitoring` if they are needed and do not exist.
   createUsers: true
   certManager:
@@ -130,6 +134,13 @@ security:
     backup: ""
     # Of the user `monitoring`, with monitoring.serviceMonitor.
     monitoring: ""
+
+# Users, roles, quotas, queues, topics and bindings (docs/operate/apply.md).
+apply:
+  # The text of the file: write `file: |` and indent it, or pass --set-file apply.file=FILE.
+  file: ""
+  # Removes the users and roles that the file does not name, except for the chart's own.
+  prune: false
 
 # Serves etcd's protocol and the HTTP API beside each member.
 gateway:

@@ -43,7 +43,13 @@ env:
   - name: RATISKV_SECURITY_ACCEPT_PLAINTEXT
     value: "true"
   {{- end }}
-  {{- include "ratis-kv.settingsEnv" .Values.settings | indent 2 }}
+  {{- $settings := dict }}
+  {{- if .Values.security.serviceAccountLogin }}
+  {{- /* With its own audience, a store cannot use the tokens of its clients at another store. */}}
+  {{- $settings = dict "security.jwt.kubernetes" "true" "security.jwt.audience" (printf "%s.%s.svc" $name .Release.Namespace) }}
+  {{- end }}
+  {{- range $key, $value := .Values.settings }}{{ $_ := set $settings $key $value }}{{ end }}
+  {{- include "ratis-kv.settingsEnv" $settings | indent 2 }}
   {{- include "ratis-kv.formerStoreEnv" . | indent 2 }}
   {{- with .Values.extraEnv }}{{ toYaml . | nindent 2 }}{{ end }}
 ports:
@@ -93,6 +99,11 @@ volumeMounts:
   {{- include "ratis-kv.tmpMount" . | nindent 2 }}
   {{- if .Values.security.enabled }}
   {{- include "ratis-kv.certificatesMount" . | nindent 2 }}
+  {{- end }}
+  {{- if .Values.security.serviceAccountLogin }}
+  - name: api-server-token
+    mountPath: /var/run/secrets/kubernetes.io/serviceaccount
+    readOnly: true
   {{- end }}
   {{- with .Values.extraVolumeMounts }}{{ toYaml . | nindent 2 }}{{ end }}
 {{- end }}

@@ -1,7 +1,7 @@
 {{- $name := include "ratis-kv.name" . }}
 {{- $members := list . "" }}
 {{- $mode := .Values.recovery.mode -}}
-# Members do not use the Kubernetes API, so the account has no token and no permissions.
+# The account needs no permissions: every service account may read the keys that sign tokens.
 apiVersion: v1
 kind: ServiceAccount
 metadata:
@@ -115,6 +115,15 @@ spec:
         {{- include "ratis-kv.tmpVolume" "256Mi" | nindent 8 }}
         {{- if .Values.security.enabled }}
         {{- include "ratis-kv.memberCertificates" (list . false) | nindent 8 }}
+        {{- end }}
+        {{- if .Values.security.serviceAccountLogin }}
+        - name: api-server-token
+          projected:
+            sources:
+              - serviceAccountToken:
+                  path: token
+              - configMap:
+                  name: kube-root-ca.crt
         {{- end }}
         {{- if include "ratis-kv.readsArchive" . }}
         {{- include "ratis-kv.archiveVolumes" .Values.recovery.source | indent 8 }}

@@ -82,6 +82,10 @@ spec:
     - to:
         {{- include "ratis-kv.memberPeer" . | nindent 8 }}
       {{- include "ratis-kv.tcp" (list 7100 7200) | nindent 6 }}
+    {{- if .Values.security.serviceAccountLogin }}
+    {{- /* Policies see the API server's own address and port, which the chart does not know, instead of its Service's. */}}
+    {{- .Values.networkPolicy.apiServerEgress | default (include "ratis-kv.tcp" (list 443 6443) | fromYaml | list) | toYaml | nindent 4 }}
+    {{- end }}
     {{- include "ratis-kv.dnsEgress" (and (include "ratis-kv.readsArchive" .) .Values.networkPolicy.archiveEgress) | nindent 4 }}
 {{- if include "ratis-kv.hasGateway" . }}
 ---

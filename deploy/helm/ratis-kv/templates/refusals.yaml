@@ -135,6 +135,26 @@ by the hook `prepare`, because a rollback and Argo CD render without access to i
   {{- $problems = append $problems "security has certificates or acceptPlaintext, but the cluster would be open to everyone. Set security.enabled." }}
 {{- end }}
 
+{{- $apply := $values.apply | default dict }}
+{{- $declared := $apply.file | default "{}" | fromYaml }}
+{{- with $declared.Error }}
+  {{- $problems = append $problems (printf "apply.file must be the text of a YAML file, as from --set-file: %s" .) }}
+{{- end }}
+{{- if and $apply.prune (not $apply.file) }}
+  {{- $problems = append $problems "apply.prune has no effect without apply.file." }}
+{{- end }}
+{{- if and (or $security.serviceAccountLogin $apply.prune $declared.users $declared.roles) (not $security.enabled) }}
+  {{- $problems = append $problems "security.serviceAccountLogin, apply.prune, and users and roles in apply.file need security.enabled." }}
+{{- end }}
+{{- range $user := and $security.createUsers (include "ratis-kv.users" .) | default "" | splitList " " | compact }}
+  {{- range $section, $needed := dict "users" $user "roles" (eq $user "backup" | ternary "backup" "observe") }}
+    {{- $entries := get $declared $section }}
+    {{- if and (kindIs "map" $entries) (hasKey $entries $user) (not (contains (quote $needed) (get $entries $user | toJson))) }}
+      {{- $problems = append $problems (printf "%s.%s in apply.file belongs to the chart, and would lose %s. Use another name." $section $user $needed) }}
+    {{- end }}
+  {{- end }}
+{{- end }}
+
 {{- with $security.certManager }}
   {{- if and (or .dnsNames .ipAddresses .users .clientIssuer) (not .enabled) }}
     {{- $problems = append $problems "security.certManager.dnsNames, ipAddresses, users and clientIssuer need security.certManager.enabled. Without cert-manager, use `kvctl cert issue`." }}

@@ -62,7 +62,7 @@ final class KvctlReferenceTest {
                     "See [Operations](../operate/operations.md) and [Monitoring](../operate/monitoring.md)."),
             new Section(
                     "Security and quotas",
-                    "cert|user|role|quota|security",
+                    "cert|user|role|quota|security|apply|export",
                     "See [Security](../operate/security.md), [Certificates](../operate/certificates.md) and"
                             + " [Quotas](../operate/quotas.md)."),
             new Section(

@@ -34,6 +34,7 @@ class ChartTest {
             tolerations: [{key: dedicated, operator: Exists}]
             priorityClassName: storage
             clusterId: kv-2
+            apply: {file: 'queues: {orders: {}}'}
             """;
 
     private static final String SECURED = "security: {enabled: true, certManager: {enabled: true, users: [sync]}}\n";
@@ -97,6 +98,10 @@ class ChartTest {
             {security: {enabled: true, secrets: {members: a}}, backup: {enabled: true}} | security.secrets.backup
             {security: {enabled: true, secrets: {members: a}}, workers: {a: {args: [b, c]}}} | workers.a.certificateSecret
             {security: {enabled: true, acceptPlaintext: true, secrets: {members: a}}, gateway: {enabled: true}} | a new port
+            security: {serviceAccountLogin: true}                   | need security.enabled
+            apply: {file: 'users: {a: {}}'}                         | need security.enabled
+            apply: {file: access.yaml}                              | the text of a YAML file
+            {apply: {file: 'roles: {backup: {}}'}, backup: {enabled: true}} | belongs to the chart
             settings: {cluster.id: other}                           | is derived
             image: {tag: 0.3.0}                                     | rollOut.image
             archive: {enabled: true, target: /tmp/archive}          | archive.target must be

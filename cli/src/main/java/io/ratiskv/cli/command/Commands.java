@@ -1,6 +1,8 @@
 package io.ratiskv.cli.command;
 
+import io.ratiskv.cli.command.access.ApplyCommand;
 import io.ratiskv.cli.command.access.CertCommand;
+import io.ratiskv.cli.command.access.ExportCommand;
 import io.ratiskv.cli.command.access.QuotaCommand;
 import io.ratiskv.cli.command.access.RoleCommand;
 import io.ratiskv.cli.command.access.SecurityCommand;
@@ -80,6 +82,8 @@ public final class Commands {
         commands.put("role", () -> RoleCommand.of(session));
         commands.put("quota", () -> QuotaCommand.of(session));
         commands.put("security", () -> SecurityCommand.of(session));
+        commands.put("apply", () -> new ApplyCommand(session));
+        commands.put("export", () -> new ExportCommand(session));
         commands.put("snapshot", () -> SnapshotCommand.of(session));
         commands.put("archive", () -> ArchiveCommand.of(session));
         commands.put("standby", () -> StandbyCommand.of(session));

@@ -1,6 +1,7 @@
 package io.ratiskv.cli.sync;
 
 import io.ratiskv.cli.jdbc.DriverSource;
+import io.ratiskv.cli.yaml.Place;
 import io.ratiskv.sync.CaptureSet;
 import io.ratiskv.sync.FollowSet;
 import io.ratiskv.sync.Job;

@@ -2,6 +2,7 @@ package io.ratiskv.cli.sync;
 
 import io.ratiskv.cli.jdbc.DriverSource;
 import io.ratiskv.cli.session.Passwords;
+import io.ratiskv.cli.yaml.Place;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,5 +1,6 @@
 package io.ratiskv.cli.sync;
 
+import io.ratiskv.cli.yaml.YamlMapping;
 import io.ratiskv.sync.CaptureSet;
 import io.ratiskv.sync.Conversion;
 import io.ratiskv.sync.FollowSet;

@@ -4,6 +4,9 @@ import io.ratiskv.cli.jdbc.DatabaseUrl;
 import io.ratiskv.cli.jdbc.DriverSource;
 import io.ratiskv.cli.session.UsageException;
 import io.ratiskv.cli.text.TextInput;
+import io.ratiskv.cli.yaml.Place;
+import io.ratiskv.cli.yaml.YamlMapping;
+import io.ratiskv.cli.yaml.YamlText;
 import io.ratiskv.client.internal.defaults.Defaults;
 import io.ratiskv.protocol.units.Units;
 import io.ratiskv.sync.Capture;
@@ -69,7 +72,11 @@ public final class SyncFile {
         UsageException empty = new UsageException(name + " defines no jobs; add an entry under outboxes, captures,"
                 + " follows, capture-sets or follow-sets. 'kvctl help sync' shows an example");
         Node document = YamlText.parse(name, text(path, name)).orElseThrow(() -> empty);
-        YamlMapping root = new YamlMapping(new Place(name, 1), "the file", document)
+        YamlMapping root = new YamlMapping(
+                        new Place(name, 1),
+                        "the file",
+                        document,
+                        "put the password into a file of its own, and name that in the database's password-file")
                 .allow(DEFAULTS, "databases", "outboxes", "captures", "follows", "capture-sets", "follow-sets");
         SyncFile file = new SyncFile(
                 path,

@@ -1,4 +1,4 @@
-package io.ratiskv.cli.sync;
+package io.ratiskv.cli.yaml;
 
 import io.ratiskv.cli.session.UsageException;
 import java.io.StringReader;
@@ -15,7 +15,7 @@ import org.yaml.snakeyaml.error.YAMLException;
 import org.yaml.snakeyaml.nodes.Node;
 
 /** Parses YAML into nodes, and rejects the characters that word processors and web pages put into copied text. */
-final class YamlText {
+public final class YamlText {
     private static final Pattern COMMENT = Pattern.compile("(?s)(^|\\s)#.*");
     private static final Pattern TAB_INDENT = Pattern.compile("^ *\t\\s*\\S");
     private static final Pattern INVISIBLE = Pattern.compile("[\\p{Cc}\\p{Cf}\\p{Z}&&[^ \t]]");
@@ -29,7 +29,7 @@ final class YamlText {
      *
      * @throws UsageException with the line, if the text is malformed
      */
-    static Optional<Node> parse(String file, String text) {
+    public static Optional<Node> parse(String file, String text) {
         List<String> lines = text.lines().toList();
         for (int i = 0; i < lines.size(); i++) {
             checkCharacters(
@@ -89,6 +89,9 @@ final class YamlText {
                 .error("this is not valid YAML" + (isSensitive ? "" : ": " + e.getProblem())
                         + (start < line ? " (" + e.getContext() + " from line " + start + ")" : "")
                         + "; check the indentation, the brackets and quotes, and the space after each colon, and put"
-                        + " URLs in quotes");
+                        + " URLs in quotes"
+                        + (lines.get(line - 1).matches(".*[\\[, ][*#].*")
+                                ? ", and values that begin with * or #"
+                                : ""));
     }
 }

@@ -1,10 +1,10 @@
-package io.ratiskv.cli.sync;
+package io.ratiskv.cli.yaml;
 
 import io.ratiskv.cli.session.UsageException;
 
 /** A line of a file, counted from 1. */
-record Place(String file, int line) {
-    UsageException error(String problem) {
+public record Place(String file, int line) {
+    public UsageException error(String problem) {
         return new UsageException(this + ": " + problem);
     }
 

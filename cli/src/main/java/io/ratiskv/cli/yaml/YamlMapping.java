@@ -1,8 +1,9 @@
-package io.ratiskv.cli.sync;
+package io.ratiskv.cli.yaml;
 
 import static java.util.Objects.requireNonNull;
 
 import io.ratiskv.cli.session.UsageException;
+import io.ratiskv.client.InvalidRequestException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -25,7 +26,7 @@ import org.yaml.snakeyaml.nodes.Tag;
  * Reads the entries of a YAML mapping. The caller determines each type, so {@code no} and {@code 007} are names where a
  * name is expected. Every method throws {@link UsageException} with the line of a mistake.
  */
-final class YamlMapping {
+public final class YamlMapping {
     /** Ends the recursion of a mapping that merges itself. */
     private static final int MERGES_MAX = 100;
 
@@ -34,6 +35,7 @@ final class YamlMapping {
 
     private final Place place;
     private final String subject;
+    private final String passwordAdvice;
     private final Map<String, NodeTuple> entries = new LinkedHashMap<>();
     private int merges;
 
@@ -41,8 +43,10 @@ final class YamlMapping {
      * Reads the keys. A missing value counts as an empty mapping.
      *
      * @param subject what the mapping describes, such as "capture customers"
+     * @param passwordAdvice says where a password belongs instead of in the file
      */
-    YamlMapping(Place place, String subject, Node node) {
+    public YamlMapping(Place place, String subject, Node node, String passwordAdvice) {
+        this.passwordAdvice = passwordAdvice;
         this.place = place;
         this.subject = subject;
         if (!isNull(node)) {
@@ -88,20 +92,18 @@ final class YamlMapping {
     }
 
     /** Quotes a key. Without a space after its colon, a key includes its value, which could be a password. */
-    static String shown(String key) {
+    public static String shown(String key) {
         return "'" + key.replaceFirst("(?s)([:=]).+", "$1...") + "'";
     }
 
     /** Rejects all other keys. */
-    YamlMapping allow(String... known) {
+    public YamlMapping allow(String... known) {
         for (String key : entries.keySet()) {
             if (List.of(known).contains(key)) {
                 continue;
             }
             if (PASSWORD_KEY.matcher(key).matches()) {
-                throw place(key)
-                        .error("passwords are not accepted in this file; put the password into a file of its"
-                                + " own, and name that in the database's password-file");
+                throw place(key).error("passwords are not accepted in this file; " + passwordAdvice);
             }
             throw place(key)
                     .error("unknown key " + shown(key) + " in " + subject + "; "
@@ -112,12 +114,12 @@ final class YamlMapping {
         return this;
     }
 
-    List<String> keys() {
+    public List<String> keys() {
         return List.copyOf(entries.keySet());
     }
 
-    /** Returns the keys, which name tables or columns, and so are checked like values. */
-    List<String> dataKeys() {
+    /** Returns the keys, which are names that the user has chosen, and so are checked like values. */
+    public List<String> dataKeys() {
         for (String key : entries.keySet()) {
             if (key.contains(":") && isNull(entry(key).getValueNode())) {
                 throw place(key).error(shown(key) + " has no value; put a space after the colon");
@@ -127,33 +129,33 @@ final class YamlMapping {
         return keys();
     }
 
-    boolean has(String key) {
+    public boolean has(String key) {
         return entries.containsKey(key);
     }
 
-    Place place() {
+    public Place place() {
         return place;
     }
 
-    Place place(String key) {
+    public Place place(String key) {
         return placeOf(entry(key).getKeyNode());
     }
 
     /** Returns the mapping under a key that exists. */
-    YamlMapping mapping(String key, String itsSubject) {
-        return new YamlMapping(place(key), itsSubject, entry(key).getValueNode());
+    public YamlMapping mapping(String key, String itsSubject) {
+        return new YamlMapping(place(key), itsSubject, entry(key).getValueNode(), passwordAdvice);
     }
 
-    String required(String key) {
+    public String required(String key) {
         return text(key)
                 .orElseThrow(() -> place.error(subject + " has no " + key + "; add it, indented below the name"));
     }
 
-    Optional<String> text(String key) {
+    public Optional<String> text(String key) {
         return Optional.ofNullable(entries.get(key)).map(entry -> text(key, entry.getValueNode()));
     }
 
-    Optional<Boolean> flag(String key) {
+    public Optional<Boolean> flag(String key) {
         return text(key).map(text -> switch (text.toLowerCase(Locale.ROOT)) {
             case "true", "yes", "on" -> true;
             case "false", "no", "off" -> false;
@@ -161,7 +163,7 @@ final class YamlMapping {
         });
     }
 
-    Optional<String[]> names(String key) {
+    public Optional<String[]> names(String key) {
         return Optional.ofNullable(entries.get(key)).map(entry -> {
             if (!(entry.getValueNode() instanceof SequenceNode list)) {
                 throw place(key).error(key + " must be a list, such as [id, name]");
@@ -170,21 +172,34 @@ final class YamlMapping {
         });
     }
 
+    /** Parses each item of an optional list, and adds the item's line if the parser rejects it. */
+    public <T> List<T> list(String key, Function<String, T> parser) {
+        if (!has(key)) {
+            return List.of();
+        }
+        if (!(entry(key).getValueNode() instanceof SequenceNode list)) {
+            throw place(key).error(key + " must be a list; put its values in brackets, or write [] for none");
+        }
+        return list.getValue().stream()
+                .map(item -> checked(placeOf(item), key, () -> parser.apply(text(key, item))))
+                .toList();
+    }
+
     /**
      * Applies an optional setting to an immutable definition, and adds the line if the definition rejects it.
      *
      * @param reader one of this mapping's methods
      */
-    <V, T> T apply(T definition, String key, Function<String, Optional<V>> reader, Function<V, T> setter) {
+    public <V, T> T apply(T definition, String key, Function<String, Optional<V>> reader, Function<V, T> setter) {
         return reader.apply(key)
                 .map(value -> checked(place(key), key, () -> setter.apply(value)))
                 .orElse(definition);
     }
 
-    static <T> T checked(Place place, String what, Supplier<T> creator) {
+    public static <T> T checked(Place place, String what, Supplier<T> creator) {
         try {
             return creator.get();
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException | InvalidRequestException e) {
             throw place.error(what + ": " + e.getMessage());
         }
     }
