@@ -2,6 +2,7 @@ package io.ratiskv.server.jwt;
 
 import com.google.protobuf.ByteString;
 import com.nimbusds.jose.JOSEException;
+import com.nimbusds.jose.JWSAlgorithm;
 import com.nimbusds.jose.JWSHeader;
 import com.nimbusds.jose.crypto.ECDSAVerifier;
 import com.nimbusds.jose.crypto.RSASSAVerifier;
@@ -198,7 +199,7 @@ public final class JwtVerifier implements AutoCloseable {
                 .build();
         List<JWK> keys = known.keys().list().stream()
                 .filter(usable::matches)
-                .filter(key -> key instanceof ECKey || key.size() >= RSA_BITS_MIN)
+                .filter(key -> key instanceof ECKey || isRsaKeyFor(header.getAlgorithm(), key))
                 .toList();
         ByteString digest = digest(jwt.getParsedString());
         Seen before = remember(digest, null);
@@ -213,6 +214,11 @@ public final class JwtVerifier implements AutoCloseable {
         }
         // Only keys that were fetched after the token appeared prove that its key is not a new one.
         return known.asOfNanos() - before.firstNanos() > 0 ? JwtOutcome.UNKNOWN_KEY : JwtOutcome.NO_KEY;
+    }
+
+    /** A key has exactly one algorithm (RFC 8725, 3.1), by default that of OpenID Connect. A curve implies its own. */
+    private static boolean isRsaKeyFor(JWSAlgorithm algorithm, JWK key) {
+        return key.size() >= RSA_BITS_MIN && (key.getAlgorithm() != null || algorithm.equals(JWSAlgorithm.RS256));
     }
 
     private static boolean isSigned(SignedJWT jwt, JWK key) {

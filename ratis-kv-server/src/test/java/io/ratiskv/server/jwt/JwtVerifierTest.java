@@ -10,10 +10,13 @@ import com.nimbusds.jose.JWSAlgorithm;
 import com.nimbusds.jose.JWSHeader;
 import com.nimbusds.jose.crypto.ECDSASigner;
 import com.nimbusds.jose.crypto.MACSigner;
+import com.nimbusds.jose.crypto.RSASSASigner;
 import com.nimbusds.jose.jwk.Curve;
 import com.nimbusds.jose.jwk.ECKey;
 import com.nimbusds.jose.jwk.JWKSet;
+import com.nimbusds.jose.jwk.RSAKey;
 import com.nimbusds.jose.jwk.gen.ECKeyGenerator;
+import com.nimbusds.jose.jwk.gen.RSAKeyGenerator;
 import com.nimbusds.jose.util.JSONObjectUtils;
 import com.nimbusds.jwt.JWTClaimsSet;
 import com.nimbusds.jwt.PlainJWT;
@@ -119,6 +122,19 @@ class JwtVerifierTest {
                 .map(token -> verifier.verifyNow(token).outcome())
                 .containsExactlyElementsOf(tokens.values());
         assertThat(verifier.verifyNow(token(key("1"))).message()).isEqualTo("the token has an invalid signature");
+    }
+
+    @Test
+    void an_rsa_key_verifies_only_one_algorithm() throws Exception {
+        RSAKey rsa = new RSAKeyGenerator(2048).generate();
+        pages.put("/keys", new JWKSet(List.of(key, rsa)).toString());
+        JwtVerifier verifier = discovering();
+
+        for (JWSAlgorithm algorithm : JWSAlgorithm.Family.RSA) {
+            SignedJWT jwt = new SignedJWT(new JWSHeader(algorithm), claims().build());
+            jwt.sign(new RSASSASigner(rsa));
+            assertThat(verifier.verifyNow(jwt.serialize()).isValid()).isEqualTo(algorithm.equals(JWSAlgorithm.RS256));
+        }
     }
 
     @Test
