@@ -60,9 +60,9 @@ final class TokenLogin extends ChannelInboundHandlerAdapter implements Exchange 
             } else {
                 PasswordLogin.refuse(context, "the token names another user than this client's first token");
             }
-        } else if (reused && response.getError().getCode() == ErrorCode.UNAUTHENTICATED) {
+        } else if (reused && response.hasError() && response.getError().getCode() != ErrorCode.OVERLOADED) {
             // The refusal is not permanent, because the supplier may have a better token.
-            tokens.stopReusing();
+            tokens.reuseFailed = true;
             Error.Builder retry = response.getError().toBuilder().setCode(ErrorCode.UNAVAILABLE);
             context.fireChannelRead(response.toBuilder().setError(retry).build());
         } else {
@@ -79,12 +79,13 @@ final class TokenLogin extends ChannelInboundHandlerAdapter implements Exchange 
         String known = tokens.reusable();
         if (!supported) {
             PasswordLogin.refuse(context, "a login with a token needs a member of release 0.6 or later");
-        } else if (known != null) {
+        } else if (known != null && !tokens.reuseFailed) {
             reused = true;
             send.accept(known);
         } else {
             connection.loggingIn(true);
-            fetch(send, problem -> PasswordLogin.refuse(context, "no token to log in with: " + problem));
+            Consumer<String> refuse = problem -> PasswordLogin.refuse(context, "no token to log in with: " + problem);
+            fetch(send, known == null ? refuse : problem -> send.accept(known));
         }
     }
 

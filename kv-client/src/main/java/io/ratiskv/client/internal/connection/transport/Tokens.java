@@ -29,6 +29,9 @@ final class Tokens {
     private long expiryNanos;
     private String user = "";
 
+    /** Whether a member has rejected the reused token, so that new connections try the supplier first. */
+    boolean reuseFailed;
+
     Tokens(Supplier<String> supplier, Executor mayWait) {
         this.supplier = supplier;
         this.mayWait = mayWait;
@@ -55,16 +58,13 @@ final class Tokens {
         return expiryNanos - System.nanoTime() > REUSE_NANOS_MIN ? accepted : null;
     }
 
-    void stopReusing() {
-        accepted = null;
-    }
-
     /** Records a member's acceptance. Returns false if the token names another user than the first one did. */
     boolean accept(String token, String itsUser, long itsExpiryNanos) {
         if (!user.isEmpty() && !user.equals(itsUser)) {
             return false;
         }
         user = itsUser;
+        reuseFailed = false;
         accepted = token;
         expiryNanos = itsExpiryNanos;
         return true;

@@ -1,0 +1,152 @@
+package io.ratiskv.gateway.tests;
+
+import static io.ratiskv.gateway.tests.TlsCaller.Transport.GRPC;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.etcd.jetcd.api.WatchGrpc;
+import io.ratiskv.client.Consume;
+import io.ratiskv.client.Deliveries;
+import io.ratiskv.client.Grant;
+import io.ratiskv.client.KeyRange;
+import io.ratiskv.client.KvClient;
+import io.ratiskv.client.KvClientBuilder;
+import io.ratiskv.client.Message;
+import io.ratiskv.client.PermissionDeniedException;
+import io.ratiskv.client.QueueSpec;
+import io.ratiskv.client.TokenSubject;
+import io.ratiskv.client.Watch;
+import io.ratiskv.client.WatchItem;
+import io.ratiskv.client.WatchStream;
+import io.ratiskv.client.recipes.FencedLock;
+import io.ratiskv.gateway.tests.TlsCaller.Responses;
+import io.ratiskv.gateway.tests.TlsCaller.Rpc;
+import io.ratiskv.jepsen.cluster.GatewayProcess;
+import io.ratiskv.server.testing.EmbeddedMember;
+import io.ratiskv.testing.TestIssuer;
+import io.ratiskv.testing.tls.TestCertificates;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Java clients and callers of a gateway that have only a JWT. */
+class SignedTokensIT {
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
+    private static final Duration LONG = Duration.ofHours(1);
+    private static final Deque<AutoCloseable> OPEN = new ArrayDeque<>();
+
+    @TempDir
+    static Path directory;
+
+    private static TestIssuer issuer;
+    private static EmbeddedMember member;
+    private static KvClient admin;
+    private static TlsCaller caller;
+
+    @BeforeAll
+    static void start() throws Exception {
+        TestCertificates members = TestCertificates.authority("members");
+        Path files = Files.createDirectory(directory.resolve("member"));
+        members.localMember("n1").writeOwn(files);
+        TestCertificates.writeMembersCa(files, members);
+        TestCertificates.writeUsersCa(files, TestCertificates.authority("users"));
+        TestCertificates.writeMembersCa(directory, members);
+        issuer = new TestIssuer(directory);
+        String secured = "--security.certificates=" + files;
+        member = opened(EmbeddedMember.alone(directory.resolve("data"), secured));
+        issuer.settings().forEach((key, value) -> member.set("--" + key + "=" + value));
+        member.start().awaitReady();
+        GatewayProcess gateway = opened(GatewayProcess.start(member.endpoint(), directory, secured));
+        caller = opened(new TlsCaller(gateway.endpoint(), directory));
+
+        admin = opened(client().certificates(files).build());
+        await().atMost(TIMEOUT).until(() -> admin.accessControl().status().required());
+        admin.accessControl().grant("reader", List.of(Grant.of(Grant.Verb.READ, KeyRange.prefix("public/"))));
+        for (String role : List.of("reader", "admin")) {
+            admin.accessControl().addUser("pod-" + role, List.of(role));
+            admin.accessControl().addTokenSubject("pod-" + role, new TokenSubject(issuer.name(), role));
+        }
+        admin.put("public/a", "1");
+        // Connects the gateway, and makes the member load the keys.
+        await().atMost(TIMEOUT)
+                .until(() -> get("public/a", issuer.token("admin", LONG)).startsWith("200"));
+    }
+
+    @AfterAll
+    static void stop() throws Exception {
+        while (!OPEN.isEmpty()) {
+            OPEN.pop().close();
+        }
+    }
+
+    @Test
+    void a_bearer_has_the_permissions_of_its_user_while_its_subject_is_bound() throws Exception {
+        String token = issuer.token("reader", LONG);
+        assertThat(get("public/a", token)).startsWith("200");
+        assertThat(get("secret", token)).startsWith("403");
+        assertThat(get("public/a", issuer.token("pod-reader", LONG))).startsWith("401");
+        assertThat(get("public/a", "not.a.token")).startsWith("401");
+
+        admin.accessControl().removeTokenSubject("pod-reader", new TokenSubject(issuer.name(), "reader"));
+
+        await().atMost(TIMEOUT).until(() -> get("public/a", token).startsWith("401"));
+    }
+
+    @Test
+    void access_ends_with_the_last_token_and_a_renewal_keeps_a_lock_a_watch_and_a_consumer() throws Exception {
+        admin.queues().define(QueueSpec.of("jobs"));
+        assertThat(watch(issuer.token("admin", LONG)).next()).contains("created");
+        String first = issuer.token("admin", Duration.ofSeconds(12));
+        Path file = Files.writeString(directory.resolve("token"), first + "\n");
+        KvClient renewing = opened(client().tokenFile(file).build());
+        KvClient expiring = opened(client().token(() -> first).build());
+        Responses stream = watch(first);
+        assertThat(stream.next()).contains("created");
+        expiring.put("public/b", "1");
+        FencedLock lock = FencedLock.of(renewing, "lock", TIMEOUT);
+        assertThat(lock.tryLock(TIMEOUT)).isPresent();
+        WatchStream changes = opened(renewing.watch(Watch.key("later")));
+        Deliveries jobs = opened(renewing.queues().take(Consume.from("jobs")));
+
+        Files.writeString(file, issuer.token("admin", LONG));
+
+        assertThat(stream.next()).contains("server stopped");
+        await().atMost(TIMEOUT).until(() -> get("public/a", first).startsWith("401"));
+        await().atMost(TIMEOUT)
+                .untilAsserted(() -> assertThatThrownBy(() -> expiring.get("public/a"))
+                        .isInstanceOf(PermissionDeniedException.class)
+                        .hasMessageContaining("expired"));
+        renewing.put("later", "1");
+        await().atMost(TIMEOUT).until(() -> changes.poll(TIMEOUT).orElseThrow() instanceof WatchItem.Changes);
+        admin.queues().send(Message.to("jobs").body("one"));
+        jobs.poll(TIMEOUT).orElseThrow().done();
+        assertThat(lock.isHeld()).isTrue();
+        lock.unlock();
+    }
+
+    private static KvClientBuilder client() {
+        return KvClient.builder().endpoints(member.endpoint()).deadline(TIMEOUT).trust(directory.resolve("ca.crt"));
+    }
+
+    private static String get(String key, String token) throws Exception {
+        return caller.get("/v1/keys/" + key, "Authorization", "Bearer " + token);
+    }
+
+    private static Responses watch(String token) {
+        Rpc watch = new Rpc(WatchGrpc.getWatchMethod(), "watch");
+        return caller.start(GRPC, watch, "create_request { key: 'quiet' }", "token", token);
+    }
+
+    private static <T extends AutoCloseable> T opened(T resource) {
+        OPEN.push(resource);
+        return resource;
+    }
+}
