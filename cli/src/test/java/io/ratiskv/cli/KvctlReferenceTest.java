@@ -13,6 +13,8 @@ import io.ratiskv.testing.docs.Section;
 import java.io.IOException;
 import java.lang.reflect.Field;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -25,7 +27,7 @@ import picocli.CommandLine.Model.OptionSpec;
 /** Generates {@code docs/reference/kvctl.md} from the declarations of the commands. */
 final class KvctlReferenceTest {
     private static final String INTRODUCTION = """
-            This page lists every command and option of `kvctl`; `kvctl help COMMAND` prints the same information. The
+            This page lists every command and option of `kvctl`; `kvctl help COMMAND` prints the same, with more examples. The
             [guide](../operate/kvctl.md) shows the common tasks, and [kvctl conventions](kvctl-conventions.md) describes
             credentials, output formats and [exit codes](kvctl-conventions.md#exit-codes).
 
@@ -78,12 +80,17 @@ final class KvctlReferenceTest {
 
     private static final String GLOBAL = "Global options";
     private static final String ENCODING = "Encoding options";
+    private static final String SHARED = "Shared options";
+
+    /** An option that this many commands declare in the same words is described only once. */
+    private static final int SHARING_COMMANDS_MIN = 3;
 
     private final Markdown page = new Markdown("kvctl commands", "the declarations in io.ratiskv.cli.command");
+    private final CommandSpec kvctl = Kvctl.describe().getCommandSpec();
+    private final List<List<String>> sharedRows = sharedRows(kvctl);
 
     @Test
     void the_kvctl_page_matches_the_declared_commands() throws IOException {
-        CommandSpec kvctl = Kvctl.describe().getCommandSpec();
         Map<Section, List<CommandSpec>> subjects = Section.group(SUBJECTS, subcommands(kvctl), CommandSpec::name);
         List<List<String>> index = new ArrayList<>();
         subjects.forEach((subject, commands) -> index.add(List.of(
@@ -98,6 +105,9 @@ final class KvctlReferenceTest {
                         + " commands that refer to this section accept one of these options.");
         arguments(
                 "option", CommandSpec.forAnnotatedObject(new EncodingOptions()).options());
+        page.heading(2, SHARED)
+                .paragraphs("Each command lists those of the following options that it accepts.")
+                .table(List.of("option", "description"), sharedRows);
         subjects.forEach((subject, commands) -> {
             page.heading(2, subject.title()).paragraphs(subject.introduction());
             commands.forEach(command -> describe(command, 3));
@@ -108,36 +118,82 @@ final class KvctlReferenceTest {
 
     private void describe(CommandSpec command, int level) {
         List<CommandSpec> subcommands = subcommands(command);
-        List<OptionSpec> options = options(command);
-        page.heading(level, command.qualifiedName()).preformatted(synopsis(command));
-        page.paragraphs(text(String.join("\n\n", command.usageMessage().description())));
-        page.table(
-                List.of("subcommand", "description"),
-                subcommands.stream()
-                        .map(subcommand -> List.of(linkTo(subcommand), summary(subcommand)))
-                        .toList());
-        arguments("parameter", command.positionalParameters());
-        arguments(
-                "option", options.stream().filter(option -> !isEncoding(option)).toList());
-        if (options.stream().anyMatch(KvctlReferenceTest::isEncoding)) {
-            page.paragraphs("This command accepts the " + link("encoding options", ENCODING) + ".");
+        List<ArgSpec> own = new ArrayList<>(command.positionalParameters());
+        List<String> shared = new ArrayList<>();
+        for (OptionSpec option : options(command)) {
+            if (sharedRows.contains(row(option))) {
+                shared.add(link(code(option.longestName()), SHARED));
+            } else if (!isEncoding(option)) {
+                own.add(option);
+            }
         }
-        examples(command);
+        if (options(command).stream().anyMatch(KvctlReferenceTest::isEncoding)) {
+            shared.add(link("encoding options", ENCODING));
+        }
+        boolean isGroup = !subcommands.isEmpty() && own.isEmpty();
+
+        page.heading(level, command.qualifiedName());
+        if (!isGroup) {
+            page.preformatted(synopsis(command));
+        }
+        page.paragraphs(text(String.join("\n\n", command.usageMessage().description())));
+        list("Subcommands", subcommands.stream().map(KvctlReferenceTest::linkTo).toList());
+        arguments("argument", own);
+        list(SHARED, shared);
+        // The subcommands of a group have their own examples.
+        if (!isGroup) {
+            examples(command);
+        }
         subcommands.forEach(subcommand -> describe(subcommand, level + 1));
+    }
+
+    private void list(String caption, List<String> items) {
+        if (!items.isEmpty()) {
+            page.paragraphs(caption + ": " + String.join(", ", items) + ".");
+        }
     }
 
     private void arguments(String kind, List<? extends ArgSpec> arguments) {
         page.table(
                 List.of(kind, "description"),
-                arguments.stream()
-                        .map(argument -> List.of(names(argument), description(argument)))
-                        .toList());
+                arguments.stream().map(KvctlReferenceTest::row).toList());
+    }
+
+    private static List<String> row(ArgSpec argument) {
+        return List.of(names(argument), description(argument));
+    }
+
+    private static List<List<String>> sharedRows(CommandSpec kvctl) {
+        List<List<String>> all = withDescendants(kvctl)
+                .flatMap(command -> options(command).stream())
+                .filter(option -> !isEncoding(option))
+                .map(KvctlReferenceTest::row)
+                .toList();
+        List<List<String>> shared = all.stream()
+                .distinct()
+                .filter(row -> Collections.frequency(all, row) >= SHARING_COMMANDS_MIN)
+                .sorted(Comparator.comparing(row -> row.get(0)))
+                .toList();
+        assertThat(shared)
+                .extracting(row -> row.get(0).split("[` ]", -1)[1])
+                .as("the names by which commands refer to shared options")
+                .doesNotHaveDuplicates();
+        return shared;
+    }
+
+    private static Stream<CommandSpec> withDescendants(CommandSpec command) {
+        return Stream.concat(
+                Stream.of(command), subcommands(command).stream().flatMap(KvctlReferenceTest::withDescendants));
     }
 
     /** In the footer of the help, a caption starts at the margin, and three spaces precede an explanation. */
     private void examples(CommandSpec command) {
         String footer = command.usageMessage().footerHeading().replace("%n", "\n")
                 + String.join("\n", command.usageMessage().footer());
+        // Examples that only fill in a name or select the output format add nothing to the synopsis.
+        if (footer.strip().matches("Examples:(\n +" + command.qualifiedName() + "( \\w\\S*)?( -o json)?)+")) {
+            return;
+        }
         for (String part : footer.strip().split("\n+(?=\\S)", -1)) {
             String[] captionAndLines = part.split("\n", 2);
             page.paragraphs(text(captionAndLines[0]));
@@ -158,9 +214,6 @@ final class KvctlReferenceTest {
             words.add("[OPTIONS]");
         }
         command.positionalParameters().forEach(parameter -> words.add(value(parameter)));
-        if (!command.subcommands().isEmpty() && command.positionalParameters().isEmpty()) {
-            words.add("SUBCOMMAND");
-        }
         return String.join(" ", words);
     }
 
@@ -185,10 +238,6 @@ final class KvctlReferenceTest {
         String description = text(String.join(" ", argument.description()));
         assertThat(description).as("the description of %s", argument).isNotEmpty();
         return argument.isOption() && argument.required() ? "Required. " + description : description;
-    }
-
-    private static String summary(CommandSpec command) {
-        return text(command.usageMessage().description()[0].replaceFirst("\\. .*", "."));
     }
 
     private static String linkTo(CommandSpec command) {

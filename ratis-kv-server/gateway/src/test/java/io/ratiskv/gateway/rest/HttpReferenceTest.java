@@ -15,9 +15,13 @@ import io.vertx.core.json.JsonObject;
 import io.vertx.core.json.pointer.JsonPointer;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -30,7 +34,7 @@ class HttpReferenceTest {
 
             Bodies are JSON objects. The type *int64* is a 64-bit integer that is written as a string, such as `"17"`. A
             field whose name ends in `Base64` replaces the field without that suffix if the bytes are not valid UTF-8.
-            Every route can fail with an [error](#errors).
+            The names in braces are [path parameters](#path-parameters). Every route can fail with an [error](#errors).
             """;
 
     private static final List<Section> SUBJECTS = List.of(
@@ -61,12 +65,20 @@ class HttpReferenceTest {
         String title() {
             return method.toUpperCase(Locale.ROOT) + " " + path;
         }
+
+        String reference() {
+            return link(code(title()), title());
+        }
     }
 
     private final JsonObject file = new JsonObject(new String(RestApi.openApi(), UTF_8));
     private final Markdown page = new Markdown("HTTP routes", "the gateway's openapi.json");
     /** The names of the schemas that are the type of some field. */
     private final List<String> objects = new ArrayList<>();
+
+    private final Set<List<String>> pathParameters = new LinkedHashSet<>();
+    /** The first route that has each body of a request or response. */
+    private final Map<JsonObject, Operation> firstUses = new HashMap<>();
 
     @Test
     void the_http_routes_page_matches_the_openapi_file() throws IOException {
@@ -76,18 +88,19 @@ class HttpReferenceTest {
                         .forEach(method -> operations.add(
                                 new Operation(method.getKey(), path.getKey(), (JsonObject) method.getValue()))));
         Map<Section, List<Operation>> subjects = Section.group(SUBJECTS, operations, Operation::path);
-        List<List<String>> index = subjects.values().stream()
-                .flatMap(List::stream)
-                .map(route -> List.of(
-                        link(code(route.title()), route.title()),
-                        text(route.json().getString("summary"))))
-                .toList();
+        List<List<String>> index = new ArrayList<>();
+        subjects.forEach((subject, routes) -> index.add(List.of(
+                link(subject.title(), subject.title()),
+                routes.stream().map(Operation::reference).collect(joining("<br>")))));
 
-        page.paragraphs(INTRODUCTION).table(List.of("route", "description"), index);
+        page.paragraphs(INTRODUCTION).table(List.of("subject", "routes"), index);
         subjects.forEach((subject, routes) -> {
             page.heading(2, subject.title()).paragraphs(subject.introduction());
             routes.forEach(this::describe);
         });
+        assertThat(pathParameters).extracting(row -> row.get(0)).doesNotHaveDuplicates();
+        page.heading(2, "Path parameters")
+                .table(List.of("parameter", "type", "description"), List.copyOf(pathParameters));
         describeHeaders();
         describeErrors();
         describeObjects();
@@ -106,13 +119,16 @@ class HttpReferenceTest {
             String name = code(parameter.getString("name"));
             if (parameter.getString("in").equals("header")) {
                 headers.add(name);
+            } else if (parameter.getString("in").equals("path")) {
+                pathParameters.add(
+                        List.of(name, type(parameter.getJsonObject("schema")), description(name, parameter)));
             } else {
                 String type = type(parameter.getJsonObject("schema"));
                 String required = parameter.getBoolean("required", false) ? ", required" : "";
-                rows.add(List.of(name, parameter.getString("in"), type + required, description(name, parameter)));
+                rows.add(List.of(name, type + required, description(name, parameter)));
             }
         }
-        page.table(List.of("parameter", "in", "type", "description"), rows);
+        page.table(List.of("query parameter", "type", "description"), rows);
         if (!headers.isEmpty()) {
             page.paragraphs("Optional " + link("headers", HEADERS) + ": " + String.join(", ", headers) + ".");
         }
@@ -121,23 +137,36 @@ class HttpReferenceTest {
             if (body.getJsonObject("properties").isEmpty()) {
                 page.paragraphs("The request body is `{}`.");
             }
-            describeFields("request field", body);
+            describeBody(route, "request", body);
         }
-        describeResponses(json.getJsonObject("responses"));
+        describeResponses(route);
     }
 
-    private void describeResponses(JsonObject responses) {
-        List<List<String>> rows = new ArrayList<>();
+    private void describeResponses(Operation route) {
+        JsonObject responses = route.json().getJsonObject("responses");
         List<JsonObject> bodies = new ArrayList<>();
         for (String status : responses.fieldNames()) {
             if (!status.equals("default")) {
                 JsonObject response = responses.getJsonObject(status);
-                rows.add(List.of(status, description(status, response) + headers(response)));
+                page.paragraphs("**Status " + status + ":** " + description(status, response) + headers(response));
                 bodies.add(body(response));
             }
         }
-        page.table(List.of("status", "meaning"), rows);
-        bodies.stream().distinct().forEach(body -> describeFields("response field", body));
+        bodies.stream().distinct().forEach(body -> describeBody(route, "response", body));
+    }
+
+    private void describeBody(Operation route, String kind, JsonObject body) {
+        Operation first = firstUses.putIfAbsent(body, route);
+        Optional<String> object = objects.stream()
+                .filter(name -> at("#/components/schemas/" + name).equals(body))
+                .findFirst();
+        if (object.isPresent()) {
+            page.paragraphs("The " + kind + " is a " + link(object.get(), object.get()) + " object.");
+        } else if (first != null && !body.getJsonObject("properties", NONE).isEmpty()) {
+            page.paragraphs("The " + kind + " has the same fields as for " + first.reference() + ".");
+        } else {
+            describeFields(kind + " field", body);
+        }
     }
 
     private void describeErrors() {
