@@ -26,7 +26,7 @@ import org.HdrHistogram.Histogram;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Prints what the archive costs, for docs/internals/benchmarking.md. It asserts no figure. */
+/** Prints what the archive costs. It asserts no figure. */
 @Tag("soak")
 class ArchiveCostsIT {
     private static final int KEYS = 100_000;
