@@ -47,6 +47,14 @@
                         </configuration>
                     </execution>
                     <execution>
+                        <id>store</id>
+                        <goals><goal>testCompile</goal></goals>
+                        <configuration>
+                            <compileSourceRoots><root>${project.basedir}/store</root></compileSourceRoots>
+                            <outputDirectory>${project.build.directory}/store</outputDirectory>
+                        </configuration>
+                    </execution>
+                    <execution>
                         <id>transfers</id>
                         <goals><goal>testCompile</goal></goals>
                         <configuration>

@@ -99,7 +99,7 @@ class DocsTest {
     void no_link_leaves_the_manual() throws IOException {
         List<String> outside = new ArrayList<>();
         for (Path page : manual()) {
-            targets(page).stream()
+            targets(page, text(page)).stream()
                     .filter(target -> !target.startsWith(MANUAL))
                     .forEach(target -> outside.add(ROOT.relativize(page) + " links to " + ROOT.relativize(target)));
         }
@@ -115,7 +115,9 @@ class DocsTest {
                         && !FORWARDING.contains(MANUAL.relativize(page).toString()))
                 .toList();
 
-        assertThat(targets(index)).containsExactlyInAnyOrderElementsOf(pages);
+        // The reading path above the first section is not part of the navigation.
+        String sections = text(index).split("\n## ", 2)[1];
+        assertThat(targets(index, sections)).containsExactlyInAnyOrderElementsOf(pages);
     }
 
     @Test
@@ -152,8 +154,8 @@ class DocsTest {
         return path.matches(".*\\.(java|proto|js|json|yaml|sh)") && !path.contains("/compat/");
     }
 
-    private static List<Path> targets(Path page) throws IOException {
-        return LINK.matcher(text(page))
+    private static List<Path> targets(Path page, String text) {
+        return LINK.matcher(text)
                 .results()
                 .filter(link -> !link.group(1).isEmpty())
                 .map(link -> page.resolveSibling(link.group(1)).normalize())

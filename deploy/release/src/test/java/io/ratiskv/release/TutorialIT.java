@@ -20,14 +20,13 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Follows the tutorial word for word, in a directory that contains only the release archive. {@link TutorialPage}
- * describes the form of the pages.
- */
+/** Follows the tutorial word for word. {@link TutorialPage} describes the form of the pages. */
 class TutorialIT {
     private static final Path ARCHIVE = Path.of(System.getProperty("release"));
-    private static final Path PAGES = Path.of("../../docs/tutorial");
-    private static final List<String> CHAPTERS = List.of("cluster.md", "service.md", "outbox.md", "backup.md");
+    private static final Path CHECKOUT = Path.of("../..").toAbsolutePath().normalize();
+    private static final Path PAGES = CHECKOUT.resolve("docs/tutorial");
+    private static final List<String> CHAPTERS =
+            List.of("cluster.md", "program.md", "service.md", "outbox.md", "backup.md");
 
     /** Those of the members, the services and PostgreSQL. No other test uses them. */
     private static final List<Integer> PORTS =
@@ -47,10 +46,10 @@ class TutorialIT {
                 "the tutorial needs curl, and PostgreSQL's server and client");
         assertThat(PAGES.toFile().list()).containsExactlyInAnyOrderElementsOf(CHAPTERS);
         requireFreePorts();
-        Path directory = Files.createDirectory(scratch.resolve("tutorial"));
-        Files.copy(ARCHIVE, directory.resolve(ARCHIVE.getFileName()));
+        Path directory = Files.createDirectory(scratch.resolve("kv-tutorial"));
 
         try (ReaderShell shell = new ReaderShell(directory, scratch, environment(directory))) {
+            enterCheckout(shell);
             for (String chapter : CHAPTERS) {
                 follow(chapter, shell, directory);
             }
@@ -58,12 +57,31 @@ class TutorialIT {
         }
     }
 
+    /**
+     * The tutorial works beside the checkout, so the reader starts in a directory of links to it. Its {@code kvctl} is
+     * that of the release archive, which tests the archive too; {@code bin/example} calls that of the checkout.
+     */
+    private static void enterCheckout(ReaderShell shell) throws IOException {
+        String script = """
+                mkdir -p ../checkout/bin && cd ../checkout
+                tar -xzf '%1$s'
+                ln -s "$PWD"/ratis-kv-*/bin/kvctl '%2$s'/bin/example bin
+                ln -s '%2$s'/{cli,deploy,kv-client} .
+                """.formatted(ARCHIVE, CHECKOUT);
+        assertThat(shell.run(script)).isEmpty();
+    }
+
     private static void follow(String chapter, ReaderShell shell, Path directory) throws IOException {
         List<Step> steps = TutorialPage.steps(Files.readString(PAGES.resolve(chapter)));
         assertThat(steps).as(chapter).isNotEmpty();
         for (Step step : steps) {
             if (step instanceof SaveFile file) {
-                Files.writeString(directory.resolve(file.path()), file.content());
+                Path path = directory.resolve(file.path());
+                if (Files.exists(path)) {
+                    assertThat(path).as("the listing in %s", chapter).hasContent(file.content());
+                } else {
+                    Files.writeString(path, file.content());
+                }
             } else if (step instanceof RunCommands commands) {
                 String printed = shell.run(commands.script());
                 if (!commands.accepts(printed)) {
@@ -95,6 +113,12 @@ class TutorialIT {
             runPostgresAsNobody(home, directory);
         }
         String java = System.getProperty("java.home");
+        // The JVM would announce options from the environment, which changes the output.
+        Path launcher = Files.writeString(home.resolve("java"), """
+                #!/bin/sh
+                exec "$JAVA_HOME/bin/java" %s -XX:+UseSerialGC "$@"
+                """.formatted(JVM_OPTIONS));
+        Files.setPosixFilePermissions(launcher, PosixFilePermissions.fromString("rwxr-xr-x"));
         String path = String.join(
                 ":", home.toString(), java + "/bin", ApplicationMaven.BIN.toString(), System.getenv("PATH"));
         return Map.of(

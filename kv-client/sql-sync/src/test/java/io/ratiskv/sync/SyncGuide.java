@@ -63,10 +63,7 @@ final class SyncGuide {
         TableSync.await(copy, Position.parse(header), Duration.ofSeconds(5));
     }
 
-    static void readme(Outbox outbox, Connection sql, TableSync sync, DataSource shop, DataSource billing)
-            throws SQLException {
-        outbox.send(sql, Message.to("points").group("ann").body("order 7"));
-
+    static void choosing(TableSync sync, DataSource shop, DataSource billing) {
         sync.run(Capture.of("customers", shop));
         sync.run(Follow.of("billing", billing).prefix("tables/customers/").toTable("customers_copy"));
     }
