@@ -11,16 +11,11 @@ final class SecurityGuide {
     }
 
     static void clients() {
-        KvClient shop = KvClient.builder()
-                .endpoints("host1:7100", "host2:7100", "host3:7100")
-                .certificates(Path.of("/etc/shop/tls"))
-                .build();
         KvClient report = KvClient.builder()
                 .endpoints("host1:7100", "host2:7100", "host3:7100")
                 .trust(Path.of("/etc/report/ca.crt"))
                 .login("report", () -> password())
                 .build();
-        shop.close();
         report.close();
     }
 }

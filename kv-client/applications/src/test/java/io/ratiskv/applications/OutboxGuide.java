@@ -6,8 +6,6 @@ import io.ratiskv.spring.KvOutbox;
 import io.ratiskv.spring.KvPositionInterceptor;
 import io.ratiskv.spring.KvPositions;
 import io.ratiskv.spring.KvReadYourWrites;
-import io.ratiskv.sync.TableSync;
-import java.sql.SQLException;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.stereotype.Component;
 import org.springframework.stereotype.Service;
@@ -58,10 +56,6 @@ final class OutboxGuide {
         void award(OrderConfirmed order) {
             System.out.println("points for " + order.customer());
         }
-    }
-
-    boolean isCopyCorrect(TableSync sync) throws SQLException {
-        return sync.verify("billing").isEqual();
     }
 
     @RestController

@@ -39,24 +39,6 @@ import org.springframework.web.bind.annotation.RestController;
 final class SpringGuide {
     private SpringGuide() {}
 
-    @Service
-    class Prices {
-        private final KvClient db;
-
-        Prices(KvClient db) {
-            this.db = db;
-        }
-
-        void raise(String item) {
-            db.transact(tx -> {
-                int price =
-                        Integer.parseInt(tx.get("prices/" + item).orElseThrow().valueText());
-                tx.put("prices/" + item, Integer.toString(price + 1));
-                return price + 1;
-            });
-        }
-    }
-
     record Order(String id, String item) {}
 
     @Component

@@ -63,11 +63,6 @@ final class SyncGuide {
         TableSync.await(copy, Position.parse(header), Duration.ofSeconds(5));
     }
 
-    static void choosing(TableSync sync, DataSource shop, DataSource billing) {
-        sync.run(Capture.of("customers", shop));
-        sync.run(Follow.of("billing", billing).prefix("tables/customers/").toTable("customers_copy"));
-    }
-
     private static void confirm(Connection sql, long order) throws SQLException {
         try (PreparedStatement update = sql.prepareStatement("UPDATE orders SET confirmed = TRUE WHERE id = ?")) {
             update.setLong(1, order);
