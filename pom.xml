@@ -57,7 +57,6 @@
         <module>ratis-kv-server/gateway-tests</module>
         <module>jepsen-tests/peers</module>
         <module>jepsen-tests/system</module>
-        <module>ratis-kv-server/benchmarks</module>
         <module>kv-client/applications/boot3</module>
         <module>kv-client/applications/boot4</module>
         <module>kv-client/examples</module>
@@ -141,10 +140,9 @@
         <nullaway.version>0.14.3</nullaway.version>
         <!-- Tests pass null on purpose, and their fields are set by the test framework. -->
         <nullaway.tests>OFF</nullaway.tests>
-        <errorprone.args>-XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-sources/.* -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:ExternalInitAnnotations=org.openjdk.jmh.annotations.State -XepOpt:NullAway:ExcludedFieldAnnotations=picocli.CommandLine.Option,picocli.CommandLine.Parameters,picocli.CommandLine.Mixin,picocli.CommandLine.ParentCommand,picocli.CommandLine.Spec,org.junit.jupiter.api.io.TempDir,jakarta.persistence.PersistenceContext -XepOpt:NullAway:CustomInitializerAnnotations=org.junit.jupiter.params.BeforeParameterizedClassInvocation -Xep:MissingSummary:OFF -Xep:StringSplitter:OFF -Xep:EqualsGetClass:OFF -Xep:FutureReturnValueIgnored:OFF</errorprone.args>
+        <errorprone.args>-XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-sources/.* -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:ExcludedFieldAnnotations=picocli.CommandLine.Option,picocli.CommandLine.Parameters,picocli.CommandLine.Mixin,picocli.CommandLine.ParentCommand,picocli.CommandLine.Spec,org.junit.jupiter.api.io.TempDir,jakarta.persistence.PersistenceContext -XepOpt:NullAway:CustomInitializerAnnotations=org.junit.jupiter.params.BeforeParameterizedClassInvocation -Xep:MissingSummary:OFF -Xep:StringSplitter:OFF -Xep:EqualsGetClass:OFF -Xep:FutureReturnValueIgnored:OFF</errorprone.args>
         <!-- On the JDK that the product is built with; a newer compiler's new warnings must not break the build. -->
         <warnings.fail>true</warnings.fail>
-        <jmh.version>1.37</jmh.version>
         <palantir-java-format.version>2.103.0</palantir-java-format.version>
 
         <!-- The basic tier of tests. The profiles "extended" and "faults" select the others; see CONTRIBUTING.md. -->
@@ -175,7 +173,6 @@
 
     <dependencyManagement>
         <dependencies>
-            <dependency><groupId>org.openjdk.jmh</groupId><artifactId>jmh-core</artifactId><version>${jmh.version}</version></dependency>
             <dependency><groupId>io.ratiskv</groupId><artifactId>kv-protocol</artifactId><version>${project.version}</version></dependency>
             <dependency><groupId>io.ratiskv</groupId><artifactId>ratis-kv-server</artifactId><version>${project.version}</version></dependency>
             <dependency><groupId>io.ratiskv</groupId><artifactId>kv-client</artifactId><version>${project.version}</version></dependency>

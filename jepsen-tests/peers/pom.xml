@@ -26,7 +26,6 @@
         <dependency><groupId>io.grpc</groupId><artifactId>grpc-api</artifactId></dependency>
         <dependency><groupId>io.grpc</groupId><artifactId>grpc-netty-shaded</artifactId></dependency>
         <dependency><groupId>com.rabbitmq</groupId><artifactId>amqp-client</artifactId></dependency>
-        <dependency><groupId>io.ratiskv</groupId><artifactId>rabbitmq-bridge</artifactId></dependency>
         <dependency>
             <groupId>org.apache.zookeeper</groupId>
             <artifactId>zookeeper</artifactId>

@@ -6,7 +6,6 @@ import io.ratiskv.jepsen.cluster.ShippedPrograms;
 import io.ratiskv.jepsen.peers.harness.Benchmark;
 import io.ratiskv.jepsen.peers.harness.Machine;
 import io.ratiskv.jepsen.peers.harness.Timing;
-import io.ratiskv.jepsen.peers.latency.LatencyCommand;
 import io.ratiskv.jepsen.peers.outbox.OutboxCommand;
 import io.ratiskv.jepsen.peers.report.Sample;
 import io.ratiskv.jepsen.peers.report.Table;
@@ -49,17 +48,14 @@ import picocli.CommandLine.ParseResult;
         },
         subcommands = {
             TransfersCommand.class,
-            BridgeCommand.class,
             OutboxCommand.class,
             SetsCommand.class,
             TpccCommand.class,
             YoungCommand.class,
-            TlsCommand.class,
             ValuesCommand.class,
             KeysCommand.class,
             MemoryCommand.class,
             PlanCommand.class,
-            LatencyCommand.class,
             OverloadCommand.class
         },
         footer = {
@@ -78,7 +74,7 @@ import picocli.CommandLine.ParseResult;
             "  bin/peers --etcd=/opt/etcd/etcd                     all workloads; takes about 90 minutes",
             "  bin/peers --workloads=put,get --rounds=5 -o md      puts and gets, as Markdown",
             "  bin/peers --stores=ours,rabbitmq --workloads=queue  messages",
-            "  bin/peers tls --help                                the options of a command"
+            "  bin/peers tpcc --help                               the options of a command"
         })
 public final class PeersCommand extends Benchmark {
     @Option(

@@ -36,8 +36,6 @@ class PeersCommandTest {
                 "keyz                       | Unmatched argument",
                 "keys --keys=1000000,1      | --keys must be at least 1,000",
                 "overload --seconds=0       | --seconds must be at least 1",
-                "latency --seconds=0        | --seconds must be at least",
-                "latency slow-dusk          | unknown disturbance",
                 "transfers --managers=other | --managers accepts ours and narayana",
                 "transfers --database=db2   | --database",
                 "outbox --writers=0         | --writers must be at least 1",

@@ -32,9 +32,7 @@ class QuickRunIT {
         "keys --quick, store MiB/member",
         "memory --quick, heap bytes each",
         "plan --quick, predicted ops/s",
-        "latency collection --quick, longest stall ms",
-        "overload --stores=ours --keys=1000 --warm-up=0 --seconds=1, lock lost",
-        "tls --workloads=put@4 --quick, change %"
+        "overload --stores=ours --keys=1000 --warm-up=0 --seconds=1, lock lost"
     })
     void a_benchmark_prints_its_table(String command, String column) {
         StringWriter output = new StringWriter();

@@ -3,7 +3,6 @@ package io.ratiskv.jepsen.peers.harness;
 import io.ratiskv.cli.bench.load.BenchRun;
 import io.ratiskv.cli.bench.load.Data;
 import io.ratiskv.cli.bench.load.Progress;
-import io.ratiskv.cli.bench.load.Result;
 import io.ratiskv.cli.bench.load.Settings;
 import io.ratiskv.cli.bench.load.Target;
 import io.ratiskv.cli.bench.load.Workload;
@@ -17,7 +16,6 @@ import io.ratiskv.jepsen.workload.Clients;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.UnaryOperator;
 
 /**
  * A running ratis-kv cluster together with the load generator of {@code kvctl bench}. Closing it kills the members and
@@ -76,50 +74,40 @@ public final class BenchCluster implements AutoCloseable {
     public Sample measure(String name) throws Exception {
         Workload workload = Workload.parse(name);
         try (Target target = connect(inFlight(workload))) {
-            return Sample.of(run(target, workload, timing.measured(), Progress.NONE))
+            return Sample.of(BenchRun.run(target, workload, settings(timing.settle(), timing.measured())))
                     .labeled("workload", name);
         }
     }
 
-    /** Measures a workload with the caller's clients. */
-    public Result run(Target target, Workload workload, Duration measured, Progress progress)
-            throws InterruptedException {
-        return BenchRun.run(target, workload, settings(timing.settle(), measured), progress);
-    }
-
     /** Opens enough clients for this number of operations in flight. */
-    public Target connect(int inFlight) {
-        int clients = Math.max(CONNECTIONS, (inFlight + IN_FLIGHT_PER_CONNECTION - 1) / IN_FLIGHT_PER_CONNECTION);
-        return connect(clients, builder -> builder.inFlightMax(IN_FLIGHT_MAX));
-    }
-
-    /** Opens this number of clients, with further settings from the caller. */
-    public Target connect(int count, UnaryOperator<KvClientBuilder> customizer) {
+    private Target connect(int inFlight) {
+        int count = Math.max(CONNECTIONS, (inFlight + IN_FLIGHT_PER_CONNECTION - 1) / IN_FLIGHT_PER_CONNECTION);
         Duration attempt = Duration.ofMillis(ATTEMPT_MILLIS + data.valueSize() / BYTES_PER_MILLI);
         List<KvClient> clients = new ArrayList<>();
         for (int i = 0; i < count; i++) {
             KvClientBuilder builder = Clients.builder(cluster.endpoints(), "bench-" + i)
+                    .inFlightMax(IN_FLIGHT_MAX)
                     .attemptTimeout(attempt)
                     // Callbacks run on the network thread, as in the comparison with other stores.
                     .executor(Runnable::run);
-            clients.add(customizer.apply(builder).build());
+            clients.add(builder.build());
         }
         return new RatisKvTarget(clients, data);
     }
 
     /** Returns the concurrency of a closed loop, or 1 for an open loop. */
-    public static int inFlight(Workload workload) {
+    private static int inFlight(Workload workload) {
         return workload.offer() instanceof Workload.Closed closed ? closed.outstanding() : 1;
     }
 
     /** Returns the load generator's settings for this cluster. */
-    public Settings settings(Duration unmeasured, Duration measured) {
+    private Settings settings(Duration unmeasured, Duration measured) {
         Settings.Mix mix = new Settings.Mix(Settings.Distribution.UNIFORM, 90, 8, 100, 1, IN_FLIGHT_MAX);
         return new Settings(data, new Settings.Window(unmeasured, measured), mix, pids(), 1);
     }
 
     /** Returns the process IDs of the running members. */
-    public List<Long> pids() {
+    private List<Long> pids() {
         return cluster.members().stream()
                 .filter(member -> member.process().isAlive())
                 .map(member -> member.process().pid().orElseThrow())
@@ -128,10 +116,6 @@ public final class BenchCluster implements AutoCloseable {
 
     public Member awaitLeader() {
         return cluster.awaitLeader(TIMEOUT);
-    }
-
-    public void awaitServing() {
-        cluster.awaitServing(TIMEOUT);
     }
 
     @Override

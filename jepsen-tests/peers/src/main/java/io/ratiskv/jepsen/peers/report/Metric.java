@@ -4,7 +4,6 @@ import java.util.Locale;
 
 /** A quantity that a benchmark reports. Tables show their columns in this order. */
 public enum Metric {
-    OFFERED("offered/s"),
     /** Successful operations per second; for a watch, events per second. */
     PER_SECOND("ops/s"),
     /** Transactions per second that a SQL database committed. */
@@ -25,10 +24,6 @@ public enum Metric {
     FASTEST_ROUND("max ops/s"),
     /** The prediction of {@code kvctl plan}. */
     PREDICTED("predicted ops/s"),
-    /** The throughput of the cluster that the first one is compared with. */
-    SECOND_PER_SECOND("ops/s of the second"),
-    CHANGE("change %"),
-    STANDARD_ERROR("standard error"),
     MEBIBYTES("MiB/s"),
     P50("p50 ms"),
     P50_TO_ETCD("p50 to etcd's"),
@@ -41,8 +36,6 @@ public enum Metric {
     ATTEMPTS("attempts"),
     /** The mean number of responses that a transaction waited for, one after another. */
     ROUND_TRIPS("round trips"),
-    /** The longest interval without a successful response. */
-    STALL("longest stall ms"),
     /** The CPU time of all members together. */
     CPU("server CPU µs/op"),
     /** The CPU time of an idle member, as the mean of a cluster's members. */

@@ -1,5 +1,0 @@
-/** Tests of the parts of the latency benchmarks. */
-@NullMarked
-package io.ratiskv.jepsen.peers.latency;
-
-import org.jspecify.annotations.NullMarked;
