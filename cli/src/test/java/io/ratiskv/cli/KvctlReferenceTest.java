@@ -52,7 +52,8 @@ final class KvctlReferenceTest {
             new Section(
                     "Outboxes and table sync",
                     "sync",
-                    "See [Operating outboxes and table sync](../operate/sync-operations.md)."),
+                    "See [Operating outboxes and table sync](../operate/sync-operations.md). In these commands, a"
+                            + " follower is a sync follower."),
             new Section(
                     "Transactions and sagas",
                     "tx|saga",

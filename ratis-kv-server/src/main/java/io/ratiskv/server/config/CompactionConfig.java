@@ -36,7 +36,7 @@ public record CompactionConfig(int retainRevisions, Optional<Duration> retainTim
             Units.exactDuration(USUAL_RETAIN_TIME),
             Duration.ZERO,
             LONGEST,
-            "How long history is retained before it is compacted. 0 means no limit. The default does"
+            "How long revision history is retained before it is compacted. 0 means no limit. The default does"
                     + " not apply if compaction.retain-revisions is set.");
 
     static final Setting<Duration> PRESSED_RETAIN_TIME = Setting.duration(

@@ -7,7 +7,7 @@ import java.util.List;
  * Settings for leader election, replication and the Raft log. Entries are always synced to disk before they are
  * acknowledged; no setting changes that.
  *
- * @param electionTimeoutMin the shortest time without a message from the leader after which a follower starts an
+ * @param electionTimeoutMin the shortest time without a message from the leader after which a Raft follower starts an
  *     election
  * @param electionTimeoutMax the longest such time; also how long a leader without a majority remains leader
  * @param requestTimeout the timeout of a message to another member
@@ -34,7 +34,7 @@ public record RaftConfig(
             Duration.ofMillis(100),
             Duration.ofSeconds(60),
             "Lower bound of the election timeout: the time without a message from the leader after"
-                    + " which a follower starts an election. Must exceed the longest pause of a process"
+                    + " which a Raft follower starts an election. Must exceed the longest pause of a process"
                     + " (garbage collection, disk). Heartbeats are sent at half this interval.");
 
     static final Setting<Duration> ELECTION_TIMEOUT_MAX = Setting.duration(

@@ -50,7 +50,7 @@ public record StorageConfig(
             8L << 30,
             0,
             1L << 50,
-            "Maximum size of the database, including history. Above it, writes that add data are"
+            "Maximum size of the database, including revision history. Above it, writes that add data are"
                     + " rejected until deletes, which remain possible, have freed space. Snapshots and the log"
                     + " are not included: provide a disk of 2.5 times this size. 0 means no limit.");
 

@@ -57,7 +57,8 @@ public record WatchConfig(
             8L << 20,
             64L << 10,
             1L << 30,
-            "Maximum size of the changes that wait to be sent to watches. Watches read any excess" + " from history.");
+            "Maximum size of the changes that wait to be sent to watches. Watches read any excess"
+                    + " from revision history.");
 
     static final Setting<Long> RECENT_BYTES = Setting.bytes(
             "watch.recent-bytes",
@@ -65,7 +66,7 @@ public record WatchConfig(
             64L << 10,
             1L << 30,
             "Size of the in-memory buffer of recent changes, for watches that lag slightly. Older"
-                    + " changes are read from history.");
+                    + " changes are read from revision history.");
 
     static final Setting<Duration> LEADERLESS = Setting.duration(
             "watch.leaderless",

@@ -34,7 +34,10 @@ public final class MemberMetrics {
         keptWrites = meters.gauge(
                 SUBSYSTEM, "kept_writes", Unit.STATE, "Whether earlier/ has committed entries that the cluster lacks.");
         history = meters.gauge(
-                SUBSYSTEM, "history", Unit.ID, "A number that is equal on the members of one history; NaN if unknown.");
+                SUBSYSTEM,
+                "history",
+                Unit.ID,
+                "A number that is equal on the members of one cluster history; NaN if unknown.");
         otherHistories = meters.gauge(
                 SUBSYSTEM,
                 "other_histories",

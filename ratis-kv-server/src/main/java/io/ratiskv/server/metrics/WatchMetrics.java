@@ -24,7 +24,7 @@ public final class WatchMetrics {
                 SUBSYSTEM,
                 "behind",
                 Unit.WATCHES,
-                "Watches that are catching up from history or waiting for their clients.");
+                "Watches that are catching up from revision history or waiting for their clients.");
         sentEvents = meters.sampledCount(
                 SUBSYSTEM, "told", Unit.EVENTS, "Events passed to connections since the member started.");
         sentBytes = meters.sampledCount(

@@ -36,7 +36,7 @@ import picocli.CommandLine.Parameters;
             "To restore a local cluster, use --dir and --nodes, then start it with 'kvctl up'. For"
                     + " any other cluster, use --data-dir, --member and --new-cluster-id, and run the command"
                     + " once for each member in cluster.peers with the same source and options.",
-            "Keys, values and leases are restored. Revisions jump far ahead, all history counts as"
+            "Keys, values and leases are restored. Revisions jump far ahead, all revision history counts as"
                     + " compacted, and sessions are discarded, so that existing clients, watches and near"
                     + " caches detect the restore."
         },

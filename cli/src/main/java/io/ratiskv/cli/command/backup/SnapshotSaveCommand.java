@@ -44,7 +44,7 @@ final class SnapshotSaveCommand implements Callable<Integer> {
             names = "--from",
             paramLabel = "HOST:PORT",
             description =
-                    "Client address of the member to copy from. Default: a follower, to keep load off the leader.")
+                    "Client address of the member to copy from. Default: a Raft follower, to keep load off the leader.")
     private String from = "";
 
     SnapshotSaveCommand(Session session) {

@@ -77,7 +77,7 @@ final class SnapshotScheduleCommand implements Callable<Integer> {
     @Option(
             names = "--from",
             paramLabel = "HOST:PORT",
-            description = "Client address of the member to copy from. Default: a follower.")
+            description = "Client address of the member to copy from. Default: a Raft follower.")
     private String from = "";
 
     @Option(

@@ -27,7 +27,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "status",
         description =
-                "Shows each member's role, term, applied log index, storage used, free disk space and history, and"
+                "Shows each member's role, term, applied log index, storage used, free disk space and cluster history, and"
                         + " the gaps that restores have left. Exits with 1 if a member does not respond, there is no"
                         + " leader or two clusters have one name, and with 3 if no member responds.",
         footerHeading = "%nExamples:%n",

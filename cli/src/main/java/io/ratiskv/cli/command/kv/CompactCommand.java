@@ -12,7 +12,7 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "compact",
-        description = "Discards the history before a revision. Current values are not affected.",
+        description = "Discards the revision history before a revision. Current values are not affected.",
         footerHeading = "%nExamples:%n",
         footer = {
             "  kvctl compact 1000                  revisions before 1000 can no longer be read",

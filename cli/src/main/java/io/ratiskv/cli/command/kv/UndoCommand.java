@@ -112,8 +112,9 @@ public final class UndoCommand implements Callable<Integer> {
             names = "--source",
             split = ",",
             paramLabel = "HOST:PORT",
-            description = "Instead of reading history, copy the missing keys from this cluster, which was restored"
-                    + " from a backup. With --revisions, also undo the puts of those revisions.")
+            description =
+                    "Instead of reading revision history, copy the missing keys from this cluster, which was restored"
+                            + " from a backup. With --revisions, also undo the puts of those revisions.")
     private List<String> source = List.of();
 
     @Option(
