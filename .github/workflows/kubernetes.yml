@@ -9,7 +9,8 @@ permissions:
   contents: read
 
 env:
-  # Release 0.4
+  IMAGE: ratis-kv:check
+  # Release 0.5
   PREVIOUS_RELEASE: c4c1ebb3b9df2faa40b7cd9012d9e293230c7356
 
 jobs:
@@ -51,13 +52,15 @@ jobs:
       - name: Build and load the images
         run: |
           git worktree add "$RUNNER_TEMP/previous" "$PREVIOUS_RELEASE"
-          load() {
-            "$1/bin/build" deploy -Pimage
-            kind load image-archive "$1/deploy/target/jib-image.tar"
-            echo "$2=$(tar -xOf "$1/deploy/target/jib-image.tar" manifest.json | jq -r '.[0].RepoTags[0]')" >> "$GITHUB_ENV"
-          }
-          load "$RUNNER_TEMP/previous" PREVIOUS_IMAGE
-          load . IMAGE
+          "$RUNNER_TEMP/previous/bin/build" deploy -Pimage
+          previous="$RUNNER_TEMP/previous/deploy/target/jib-image.tar"
+          kind load image-archive "$previous"
+          echo "PREVIOUS_IMAGE=$(tar -xOf "$previous" manifest.json | jq -r '.[0].RepoTags[0]')" >> "$GITHUB_ENV"
+          bin/build deploy/release
+          docker build --tag "$IMAGE" deploy/release/target/quick/ratis-kv-*/
+          # Fails if the class archive is missing or unusable.
+          docker run --rm --entrypoint java "$IMAGE" -Xshare:on -XX:SharedArchiveFile=/app/member.jsa @/app/class-path -version
+          kind load docker-image "$IMAGE"
       - name: Start an S3 server that the pods can reach
         run: |
           cd "$RUNNER_TEMP"

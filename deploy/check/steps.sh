@@ -71,6 +71,41 @@ step_apply() {
     remove_cluster
 }
 
+# The writer logs in as its service account. An upgrade removes its grant, and rendered manifests restore it.
+step_login() {
+    local before
+    remove_cluster
+    small_release kv
+    issue member kv "$namespace"
+    values kv login "{members: 1, defaults: '0.6',
+        security: {enabled: true, serviceAccountLogin: true, secrets: {members: kv-tls}}}"
+    grant_writer read-write
+    deploy kv
+    k get secret kv-tls -o 'jsonpath={.data.ca\.crt}' | base64 -d > "$work/ca.crt"
+    in_apps create configmap kv-members-ca --from-file="$work/ca.crt" --dry-run=client -o yaml | in_apps apply -f -
+    start_writer login
+    read_writer
+
+    before="$(of_pods kv .metadata.uid)"
+    grant_writer read
+    deploy kv
+    await prints '^failed.*PermissionDenied' in_apps logs writer -c writer --tail=1
+    [[ "$(of_pods kv .metadata.uid)" == "$before" ]] || fail "a change of apply.file restarted the member"
+
+    uninstall kv
+    grant_writer read-write
+    apply_rendered client --set rollOut.mode=apply
+    expect read-write kvctl kv-0 export
+    await has_written_more_than "$(written)"
+    expect_all_writes kv
+    remove_cluster
+}
+
+grant_writer() {
+    values kv users "apply: {prune: true, file: '{roles: {admin: {cluster: [admin]}, writer: {$1: [writes/*]}},
+        users: {admin: {roles: [admin]}, writer: {roles: [writer], service-accounts: [$apps/default]}}}'}"
+}
+
 # An application's chart with two stores, through an upgrade.
 step_parent() {
     local parent="$work/shop" store before

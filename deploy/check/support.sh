@@ -128,6 +128,7 @@ apply_rendered() {
     [[ -n "$job" ]] || fail "the StatefulSet names no Job"
     members="$(k get statefulset kv -o 'jsonpath={.spec.replicas}')"
     k wait "job/$job" --for=delete --timeout="${timeout}s"
+    k wait "job/$job-apply" --for=delete --timeout="${timeout}s"
     for count in updatedReplicas readyReplicas; do
         k wait statefulset/kv --for="jsonpath={.status.$count}=$members" --timeout=2m
     done
@@ -206,7 +207,7 @@ forward() {
 in_apps() { kubectl --namespace "$apps" "$@"; }
 has_writer() { [[ -n "$(in_apps get pod writer --ignore-not-found -o name)" ]]; }
 
-# start_writer [tls]: in another namespace, through the Service's full name.
+# start_writer [tls|login]: in another namespace, through the Service's full name.
 start_writer() {
     ! has_writer || return 0
     if [[ ! -f "$work/writer.jar" ]]; then
@@ -231,8 +232,8 @@ spec:
       image: $image
       imagePullPolicy: IfNotPresent
       command: [java, "@/app/hook.options", -cp, "/writer/writer.jar:/app/lib/*", io.ratiskv.deploy.SteadyWriter,
-                "kv.$namespace.svc.cluster.local:7100", ${1:+/tls}]
-      volumeMounts: [{name: writer, mountPath: /writer}, {name: tls, mountPath: /tls}]
+                "kv.$namespace.svc.cluster.local:7100", ${1:+/$1}]
+      volumeMounts: [{name: writer, mountPath: /writer}, {name: tls, mountPath: /tls}, {name: login, mountPath: /login}]
       $restricted
     - name: shell
       image: busybox:1.37
@@ -241,6 +242,11 @@ spec:
   volumes:
     - {name: writer, configMap: {name: writer}}
     - {name: tls, secret: {secretName: admin-tls, optional: true}}
+    - name: login
+      projected:
+        sources:
+          - serviceAccountToken: {path: token, audience: kv.$namespace.svc}
+          - configMap: {name: kv-members-ca, optional: true}
 END
     await has_written_more_than 0
 }

@@ -6,7 +6,7 @@ name: ratis-kv
 
 x-member: &member
   image: ${KV_IMAGE:-ratis-kv:0.6.0-SNAPSHOT}
-  # A new volume belongs to root, and the image has no program that could change its owner.
+  # A new volume belongs to root.
   user: "0:0"
   cap_drop: [ALL]
   security_opt: ["no-new-privileges:true"]

@@ -32,6 +32,7 @@
         <dependency><groupId>io.ratiskv</groupId><artifactId>cli</artifactId><version>${project.version}</version></dependency>
         <dependency><groupId>io.ratiskv</groupId><artifactId>ratis-kv-server</artifactId></dependency>
         <dependency><groupId>io.ratiskv</groupId><artifactId>kv-gateway</artifactId></dependency>
+        <dependency><groupId>io.ratiskv</groupId><artifactId>deploy</artifactId><version>${project.version}</version></dependency>
         <!-- For the archive's Maven repository. Its other libraries are dependencies of cli. -->
         <dependency>
             <groupId>io.ratiskv</groupId><artifactId>kv-spring-boot-starter</artifactId><scope>provided</scope>

@@ -21,7 +21,7 @@ image:
   # Whether global.imageRegistry and global.imagePullSecrets apply. Default: true from defaults "0.5".
   useGlobalRegistry: null
   useGlobalPullSecrets: null
-  # Has the shell and the file tools that the members' image lacks. Used by the toolbox and by recovery.mode=upload.
+  # Provides the shell and the file tools of the toolbox and of recovery.mode=upload.
   shell: busybox:1.37
 
 # The request and the limit of a member, at least 896Mi. Half of it is heap.
@@ -53,7 +53,7 @@ userId: 10001
 # Scheduling. The first four apply to all pods, and the others to the members.
 nodeSelector:
   kubernetes.io/os: linux
-  kubernetes.io/arch: amd64
+  # Below defaults "0.6", kubernetes.io/arch is amd64 unless you set it.
 tolerations: []
 nodeAffinity: {}
 priorityClassName: ""

@@ -50,7 +50,15 @@ imagePullSecrets:
 {{- end }}
 {{- with .Values.nodeSelector }}
 nodeSelector:
-  {{- toYaml . | nindent 2 }}
+  {{- /* The images of these releases exist only for amd64. */}}
+  {{- if and (has (toString ($.Values.defaults | default "")) (list "" "0.4" "0.5")) (not (hasKey . "kubernetes.io/arch")) }}
+  kubernetes.io/arch: amd64
+  {{- end }}
+  {{- range $label, $value := . }}
+  {{- if kindIs "string" $value }}
+  {{- dict $label $value | toYaml | nindent 2 }}
+  {{- end }}
+  {{- end }}
 {{- end }}
 {{- with .Values.tolerations }}
 tolerations:

@@ -10,6 +10,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Checks the values that adapt the chart's pods to the rules of a namespace. */
 @Tag("extended")
@@ -32,6 +34,18 @@ class ChartPodsTest {
 
     @TempDir
     Path directory;
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            defaults: "0.5"                           | amd64
+            defaults: "0.6"                           | any
+            nodeSelector: {kubernetes.io/arch: arm64} | arm64
+            """)
+    void pods_select_amd64_nodes_unless_the_values_say_otherwise(String values, String selected) throws Exception {
+        assertThat(render(values).stream().flatMap(object -> pods(object).stream()))
+                .map(pod -> pod.at("/spec/nodeSelector/kubernetes.io~1arch").asText("any"))
+                .containsOnly(selected);
+    }
 
     @Test
     void labels_and_annotations_reach_every_pod_and_rename_the_jobs_that_are_no_hooks() throws Exception {

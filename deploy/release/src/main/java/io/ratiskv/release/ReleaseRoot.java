@@ -1,10 +1,12 @@
 package io.ratiskv.release;
 
 import io.ratiskv.cli.Kvctl;
+import io.ratiskv.deploy.PodMain;
 import io.ratiskv.gateway.GatewayMain;
 import io.ratiskv.server.config.Startup;
 import java.io.File;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -52,6 +54,7 @@ public final class ReleaseRoot {
         release.handWritten();
         release.jars(new NativeLibraries(List.of(args[3].split(","))));
         new MavenRepository(release.root.resolve("maven"), args[5]).addAll(Path.of(args[4]));
+        release.image();
         release.configuration();
         CommandLine kvctl = Kvctl.describe();
         release.completion(kvctl);
@@ -103,6 +106,21 @@ public final class ReleaseRoot {
             }
             Files.writeString(root.resolve("lib").resolve(file), String.join(":", names) + "\n" + bytes + "\n");
         }
+    }
+
+    /** Adds the files that make the release the build context of the container image. */
+    private void image() throws IOException {
+        Path sources = checkout.resolve("deploy/src/image");
+        copy(sources.resolve("Dockerfile"), "Dockerfile");
+        for (String file : List.of("record-classes.sh", "app/kvctl.options", "app/hook.options")) {
+            copy(sources.resolve(file), "image/" + Path.of(file).getFileName());
+        }
+        Path jar = Path.of(URI.create(PodMain.class
+                .getProtectionDomain()
+                .getCodeSource()
+                .getLocation()
+                .toString()));
+        copy(jar, "image/" + jar.getFileName());
     }
 
     private void configuration() throws IOException {

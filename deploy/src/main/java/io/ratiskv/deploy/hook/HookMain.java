@@ -17,7 +17,7 @@ import java.util.concurrent.CountDownLatch;
  * roll-out-applied JOB   in place of both, in manifests that are applied without hooks: {@link AppliedRollOut}
  * users NAME...          creates the users of the chart's own clients
  * test                   for helm test: {@link ClusterCheck}
- * idle                   keeps the toolbox running, because the image has no other program that waits
+ * idle                   keeps the toolbox running
  * </pre>
  */
 public final class HookMain {

@@ -1,9 +1,10 @@
-package io.ratiskv.cli;
+package io.ratiskv.release;
 
 import static io.ratiskv.testing.Jvms.JAVA;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.ratiskv.deploy.image.ImageRoot;
 import io.ratiskv.testing.FreePorts;
 import java.io.IOException;
 import java.net.URI;
@@ -11,69 +12,93 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.UUID;
 import java.util.concurrent.TimeUnit;
-import java.util.jar.JarOutputStream;
-import java.util.jar.Manifest;
-import java.util.stream.Collectors;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Lays out the image's {@code /app} from this build's jars and runs kvctl from it, as {@code kubectl exec} does. There,
- * native libraries are outside the jars, and Java has only the image's modules.
+ * Lays out the image's {@code /app} from the release archive as the Dockerfile does, and runs its programs without a
+ * container. Their native libraries are outside the jars.
  */
 class ImageFilesIT {
-    private static final Path IMAGE = Path.of("..", "deploy", "src", "image");
-    private static final Path TARGET = Path.of("target");
+    private static final boolean ON_ARM = System.getProperty("os.arch").equals("aarch64");
 
     @TempDir
-    Path directory;
+    static Path directory;
 
-    private String modules = "";
-    private Path cluster = Path.of("");
+    private static Path release;
+    private static Path app;
 
-    @BeforeEach
-    void lay_out() throws Exception {
-        cluster = directory.resolve("cluster");
-        // Stands in for the jar of the module deploy, which this module does not depend on.
-        Path own = directory.resolve("deploy.jar");
-        new JarOutputStream(Files.newOutputStream(own), new Manifest()).close();
-        String jars = only(TARGET, "cli-*.jar").getFileName() + ":"
-                + Files.readString(TARGET.resolve("member.classpath")).strip() + ":"
-                + Files.readString(TARGET.resolve("kvctl.classpath")).strip() + ":"
-                + Files.readString(TARGET.resolve("gateway.classpath")).strip();
-        String classPath = Stream.of(jars.split(":"))
-                .distinct()
-                .map(jar -> TARGET.resolve(jar).toString())
-                .collect(Collectors.joining(":"));
-        Path root = directory.resolve("root");
-        Path cachedLayers = Files.createDirectories(directory.resolve("jib-cache/layers"));
-        modules = run(List.of(
-                        JAVA,
-                        "-XX:TieredStopAtLevel=1",
-                        IMAGE.resolve("java/io/ratiskv/deploy/image/ImageRoot.java")
-                                .toString(),
-                        "--app-only",
-                        root.toString(),
-                        own.toString(),
-                        classPath,
-                        IMAGE.resolve("app/kvctl").toString(),
-                        IMAGE.resolve("app/gateway.options").toString(),
-                        TARGET.toString()))
-                .strip();
-        assertThat(cachedLayers).as("the layers of an earlier image").doesNotExist();
-        for (Path file : List.of(root.resolve("app/kvctl"), root.resolve("app/gateway"))) {
-            Files.writeString(file, Files.readString(file).replace("/app/", root.resolve("app") + "/"));
+    private final Path cluster = directory.resolve("cluster-" + UUID.randomUUID());
+
+    @BeforeAll
+    static void lay_out() throws Exception {
+        release = Files.createDirectory(directory.resolve("release"));
+        run(List.of("tar", "-xzf", System.getProperty("release"), "--strip-components=1", "-C", release.toString()));
+        for (String architecture : List.of("amd64", "arm64")) {
+            String to = directory.resolve(architecture).toString();
+            run(List.of(
+                    JAVA,
+                    "-cp",
+                    release + "/image/*",
+                    ImageRoot.class.getName(),
+                    release.toString(),
+                    to,
+                    architecture));
         }
+        app = directory.resolve(ON_ARM ? "arm64" : "amd64");
+        for (String file : List.of("kvctl", "gateway", "class-path")) {
+            Files.writeString(
+                    app.resolve(file), Files.readString(app.resolve(file)).replace("/app/", app + "/"));
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"amd64, 62", "arm64, 183"})
+    void each_architecture_has_only_its_own_native_libraries(String architecture, int elfMachine) throws IOException {
+        try (Stream<Path> libraries = Files.list(directory.resolve(architecture + "/native"))) {
+            assertThat(libraries)
+                    .allSatisfy(file -> assertThat(Files.readAllBytes(file)[18]).isEqualTo((byte) elfMachine))
+                    .map(file -> file.getFileName().toString())
+                    .anyMatch(name -> name.startsWith("librocksdbjni"))
+                    .anyMatch(name -> name.startsWith("libnetty_transport_native_epoll"))
+                    .anyMatch(name -> name.contains("tcnative"));
+        }
+    }
+
+    @Test
+    void the_entry_point_of_the_dockerfile_starts_the_server() throws Exception {
+        String dockerfile = Files.readString(release.resolve("Dockerfile"));
+        assertThat(dockerfile).contains(ImageRoot.class.getName(), "USER 10001:10001");
+        List<String> line = new ArrayList<>(List.of(
+                "env",
+                "POD_NAME=kv-0",
+                "POD_NAMESPACE=a",
+                "HEADLESS_SERVICE=b",
+                "CLUSTER_ID=c",
+                "FIRST_MEMBERS=1",
+                "DATA_DIRECTORY=" + cluster,
+                JAVA));
+        Pattern.compile("\"([^\"]+)\"")
+                .matcher(dockerfile.substring(dockerfile.indexOf("ENTRYPOINT [\"java\"")))
+                .results()
+                .skip(1)
+                .forEach(word -> line.add(word.group(1).replace("/app/", app + "/")));
+        line.add("--version");
+
+        assertThat(run(line)).contains("ratis-kv-server " + System.getProperty("release.version"));
     }
 
     @AfterEach
@@ -95,17 +120,14 @@ class ImageFilesIT {
         String data = "--data-dir=" + directory.resolve("restored");
         assertThat(kvctl("snapshot", "restore", backup, data, "--member=kv-0", "--new-cluster-id=kv-2"))
                 .contains("restored");
-        assertThatMembersLoadNoLibraryOfKvctl();
         assertTheGatewayServes(port, port + 1);
     }
 
     private void assertTheGatewayServes(int memberPort, int port) throws Exception {
         ProcessBuilder builder = new ProcessBuilder(
-                        JAVA,
-                        "--limit-modules=" + modules,
-                        "-Xmx512m",
-                        "-XX:TieredStopAtLevel=1",
-                        "@" + directory.resolve("root/app/gateway"))
+                        JAVA, "-Xmx512m",
+// Netty would print a warning on a machine that has only a loopback interface.
+"-Dio.netty.machineId=02:00:00:00:00:01", "-XX:TieredStopAtLevel=1", "@" + app.resolve("gateway"))
                 .redirectErrorStream(true)
                 .redirectOutput(directory.resolve("gateway.log").toFile());
         builder.environment().put("RATISKV_GATEWAY_MEMBER", "127.0.0.1:" + memberPort);
@@ -148,49 +170,36 @@ class ImageFilesIT {
         return Files.readString(output);
     }
 
-    /** Not a separate test, because laying out the files is slow. */
-    private void assertThatMembersLoadNoLibraryOfKvctl() {
-        assertThat(directory.resolve("root/app/kvctl"))
+    @Test
+    void members_load_no_library_of_kvctl() {
+        assertThat(app.resolve("kvctl"))
                 .content()
                 .contains("bcprov", "bcpkix", "bcutil", "postgresql", "mariadb", "HikariCP", "sdk-core");
-        for (Path ofMembers : List.of(directory.resolve("root/app/class-path"), TARGET.resolve("member.classpath"))) {
-            assertThat(ofMembers)
-                    .content()
-                    .contains("ratis-kv-server", "kv-console")
-                    .doesNotContain("/cli-", "picocli", "jline", "snakeyaml", "amqp", "rabbitmq", "kv-archive")
-                    .doesNotContain("bcprov", "postgresql", "mariadb", "HikariCP", "kv-telemetry")
-                    .doesNotContain("sdk-core", "aws-", "s3-", "reactive-streams")
-                    .doesNotContain("gateway", "vertx", "http2");
-        }
+        assertThat(app.resolve("class-path"))
+                .content()
+                .contains("ratis-kv-server", "kv-console")
+                .doesNotContain("/cli-", "picocli", "jline", "snakeyaml", "amqp", "rabbitmq", "kv-archive")
+                .doesNotContain("bcprov", "postgresql", "mariadb", "HikariCP", "kv-telemetry")
+                .doesNotContain("sdk-core", "aws-", "s3-", "reactive-streams")
+                .doesNotContain("gateway", "vertx", "http2");
     }
 
     private String kvctl(String... words) throws IOException, InterruptedException {
-        List<String> line = new ArrayList<>(List.of(JAVA, "@" + directory.resolve("root/app/kvctl")));
+        List<String> line = new ArrayList<>(List.of(JAVA, "@" + app.resolve("kvctl")));
         line.addAll(List.of(words));
         return run(line);
     }
 
     /** Runs a command that must succeed, and returns its output. */
-    private String run(List<String> line) throws IOException, InterruptedException {
+    private static String run(List<String> line) throws IOException, InterruptedException {
         Path output = Files.createTempFile(directory, "output", "");
         ProcessBuilder builder =
                 new ProcessBuilder(line).redirectErrorStream(true).redirectOutput(output.toFile());
-        if (!modules.isEmpty()) {
-            // Java reads this itself, so that it holds for the processes that kvctl starts, too.
-            builder.environment().put("JDK_JAVA_OPTIONS", "-XX:TieredStopAtLevel=1 --limit-modules=" + modules);
-        }
+        // Java reads this itself, so that it holds for the processes that kvctl starts, too.
+        builder.environment().put("JDK_JAVA_OPTIONS", "-XX:TieredStopAtLevel=1");
         int code = builder.start().waitFor();
         String printed = Files.readString(output, StandardCharsets.UTF_8);
         assertThat(code).as("%s printed: %s", line, printed).isZero();
         return printed;
-    }
-
-    private static Path only(Path in, String name) throws IOException {
-        try (DirectoryStream<Path> found = Files.newDirectoryStream(in, name)) {
-            List<Path> jars = new ArrayList<>();
-            found.forEach(jars::add);
-            assertThat(jars).as("%s in %s", name, in).hasSize(1);
-            return jars.get(0);
-        }
     }
 }
