@@ -9,8 +9,8 @@ after the roll-out. It fails the release if the file is invalid, and undoes drif
 {{- $applied := include "ratis-kv.appliedJob" . }}
 {{- $tools := .Values.tools | default dict }}
 {{- $file := printf "apply-%s.yaml" (toJson $apply | sha256sum | trunc 8) }}
-{{- $digest := list .Values .Chart.Version (include "ratis-kv.pod" .) | toJson | sha256sum | trunc 8 -}}
-# The entry's name depends on its content, so that a Job of earlier values finds no file, and cannot undo a change.
+{{- $digest := list .Values .Chart.Version .Chart.AppVersion (include "ratis-kv.pod" .) | toJson | sha256sum | trunc 8 -}}
+# The entry's name depends on its content, so that a Job of earlier values soon finds no file.
 apiVersion: v1
 kind: ConfigMap
 metadata:
@@ -39,13 +39,18 @@ spec:
   backoffLimit: 2
   {{- else }}
   backoffLimit: 1000
+  # No retry repairs an invalid file, and Argo CD would wait for all of them.
+  podFailurePolicy:
+    rules:
+      - action: FailJob
+        onExitCodes: {containerName: apply, operator: In, values: [2]}
   {{- end }}
   template:
     metadata:
       {{- include "ratis-kv.podMetadata" (list $ (include "ratis-kv.toolLabels" (list $ "hook")) dict) | nindent 6 }}
     spec:
       automountServiceAccountToken: false
-      restartPolicy: {{ ternary "Never" "OnFailure" $isHook }}
+      restartPolicy: {{ ternary "Never" "OnFailure" (not $applied) }}
       {{- include "ratis-kv.pod" $ | nindent 6 }}
       containers:
         - name: apply

@@ -44,6 +44,7 @@ class ChartAccessTest {
                 .doesNotContain(file, job.at("/metadata/name").asText());
         if (mode.equals("hooks")) {
             assertThat(find(after, "Job/kv-apply").toString()).contains(file, "post-upgrade");
+            assertThat(job.toString()).contains("FailJob", "\"restartPolicy\":\"Never\"");
         }
     }
 

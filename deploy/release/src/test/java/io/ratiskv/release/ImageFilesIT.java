@@ -125,9 +125,12 @@ class ImageFilesIT {
 
     private void assertTheGatewayServes(int memberPort, int port) throws Exception {
         ProcessBuilder builder = new ProcessBuilder(
-                        JAVA, "-Xmx512m",
-// Netty would print a warning on a machine that has only a loopback interface.
-"-Dio.netty.machineId=02:00:00:00:00:01", "-XX:TieredStopAtLevel=1", "@" + app.resolve("gateway"))
+                        JAVA,
+                        "-Xmx512m",
+                        // Netty would print a warning on a machine that has only a loopback interface.
+                        "-Dio.netty.machineId=02:00:00:00:00:01",
+                        "-XX:TieredStopAtLevel=1",
+                        "@" + app.resolve("gateway"))
                 .redirectErrorStream(true)
                 .redirectOutput(directory.resolve("gateway.log").toFile());
         builder.environment().put("RATISKV_GATEWAY_MEMBER", "127.0.0.1:" + memberPort);
