@@ -63,14 +63,6 @@
                         </configuration>
                     </execution>
                     <execution>
-                        <id>image-root</id>
-                        <goals><goal>testCompile</goal></goals>
-                        <configuration>
-                            <compileSourceRoots><root>${project.basedir}/../../deploy/src/image/java</root></compileSourceRoots>
-                            <outputDirectory>${project.build.directory}/image-root</outputDirectory>
-                        </configuration>
-                    </execution>
-                    <execution>
                         <id>published-libraries</id>
                         <goals><goal>testCompile</goal></goals>
                         <configuration>
