@@ -16,7 +16,9 @@ import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -35,6 +37,8 @@ import picocli.CommandLine.UnmatchedArgumentException;
         name = "kvctl",
         description = "Runs local ratis-kv clusters, and reads, writes and administers any cluster.",
         synopsisSubcommandLabel = "COMMAND",
+        commandListHeading = "",
+        optionListHeading = "%nGlobal options:%n",
         footerHeading = "%nExamples:%n",
         footer = {
             "  kvctl up                            start a three-member cluster on this machine",
@@ -137,6 +141,7 @@ public final class Kvctl implements Callable<Integer> {
         line.setUsageHelpAutoWidth(console.outIsTerminal());
         line.setUsageHelpWidth(WIDTH);
         showOwnOptions(line);
+        groupCommands(line.getCommandSpec().usageMessage());
         abbreviateSynopsis(line);
         line.setExecutionExceptionHandler((failure, command, parsed) -> failed(session, failure));
         line.setParameterExceptionHandler((wrong, given) -> misused(console, wrong));
@@ -157,6 +162,26 @@ public final class Kvctl implements Callable<Integer> {
             return help.optionListExcludingGroups(own) + help.optionListGroupSections() + hint;
         });
         line.setHelpSectionMap(sections);
+    }
+
+    /** Lists the commands by group, and before the global options. */
+    private static void groupCommands(UsageMessageSpec usage) {
+        usage.sectionMap().put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, help -> {
+            StringBuilder text = new StringBuilder();
+            for (Commands.Group group : Commands.GROUPS) {
+                Map<String, CommandLine.Help> commands = new LinkedHashMap<>(help.subcommands());
+                commands.values()
+                        .removeIf(command -> !command.commandSpec().name().matches(group.names()));
+                text.append(help.createHeading("%n%s:%n", group.title())).append(help.commandList(commands));
+            }
+            return text.toString();
+        });
+        List<String> order = new ArrayList<>(usage.sectionKeys());
+        order.remove(UsageMessageSpec.SECTION_KEY_COMMAND_LIST);
+        order.add(
+                order.indexOf(UsageMessageSpec.SECTION_KEY_OPTION_LIST_HEADING),
+                UsageMessageSpec.SECTION_KEY_COMMAND_LIST);
+        usage.sectionKeys(order);
     }
 
     private static void abbreviateSynopsis(CommandLine line) {

@@ -18,8 +18,22 @@ final class HelpTest {
                 .doesNotContain("--certificates");
         assertThat(printed("help", "member", "add")).contains("--raft").doesNotContain("--certificates");
         assertThat(printed("help"))
-                .contains("--certificates", "--endpoints", "Commands:")
+                .contains("--certificates", "--endpoints")
                 .doesNotContain("--write-out", "lists them");
+    }
+
+    @Test
+    void the_main_help_lists_every_command_once_in_groups_that_begin_with_the_keys() {
+        String help = printed("--help");
+
+        assertThat(help)
+                .containsSubsequence("Keys:", "  put ", "Local clusters:", "  up ", "Global options:", "--endpoints");
+        assertThat(help.lines().filter(line -> line.endsWith(":"))).startsWith("Keys:");
+        assertThat(Kvctl.describe().getSubcommands().values())
+                .allSatisfy(command -> assertThat(help.lines())
+                        .filteredOn(line -> line.matches("  " + command.getCommandName() + "[ ,].*"))
+                        .hasSize(1));
+        assertThat(printed("member", "--help")).contains("Commands:", "  add ").doesNotContain("Keys:");
     }
 
     private static String printed(String... arguments) {

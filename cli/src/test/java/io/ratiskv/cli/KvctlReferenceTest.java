@@ -6,6 +6,7 @@ import static io.ratiskv.testing.docs.Markdown.text;
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ratiskv.cli.command.Commands;
 import io.ratiskv.cli.command.common.EncodingOptions;
 import io.ratiskv.testing.docs.GeneratedPage;
 import io.ratiskv.testing.docs.Markdown;
@@ -35,49 +36,35 @@ final class KvctlReferenceTest {
             be repeated.
             """;
 
-    private static final List<Section> SUBJECTS = List.of(
-            new Section(
-                    "Keys",
-                    "put|get|range|del|undo|cas|add|txn|watch|compact",
+    private static final Map<String, String> GUIDES = Map.ofEntries(
+            Map.entry("Keys",
                     "See [Semantics](semantics.md), [Watches](../develop/watches.md) and"
                             + " [Undo](../operate/undo.md)."),
-            new Section(
-                    "Import and export", "load|dump|etcd", "See [File formats](kvctl-conventions.md#file-formats)."),
-            new Section("Leases and locks", "lease|lock|elect|protect", "See [Leases](../develop/leases.md)."),
-            new Section(
-                    "Queues and topics",
-                    "queue|topic|link|bridge",
+            Map.entry("Import and export", "See [File formats](kvctl-conventions.md#file-formats)."),
+            Map.entry("Leases and locks", "See [Leases](../develop/leases.md)."),
+            Map.entry("Queues and topics",
                     "See [Queues](../develop/queues.md), [Links](../develop/links.md) and"
                             + " [RabbitMQ](../develop/rabbitmq.md)."),
-            new Section(
-                    "Outboxes and table sync",
-                    "sync",
+            Map.entry("Outboxes and table sync",
                     "See [Operating outboxes and table sync](../operate/sync-operations.md). In these commands, a"
                             + " follower is a sync follower."),
-            new Section(
-                    "Transactions and sagas",
-                    "tx|saga",
+            Map.entry("Transactions and sagas",
                     "See [Transaction recovery](../operate/transaction-recovery.md) and [Sagas](../develop/sagas.md)."),
-            new Section("Local clusters", "up|down|kill", "See [Local clusters](kvctl-conventions.md#local-clusters)."),
-            new Section(
-                    "Members and monitoring",
-                    "status|member|top|doctor|console|check",
+            Map.entry("Local clusters", "See [Local clusters](kvctl-conventions.md#local-clusters)."),
+            Map.entry("Members and monitoring",
                     "See [Operations](../operate/operations.md) and [Monitoring](../operate/monitoring.md)."),
-            new Section(
-                    "Security and quotas",
-                    "cert|user|role|quota|security|apply|export",
+            Map.entry("Security and quotas",
                     "See [Security](../operate/security.md), [Certificates](../operate/certificates.md) and"
                             + " [Quotas](../operate/quotas.md)."),
-            new Section(
-                    "Backups and archives",
-                    "snapshot|archive|standby|restore",
+            Map.entry("Backups and archives",
                     "See [Backup](../operate/backup.md), [Archive](../operate/archive.md) and"
                             + " [Disaster recovery](../operate/disaster-recovery.md)."),
-            new Section("Capacity", "plan|bench", "See [Sizing](../operate/sizing.md)."),
-            new Section(
-                    "Scripts and help",
-                    "batch|shell|version|completion|help",
+            Map.entry("Capacity", "See [Sizing](../operate/sizing.md)."),
+            Map.entry("Scripts and help",
                     "See [Scripts](kvctl-conventions.md#scripts)."));
+
+    private static final List<Section> SUBJECTS = Commands.GROUPS.stream()
+.map(group -> new Section(group.title(), group.names(), GUIDES.get(group.title()))).toList();
 
     private static final String GLOBAL = "Global options";
     private static final String ENCODING = "Encoding options";

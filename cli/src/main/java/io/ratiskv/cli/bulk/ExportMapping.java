@@ -7,19 +7,36 @@ import io.ratiskv.cli.text.MalformedTextException;
 import io.ratiskv.client.Bytes;
 import java.io.BufferedReader;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Maps the entries of another store's export, which hold a key and a value in base64. Keys that belong to a lease or
  * session are skipped: without it they would never expire, and a lock would never be released.
- *
- * @param tool the command that creates such an export
- * @param prefix added to every key
- * @param keyIsText whether keys are plain text rather than base64
+ * Consul's flags have no equivalent, and are dropped.
  */
-record ExportMapping(String tool, String prefix, boolean keyIsText) implements RowMapper {
+final class ExportMapping implements RowMapper {
+    private final String tool;
+    private final String prefix;
+    private final boolean keyIsText;
+    private long skipped;
+    private long flagged;
+    private String firstFlagged = "";
+
+    /**
+     * @param tool the command that creates such an export
+     * @param prefix added to every key
+     * @param keyIsText whether keys are plain text rather than base64
+     */
+    private ExportMapping(String tool, String prefix, boolean keyIsText) {
+        this.tool = tool;
+        this.prefix = prefix;
+        this.keyIsText = keyIsText;
+    }
+
     static RowSource consul(BufferedReader in, String prefix) throws IOException {
         return rows(in, "", new ExportMapping("consul kv export", prefix, true));
     }
@@ -42,12 +59,29 @@ record ExportMapping(String tool, String prefix, boolean keyIsText) implements R
         if (!(row instanceof JsonValue.Document entry) || !(field(entry, "key") instanceof JsonValue.Text key)) {
             throw new BadRowException(line, "this is not the output of '" + tool + "': an entry has no 'key'");
         }
-        if (isHeld(field(entry, "lease")) || isHeld(field(entry, "session"))) {
+        if (isSet(field(entry, "lease")) || isSet(field(entry, "session"))) {
+            skipped++;
             return Optional.empty();
+        }
+        if (isSet(field(entry, "flags")) && flagged++ == 0) {
+            firstFlagged = key.text();
         }
         Bytes bytes = keyIsText ? Bytes.of(key.text()) : decoded(key.text(), line);
         String value = field(entry, "value") instanceof JsonValue.Text text ? text.text() : "";
         return Optional.of(new SourceRow(concat(Bytes.of(prefix), bytes), decoded(value, line), line));
+    }
+
+    @Override
+    public List<String> notes() {
+        List<String> notes = new ArrayList<>();
+        if (skipped > 0) {
+            notes.add("skipped keys that belong to a lease or session of the other store: " + skipped);
+        }
+        if (flagged > 0) {
+            notes.add("keys loaded without their Consul flags, which ratis-kv does not store: " + flagged
+                    + "; the first is '" + firstFlagged + "'");
+        }
+        return notes;
     }
 
     /** Also accepts capitalized field names, which Consul's HTTP API uses. */
@@ -56,10 +90,10 @@ record ExportMapping(String tool, String prefix, boolean keyIsText) implements R
         return value != null ? value : entry.fields().get(Character.toUpperCase(name.charAt(0)) + name.substring(1));
     }
 
-    /** Accepts a lease ID as a number or a string; etcd's gateway uses strings for numbers too large for JavaScript. */
-    private static boolean isHeld(@Nullable JsonValue owner) {
-        return (owner instanceof JsonValue.Numeral number && !number.digits().equals("0"))
-                || (owner instanceof JsonValue.Text text && !text.text().matches("0?"));
+    /** Accepts a number or a string; etcd's gateway uses strings for numbers too large for JavaScript. */
+    private static boolean isSet(@Nullable JsonValue field) {
+        return (field instanceof JsonValue.Numeral number && !number.digits().equals("0"))
+                || (field instanceof JsonValue.Text text && !text.text().matches("0?"));
     }
 
     private static Bytes decoded(String base64, long line) throws BadRowException {

@@ -28,7 +28,6 @@ final class JsonRows implements RowSource {
     private final int depth;
 
     private boolean done;
-    private long leftOut;
 
     private JsonRows(Reader in, JsonReader json, RowMapper mapping, Shape shape, int depth) {
         this.in = in;
@@ -74,7 +73,6 @@ final class JsonRows implements RowSource {
             if (row.isPresent()) {
                 return row;
             }
-            leftOut++;
         }
         done = true;
         return Optional.empty();
@@ -82,9 +80,7 @@ final class JsonRows implements RowSource {
 
     @Override
     public List<String> notes() {
-        return leftOut == 0
-                ? List.of()
-                : List.of("skipped keys that belong to a lease or session of the other store: " + leftOut);
+        return mapping.notes();
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.ratiskv.cli.bulk;
 
 import io.ratiskv.cli.text.JsonValue;
+import java.util.List;
 import java.util.Optional;
 
 /** Maps a row of a JSON file to a key and a value. */
@@ -12,4 +13,9 @@ interface RowMapper {
      * @throws BadRowException if the row is invalid
      */
     Optional<SourceRow> map(JsonValue row, Optional<String> name, long line) throws BadRowException;
+
+    /** Returns notes for the user about what the rows so far have lost. */
+    default List<String> notes() {
+        return List.of();
+    }
 }

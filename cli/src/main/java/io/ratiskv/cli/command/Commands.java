@@ -49,18 +49,37 @@ import io.ratiskv.cli.command.tx.TxCommand;
 import io.ratiskv.cli.session.CommandRunner;
 import io.ratiskv.cli.session.Session;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
 import picocli.CommandLine;
 
 /**
- * Lists the top-level commands in the order of the help. Commands are created lazily, because building the picocli
- * model of all of them would slow down every start.
+ * Lists the top-level commands. They are created lazily, because building the picocli model
+ * of all of them would slow down every start.
  */
 public final class Commands {
     /** Commands that need the model of all other commands. */
     public static final Set<String> DESCRIBE_ALL = Set.of("help", "completion", "shell");
+
+    /** The groups of the help and of the reference page, in their order. Every command is in one group. */
+    public static final List<Group> GROUPS = List.of(
+            new Group("Keys", "put|get|range|del|undo|cas|add|txn|watch|compact"),
+            new Group("Import and export", "load|dump|etcd"),
+            new Group("Leases and locks", "lease|lock|elect|protect"),
+            new Group("Queues and topics", "queue|topic|link|bridge"),
+            new Group("Outboxes and table sync", "sync"),
+            new Group("Transactions and sagas", "tx|saga"),
+            new Group("Local clusters", "up|down|kill"),
+            new Group("Members and monitoring", "status|member|top|doctor|console|check"),
+            new Group("Security and quotas", "cert|user|role|quota|security|apply|export"),
+            new Group("Backups and archives", "snapshot|archive|standby|restore"),
+            new Group("Capacity", "plan|bench"),
+            new Group("Scripts and help", "batch|shell|version|completion|help"));
+
+    /** A heading, and a regular expression for the names of the commands below it. */
+    public record Group(String title, String names) {}
 
     private Commands() {}
 

@@ -246,6 +246,22 @@ final class RowsTest {
     }
 
     @Test
+    void the_flags_of_consul_are_reported_for_the_keys_that_are_loaded_without_them() throws IOException {
+        String export = """
+                [{"key":"a","flags":0}, {"Key":"lock","Flags":7,"Session":"ee"},
+                 {"key":"b","flags":18446744073709551615}, {"Key":"c","Flags":1}]""";
+        try (RowSource rows = SourceFormat.CONSUL.open(new StringReader(export), SourceFormat.Details.USUAL, BY_CODE)) {
+            assertThat(rows.next()).isPresent();
+            assertThat(rows.notes()).isEmpty();
+            assertThat(List.of(rows.next(), rows.next())).allMatch(Optional::isPresent);
+            assertThat(rows.notes())
+                    .containsExactly(
+                            "skipped keys that belong to a lease or session of the other store: 1",
+                            "keys loaded without their Consul flags, which ratis-kv does not store: 2; the first is 'b'");
+        }
+    }
+
+    @Test
     void a_row_with_too_many_parts_is_rejected_before_it_exhausts_memory() {
         String parts = "1,".repeat(2_000_000);
         assertThatThrownBy(() -> rows(SourceFormat.JSONL, "{\"code\":\"a\",\"v\":[" + parts + "1]}", "", BY_CODE))

@@ -52,7 +52,7 @@ import picocli.CommandLine.Parameters;
             "",
             "  kvctl load all.dump                                               from 'kvctl dump'",
             "  consul kv export | kvctl load - --format consul",
-            "  etcdctl get --prefix / -w json | kvctl load - --format etcd"
+            "  etcdctl get --prefix '' -w json | kvctl load - --format etcd"
         })
 public final class LoadCommand implements Callable<Integer> {
     private final Session session;
