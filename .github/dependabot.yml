@@ -8,6 +8,9 @@ updates:
       # These parse outside input, and users cannot replace the shaded copies, so no other update may delay them.
       input-parsers:
         patterns: ["io.netty:*", "com.fasterxml.jackson*", "org.bouncycastle:*", "com.google.protobuf:*", "io.vertx:*"]
+      # Ratis' copies of Netty, gRPC and protobuf. An update may need a newer Ratis, so it must not delay the others.
+      embedded-in-ratis:
+        patterns: ["org.apache.ratis:ratis-thirdparty-*"]
       others:
         patterns: ["*"]
         update-types: [minor, patch]
@@ -20,7 +23,12 @@ updates:
       - dependency-name: org.mariadb.jdbc:mariadb-java-client
         update-types: ["version-update:semver-major"]
       # Updated only in a release that changes no other format; see docs/reference/compatibility.md.
-      - dependency-name: org.apache.ratis:*
+      - dependency-name: org.apache.ratis:ratis-client
+      - dependency-name: org.apache.ratis:ratis-common
+      - dependency-name: org.apache.ratis:ratis-grpc
+      - dependency-name: org.apache.ratis:ratis-metrics-*
+      - dependency-name: org.apache.ratis:ratis-proto
+      - dependency-name: org.apache.ratis:ratis-server*
       # Each module names the Spring line that it is built for or tested with.
       - dependency-name: org.springframework*
         update-types: ["version-update:semver-major"]
