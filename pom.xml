@@ -673,7 +673,7 @@
             </properties>
         </profile>
         <profile>
-            <!-- For publishing: signatures and the bill of materials (target/bom.json). -->
+            <!-- For publishing: the required metadata, and signatures. -->
             <id>release</id>
             <properties>
                 <javadoc.phase>package</javadoc.phase>
@@ -724,22 +724,6 @@
                             <execution>
                                 <phase>install</phase>
                                 <goals><goal>sign</goal></goals>
-                            </execution>
-                        </executions>
-                    </plugin>
-                    <plugin>
-                        <groupId>org.cyclonedx</groupId>
-                        <artifactId>cyclonedx-maven-plugin</artifactId>
-                        <version>2.9.3</version>
-                        <inherited>false</inherited>
-                        <configuration>
-                            <outputFormat>json</outputFormat>
-                            <includeTestScope>false</includeTestScope>
-                        </configuration>
-                        <executions>
-                            <execution>
-                                <phase>package</phase>
-                                <goals><goal>makeAggregateBom</goal></goals>
                             </execution>
                         </executions>
                     </plugin>

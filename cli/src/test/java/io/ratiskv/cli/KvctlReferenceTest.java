@@ -37,34 +37,41 @@ final class KvctlReferenceTest {
             """;
 
     private static final Map<String, String> GUIDES = Map.ofEntries(
-            Map.entry("Keys",
+            Map.entry(
+                    "Keys",
                     "See [Semantics](semantics.md), [Watches](../develop/watches.md) and"
                             + " [Undo](../operate/undo.md)."),
             Map.entry("Import and export", "See [File formats](kvctl-conventions.md#file-formats)."),
             Map.entry("Leases and locks", "See [Leases](../develop/leases.md)."),
-            Map.entry("Queues and topics",
+            Map.entry(
+                    "Queues and topics",
                     "See [Queues](../develop/queues.md), [Links](../develop/links.md) and"
                             + " [RabbitMQ](../develop/rabbitmq.md)."),
-            Map.entry("Outboxes and table sync",
+            Map.entry(
+                    "Outboxes and table sync",
                     "See [Operating outboxes and table sync](../operate/sync-operations.md). In these commands, a"
                             + " follower is a sync follower."),
-            Map.entry("Transactions and sagas",
+            Map.entry(
+                    "Transactions and sagas",
                     "See [Transaction recovery](../operate/transaction-recovery.md) and [Sagas](../develop/sagas.md)."),
             Map.entry("Local clusters", "See [Local clusters](kvctl-conventions.md#local-clusters)."),
-            Map.entry("Members and monitoring",
+            Map.entry(
+                    "Members and monitoring",
                     "See [Operations](../operate/operations.md) and [Monitoring](../operate/monitoring.md)."),
-            Map.entry("Security and quotas",
+            Map.entry(
+                    "Security and quotas",
                     "See [Security](../operate/security.md), [Certificates](../operate/certificates.md) and"
                             + " [Quotas](../operate/quotas.md)."),
-            Map.entry("Backups and archives",
+            Map.entry(
+                    "Backups and archives",
                     "See [Backup](../operate/backup.md), [Archive](../operate/archive.md) and"
                             + " [Disaster recovery](../operate/disaster-recovery.md)."),
             Map.entry("Capacity", "See [Sizing](../operate/sizing.md)."),
-            Map.entry("Scripts and help",
-                    "See [Scripts](kvctl-conventions.md#scripts)."));
+            Map.entry("Scripts and help", "See [Scripts](kvctl-conventions.md#scripts)."));
 
     private static final List<Section> SUBJECTS = Commands.GROUPS.stream()
-.map(group -> new Section(group.title(), group.names(), GUIDES.get(group.title()))).toList();
+            .map(group -> new Section(group.title(), group.names(), GUIDES.get(group.title())))
+            .toList();
 
     private static final String GLOBAL = "Global options";
     private static final String ENCODING = "Encoding options";
