@@ -2,6 +2,9 @@
 # Another base needs Java 17 or newer in JAVA_HOME and on the PATH, glibc, libstdc++, bash, grep and coreutils.
 ARG BASE=docker.io/library/eclipse-temurin:17-jre-noble
 
+# This comes first, because older versions of Buildah apply the platform of a stage to all later ones.
+FROM $BASE AS base
+
 # Commands run only in this stage, on the builder's own architecture, so that no build needs an emulator.
 FROM --platform=$BUILDPLATFORM $BASE AS files
 ARG BUILDARCH
@@ -24,7 +27,7 @@ RUN mkdir -p /added/etc /added/data /added/opt/java \
     && if [ "$TARGETARCH" = "$BUILDARCH" ]; then bash /release/image/record-classes.sh; fi \
     && chmod -R a+rX,go-w /app /added
 
-FROM $BASE
+FROM base
 COPY --from=files /added /
 COPY --from=files /app /app
 ENV LANG=C.UTF-8 LC_ALL=C.UTF-8 KVCTL_ENDPOINTS=127.0.0.1:7100
