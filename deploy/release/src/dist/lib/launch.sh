@@ -1,5 +1,5 @@
 # Locates Java, the jars and the cache directory. Sourced by the launchers in bin, which set `program` to their name for
-# messages. All errors exit with code 6.
+# messages. All errors exit with code 6. These scripts must also run on macOS, which has bash 3.2 and BSD tools.
 
 fail() {
     echo "$program: $1" >&2
@@ -13,6 +13,10 @@ find_java() {
         [[ -x "$java" ]] || fail "JAVA_HOME is $JAVA_HOME, where there is no bin/java: set it to a Java 17 or newer, or unset it"
     else
         java="$(command -v java || true)"
+        # On macOS, /usr/bin/java is a stub that exists even without a JDK.
+        if [[ "$java" == /usr/bin/java && -x /usr/libexec/java_home ]]; then
+            java="$(/usr/libexec/java_home 2>/dev/null || true)/bin/java"
+        fi
         [[ -x "$java" ]] || fail "there is no Java: install Java 17 or newer (Debian and Ubuntu: apt install default-jre-headless), or set JAVA_HOME"
     fi
     java_home="$(dirname "$(dirname "$(readlink -f "$java")")")"
@@ -31,6 +35,7 @@ find_java() {
 # release, the second line of that file is the total size of the jars in bytes.
 class_path() {
     local again="unpack the release again, on a disk with room for all of it" names=() name jars=("${@:3}") bytes="" sizes
+    [[ "$OSTYPE" != msys* && "$OSTYPE" != cygwin* ]] || fail 'on Windows, run bin\kvctl.cmd in PowerShell or cmd'
     [[ "$1" != *:* ]] || fail "Java cannot run from $1: move it to a directory without a colon in its name"
     [[ ! -r "$1/$2.classpath" ]] || { IFS=: read -r -a names && read -r bytes; } <"$1/$2.classpath" || true
     for name in "${names[@]:-$2.classpath}"; do
@@ -45,6 +50,15 @@ class_path() {
     fi
     local IFS=:
     echo "${jars[*]}"
+}
+
+# allow_collector OPTIONS: if the user selects a garbage collector, adds to `options` what deselects the launcher's. A
+# JVM does not start with two.
+allow_collector() {
+    local collector='.*(-XX:[+]Use(Serial|Parallel|G1|Z|Shenandoah|Epsilon)GC)'
+    if [[ "${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} $1" =~ $collector ]]; then
+        options+=(-XX:-UseSerialGC -XX:-UseParallelGC "${BASH_REMATCH[1]}")
+    fi
 }
 
 # Sets cache to a directory that this user owns, or to an empty string if there is none.

@@ -6,6 +6,7 @@ import io.ratiskv.cli.session.UsageException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
+import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -29,6 +30,10 @@ final class TypedArguments {
      * @throws UsageException if an argument is not UTF-8 or cannot be read again
      */
     static String[] of(String[] decoded, Path commandLine) {
+        String onWindows = System.getenv("KVCTL_COMMAND_LINE");
+        if (onWindows != null) {
+            requireEncodable(onWindows, Charset.forName(System.getProperty("sun.jnu.encoding", "UTF-8")));
+        }
         if (Arrays.stream(decoded).noneMatch(word -> word.indexOf(REPLACED) >= 0)) {
             return decoded;
         }
@@ -41,6 +46,14 @@ final class TypedArguments {
             typed[i] = decode(i, words.get(words.size() - typed.length + i));
         }
         return typed;
+    }
+
+    /** Windows silently replaces the characters that its code page lacks, so kvctl.cmd also passes the original. */
+    static void requireEncodable(String commandLine, Charset codePage) {
+        if (!codePage.newEncoder().canEncode(commandLine)) {
+            throw new UsageException("an argument has characters outside the system's code page, " + codePage
+                    + "; nothing was done; use --hex or --base64, or 'kvctl batch' with a UTF-8 file");
+        }
     }
 
     private static String decode(int index, byte[] word) {

@@ -15,6 +15,8 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 final class DumpFileTest {
@@ -22,6 +24,7 @@ final class DumpFileTest {
     Path directory;
 
     @Test
+    @DisabledOnOs(OS.WINDOWS)
     void only_the_owner_can_read_a_dump_even_if_it_replaces_a_public_file() throws IOException {
         Path file = Files.writeString(directory.resolve("all.dump"), "old");
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r--r--"));

@@ -14,6 +14,8 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -53,6 +55,7 @@ final class QueueTakeTest {
     }
 
     @Test
+    @DisabledOnOs(OS.WINDOWS)
     void a_message_stays_in_the_queue_if_the_output_of_its_command_is_lost() {
         assertThat(kvctl("one".length(), "queue", "take", "orders", "--until-empty", "--exec", "cat"))
                 .isEqualTo(ExitCode.LOCAL);

@@ -18,6 +18,14 @@ final class TypedArgumentsTest {
     private Path directory;
 
     @Test
+    void only_a_command_line_outside_the_code_page_of_windows_is_rejected() {
+        TypedArguments.requireEncodable("put größe ?", ISO_8859_1);
+        assertThatThrownBy(() -> TypedArguments.requireEncodable("put ключ 1", ISO_8859_1))
+                .isInstanceOf(UsageException.class)
+                .hasMessageContaining("--hex");
+    }
+
+    @Test
     void arguments_that_the_jvm_could_not_decode_are_read_from_the_raw_command_line_as_utf_8() throws IOException {
         Path commandLine = commandLine("java\0io.ratiskv.cli.Kvctl\0put\0größe\0\0", UTF_8);
         assertThat(TypedArguments.of(new String[] {"put", "gr\uFFFD\uFFFD\uFFFD\uFFFDe", ""}, commandLine))

@@ -9,9 +9,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs {@code deploy/roll-out} against a {@code kubectl} that replays scripted responses and records its calls. */
+@DisabledOnOs(OS.WINDOWS)
 class RollOutScriptTest {
     private static final String KUBECTL = """
             #!/usr/bin/env bash

@@ -3,8 +3,11 @@ package io.ratiskv.jepsen;
 import io.ratiskv.jepsen.workload.Workloads;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
 /** Runs every workload on three members, under faults that need neither root nor a C compiler. */
+@DisabledOnOs(OS.WINDOWS)
 class SmokeIT {
     @Test
     @Tag("smoke")

@@ -1,5 +1,6 @@
 package io.ratiskv.server;
 
+import io.ratiskv.protocol.platform.Platform;
 import io.ratiskv.protocol.tls.BadCertificatesException;
 import io.ratiskv.server.config.ConfigProblems;
 import io.ratiskv.server.config.GrpcNames;
@@ -100,6 +101,12 @@ public final class KvServerMain {
             System.out.flush();
         }
         if (startup.config().isPresent()) {
+            if (!Platform.CURRENT.supportsProduction()) {
+                LOG.warn(
+                        "Members on {} are for development only: a power failure can lose acknowledged writes."
+                                + " Run production clusters on Linux.",
+                        System.getProperty("os.name"));
+            }
             String nativeCode = System.getProperty(NATIVE_CODE);
             if (nativeCode != null) {
                 NativeCode.load(Path.of(nativeCode));

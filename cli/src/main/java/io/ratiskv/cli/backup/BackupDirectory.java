@@ -1,6 +1,7 @@
 package io.ratiskv.cli.backup;
 
 import io.ratiskv.client.Backup;
+import io.ratiskv.protocol.platform.Platform;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -110,9 +111,7 @@ public final class BackupDirectory {
         }
         Files.move(draft(), target, StandardCopyOption.ATOMIC_MOVE);
         // Make the rename durable before older backups are deleted.
-        try (FileChannel directory = FileChannel.open(path, StandardOpenOption.READ)) {
-            directory.force(true);
-        }
+        Platform.CURRENT.syncDirectory(path);
         return target;
     }
 

@@ -14,7 +14,7 @@ public record GatewayJvm(String classPath, List<String> javaOptions, List<String
 
     /** Uses the system property that kvctl's launcher script has set. */
     public static GatewayJvm ofProcess(List<String> settings) {
-        String classPath = System.getProperty("kvctl.gateway.classpath");
+        String classPath = ClassPaths.inProperty("kvctl.gateway.classpath").orElse(null);
         if (classPath == null) {
             throw new LocalClusterException(
                     "this kvctl cannot start gateways: use bin/kvctl of a release or a checkout");

@@ -1,5 +1,6 @@
 package io.ratiskv.cli.local;
 
+import io.ratiskv.protocol.platform.Platform;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
@@ -18,8 +19,8 @@ public abstract sealed class LocalProcess permits LocalMember, LocalGateway {
     private static final long LOG_BYTES_MAX = 16 * 1024 * 1024;
 
     /**
-     * Tolerance for the pid files of earlier releases. The kernel reports a start time in hundredths of a second since
-     * boot, and the boot time is rounded to seconds.
+     * Tolerance for the pid files of earlier releases, and of systems without {@code /proc}. Linux reports a start time
+     * in hundredths of a second since boot, and the boot time is rounded to seconds.
      */
     private static final long START_TOLERANCE_MILLIS = 2_000;
 
@@ -84,8 +85,7 @@ public abstract sealed class LocalProcess permits LocalMember, LocalGateway {
             earlierLogBytes = Files.exists(log) ? Files.size(log) : 0;
             ProcessBuilder builder = new ProcessBuilder(command)
                     .directory(directory.toFile())
-                    .redirectInput(
-                            ProcessBuilder.Redirect.from(Path.of("/dev/null").toFile()))
+                    .redirectInput(ProcessBuilder.Redirect.from(Platform.CURRENT.nullDevice()))
                     .redirectErrorStream(true)
                     .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
             // As in the other launchers: one malloc arena per thread would use more memory than the store.

@@ -1,5 +1,6 @@
 package io.ratiskv.cli.local;
 
+import io.ratiskv.protocol.platform.Platform;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -41,7 +42,8 @@ final class PortCheck {
 
     private static LocalClusterException inUse(int port, String use, String alternative) {
         return new LocalClusterException("port " + port + " (" + use
-                + ") is in use by another process; stop that process ('ss -ltnp sport = :" + port + "' shows it), or "
+                + ") is in use by another process; stop that process ('" + Platform.CURRENT.findListener(port)
+                + "' shows it), or "
                 + alternative);
     }
 

@@ -1,5 +1,6 @@
 package io.ratiskv.cli.local;
 
+import io.ratiskv.protocol.platform.Platform;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -16,7 +17,8 @@ final class Processes {
     private Processes() {}
 
     static boolean isAlive(ProcessHandle process) {
-        return process.isAlive() && !isZombie(Path.of("/proc", Long.toString(process.pid())));
+        return process.isAlive()
+                && !(Platform.CURRENT.hasKernelFiles() && isZombie(Path.of("/proc", Long.toString(process.pid()))));
     }
 
     /** Waits for the process to exit and returns whether it did so in time. */
@@ -36,6 +38,9 @@ final class Processes {
      * wall clock. Empty if the kernel does not report it.
      */
     static Optional<String> start(long pid) {
+        if (!Platform.CURRENT.hasKernelFiles()) {
+            return Optional.empty();
+        }
         try {
             String stat = Files.readString(Path.of("/proc", Long.toString(pid), "stat"));
             // 'state' is field 3 and 'starttime' field 22. They follow the command, which may contain any character.

@@ -1,5 +1,6 @@
 package io.ratiskv.cli.local;
 
+import io.ratiskv.protocol.platform.Platform;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,9 +27,11 @@ public record ServerJvm(String classPath, String heap, List<String> javaOptions,
 
     /** Uses the system properties that kvctl's launcher script has set. */
     public static ServerJvm ofProcess(String heap, List<String> settings) {
-        String classPath = System.getProperty("kvctl.server.classpath", System.getProperty("java.class.path", ""));
-        List<String> javaOptions = Stream.of(
-                        System.getProperty("kvctl.server.java-opts", "").split("\\s+"))
+        String classPath =
+                ClassPaths.inProperty("kvctl.server.classpath").orElse(System.getProperty("java.class.path", ""));
+        String options = System.getProperty(
+                "kvctl.server.java-opts", System.getenv().getOrDefault("KVCTL_SERVER_JAVA_OPTS", ""));
+        List<String> javaOptions = Stream.of(options.split("\\s+"))
                 .filter(option -> !option.isEmpty())
                 .toList();
         return new ServerJvm(classPath, heap, javaOptions, settings);
@@ -46,6 +49,9 @@ public record ServerJvm(String classPath, String heap, List<String> javaOptions,
     private static final int FIRST_HEAP_MIB = 192;
 
     private static final Path HUGE_PAGES = Path.of("/sys/kernel/mm/transparent_hugepage/enabled");
+
+    /** A JVM does not start if two collectors are selected. */
+    private static final Pattern OTHER_COLLECTOR = Pattern.compile("-XX:\\+Use(Serial|G1|Z|Shenandoah|Epsilon)GC");
 
     private static final Pattern SIZE = Pattern.compile("(\\d{1,9})([kmg])");
 
@@ -75,12 +81,7 @@ public record ServerJvm(String classPath, String heap, List<String> javaOptions,
 
     /** As {@link #java}, for a process that outlives kvctl. */
     List<String> detachedJava(List<String> flags) {
-        List<String> line = new ArrayList<>();
-        // Leave the terminal's process group, or Ctrl-C in a later kvctl would stop the process too.
-        Path setsid = Path.of("/usr/bin/setsid");
-        if (Files.isExecutable(setsid)) {
-            line.add(setsid.toString());
-        }
+        List<String> line = new ArrayList<>(Platform.CURRENT.detach());
         line.addAll(java(flags));
         return line;
     }
@@ -122,7 +123,10 @@ public record ServerJvm(String classPath, String heap, List<String> javaOptions,
         line.add("-Xmx" + heap);
         // The same options as in the image (member.options). By default, direct memory could grow as large as the heap.
         line.add("-XX:MaxDirectMemorySize=256m");
-        line.add("-XX:+UseParallelGC");
+        String given = javaOptions + " " + System.getenv("JAVA_TOOL_OPTIONS") + " " + System.getenv("JDK_JAVA_OPTIONS");
+        if (!OTHER_COLLECTOR.matcher(given).find()) {
+            line.add("-XX:+UseParallelGC");
+        }
         line.add("-XX:MaxNewSize=96m");
         line.addAll(List.of("-XX:MaxInlineLevel=6", "-XX:InlineSmallCode=1000", "-XX:FreqInlineSize=150"));
         line.add("-XX:Tier3LoadFeedback=10000");
@@ -133,7 +137,9 @@ public record ServerJvm(String classPath, String heap, List<String> javaOptions,
         if (!isSmallerThan(heap, FIRST_HEAP_MIB) && javaOptions.stream().noneMatch(ServerJvm::boundsHeap)) {
             line.add("-Xms" + FIRST_HEAP_MIB + "m");
         }
-        line.addAll(hugePages(HUGE_PAGES));
+        if (Platform.CURRENT.hasKernelFiles()) {
+            line.addAll(hugePages(HUGE_PAGES));
+        }
         line.add("-XX:+ExitOnOutOfMemoryError");
         // Members re-resolve names frequently. Java reads this property only once, and an agent may resolve a name
         // before the member can set it.

@@ -22,6 +22,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that members and clients accept the certificates that kvctl issues. */
@@ -57,6 +59,7 @@ class CertificateStoreTest {
     }
 
     @Test
+    @DisabledOnOs(OS.WINDOWS)
     void only_the_owner_can_access_the_written_files_and_directories() throws IOException {
         store.issueMember("n1", List.of("kv-1"), YEAR, false);
         try (Stream<Path> all = Files.walk(store.path())) {
@@ -68,6 +71,7 @@ class CertificateStoreTest {
     }
 
     @Test
+    @DisabledOnOs(OS.WINDOWS)
     void the_checker_accepts_new_certificates_and_reports_expiry_a_wrong_key_and_loose_permissions()
             throws IOException {
         Path n1 = store.issueMember("n1", List.of("kv-1", "10.0.0.5"), YEAR, false);

@@ -16,6 +16,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Processes and their files, with {@code sleep} as the member. */
@@ -26,6 +29,7 @@ final class LocalMemberTest {
     Path directory;
 
     @Test
+    @DisabledOnOs(OS.WINDOWS)
     void a_started_member_is_found_again_and_gone_once_killed() {
         LocalMember member = new LocalMember(PLACE, directory);
         assertThat(member.process()).isEmpty();
@@ -40,6 +44,7 @@ final class LocalMemberTest {
     }
 
     @Test
+    @DisabledOnOs(OS.WINDOWS)
     void the_last_log_lines_cover_only_the_latest_start_of_a_member() throws Exception {
         LocalMember first = new LocalMember(PLACE, directory);
         Processes.awaitExit(
@@ -76,6 +81,7 @@ final class LocalMemberTest {
     }
 
     @Test
+    @EnabledOnOs(OS.LINUX)
     void a_member_is_still_found_after_the_clock_was_set() throws IOException {
         LocalMember member = new LocalMember(PLACE, directory);
         ProcessHandle started = member.start(List.of("/bin/sleep", "600"));

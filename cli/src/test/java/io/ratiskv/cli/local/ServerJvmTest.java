@@ -2,6 +2,7 @@ package io.ratiskv.cli.local;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -35,6 +36,22 @@ final class ServerJvmTest {
         Path file = Files.writeString(directory.resolve("enabled"), setting + "\n");
 
         assertThat(ServerJvm.hugePages(file)).hasSize(options);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"-XX:+UseG1GC, false", "-XX:+UseZGC, false", "-XX:+UseMaximumCompactionOnSystemGC, true"})
+    void a_collector_in_the_options_replaces_the_default(String option, boolean hasDefault) {
+        List<String> line = new ServerJvm("server.jar", "512m", List.of(option), List.of()).java(List.of());
+
+        assertThat(line.contains("-XX:+UseParallelGC")).isEqualTo(hasDefault);
+    }
+
+    @Test
+    void the_jars_of_a_class_path_file_are_relative_to_its_directory(@TempDir Path directory) throws IOException {
+        Path file = Files.writeString(directory.resolve("member.classpath"), "a.jar:lib/b.jar\n10\n");
+
+        assertThat(ClassPaths.listedIn(file))
+                .isEqualTo(directory.resolve("a.jar") + File.pathSeparator + directory.resolve("lib/b.jar"));
     }
 
     @Test

@@ -11,11 +11,11 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Removes from a jar the native libraries that the release cannot use: those for macOS and Windows, and RocksDB's for other
- * processor architectures. RocksDB's builds for glibc and for musl both stay.
+ * Removes from a jar the native libraries that the release does not need: RocksDB's for Linux on other processor
+ * architectures, and Netty's optional ones for macOS and Windows. RocksDB's builds for glibc and for musl both stay.
  */
 final class NativeLibraries {
-    private static final Pattern NOT_LINUX = Pattern.compile(".*\\.(dll|jnilib|dylib)");
+    private static final Pattern OPTIONAL = Pattern.compile(".*netty.*\\.(dll|jnilib|dylib)");
     private static final Pattern ROCKSDB = Pattern.compile("/librocksdbjni-linux-?(\\w+)(-musl)?\\.so");
 
     private final List<String> architectures;
@@ -39,7 +39,7 @@ final class NativeLibraries {
     private boolean isUnusable(String entry) {
         Matcher rocksdb = ROCKSDB.matcher(entry);
         if (!rocksdb.matches()) {
-            return NOT_LINUX.matcher(entry).matches();
+            return OPTIONAL.matcher(entry).matches();
         }
         return !architectures.contains(
                 switch (rocksdb.group(1)) {

@@ -11,9 +11,12 @@ import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests {@code bin/build} with a script in place of Maven. */
+@DisabledOnOs(OS.WINDOWS)
 class BuildScriptTest {
     private static final Path CHECKOUT = Path.of("..", "..");
 

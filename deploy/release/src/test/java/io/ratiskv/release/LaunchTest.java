@@ -13,9 +13,12 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the launchers and their error messages, with a script that prints its arguments in place of Java. */
+@DisabledOnOs(OS.WINDOWS)
 class LaunchTest {
     private static final Path DIST = Path.of("src/dist");
 
@@ -27,7 +30,7 @@ class LaunchTest {
 
     @BeforeEach
     void unpack() throws IOException {
-        root = directory.resolve("größe 1");
+        root = directory.toRealPath().resolve("größe 1");
         try (Stream<Path> files = Files.walk(DIST)) {
             for (Path file : files.filter(Files::isRegularFile).toList()) {
                 Path to = root.resolve(DIST.relativize(file).toString());
@@ -42,6 +45,14 @@ class LaunchTest {
         Files.writeString(root.resolve("lib/member.classpath"), "a.jar:b.jar\n10\n");
         Files.writeString(root.resolve("lib/gateway.classpath"), "b.jar\n5\n");
         java = java("17.0.15");
+    }
+
+    @Test
+    void a_collector_in_the_options_deselects_that_of_the_launcher() throws Exception {
+        assertThat(run(root.resolve("bin/ratis-kv-server"), Map.of("RATISKV_JAVA_OPTS", "-XX:+UseG1GC")))
+                .contains(" -XX:-UseParallelGC -XX:+UseG1GC ");
+        assertThat(run(root.resolve("bin/kvctl"), Map.of("JAVA_TOOL_OPTIONS", "-XX:+UseParallelGC")))
+                .contains(" -XX:-UseSerialGC -XX:-UseParallelGC -XX:+UseParallelGC ");
     }
 
     @Test

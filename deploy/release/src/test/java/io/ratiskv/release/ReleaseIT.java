@@ -210,7 +210,7 @@ class ReleaseIT {
     }
 
     @Test
-    void the_only_native_libraries_are_for_linux_and_rocksdb_is_there_for_two_architectures() throws IOException {
+    void the_native_libraries_are_those_that_the_supported_platforms_need() throws IOException {
         List<String> entries = new ArrayList<>();
         try (DirectoryStream<Path> jars = Files.newDirectoryStream(root.resolve("lib"), "*.jar")) {
             for (Path jar : jars) {
@@ -219,10 +219,13 @@ class ReleaseIT {
         }
         assertThat(entries)
                 .filteredOn(name -> name.matches(".*\\.(dll|jnilib|dylib)"))
-                .isEmpty();
+                .allMatch(name -> name.startsWith("librocksdbjni") || name.startsWith("org/jline/"));
         assertThat(entries)
                 .filteredOn(name -> name.startsWith("librocksdbjni"))
                 .containsExactlyInAnyOrder(
+                        "librocksdbjni-osx-arm64.jnilib",
+                        "librocksdbjni-osx-x86_64.jnilib",
+                        "librocksdbjni-win64.dll",
                         "librocksdbjni-linux64.so",
                         "librocksdbjni-linux64-musl.so",
                         "librocksdbjni-linux-aarch64.so",

@@ -9,11 +9,13 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests {@code .ci/soak-tests} with scripts in place of the build. Each class takes an hour of the shell's clock. */
+@DisabledOnOs(OS.WINDOWS)
 class SoakScriptTest {
     @TempDir
     Path root;

@@ -38,6 +38,7 @@ final class TestSelection {
 
     /** The conditions that a supported machine meets: Linux, JDK 21, and an installed server. */
     private static final Pattern MET_CONDITION = Pattern.compile("@(EnabledOnOs\\((value = )?OS\\.LINUX"
+            + "|DisabledOnOs\\(OS\\.WINDOWS"
             + "|EnabledForJreRange\\(min = JRE\\.JAVA_21"
             + "|EnabledIf\\((value = )?\"isInstalled\")(, disabledReason = .*)?\\)");
 

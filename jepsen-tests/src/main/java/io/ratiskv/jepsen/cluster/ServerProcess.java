@@ -215,6 +215,10 @@ public final class ServerProcess implements AutoCloseable {
             return false;
         }
         try {
+            if (!Files.isDirectory(Path.of("/proc"))) {
+                Process ps = new ProcessBuilder("ps", "-o", "state=", "-p", Long.toString(pid.getAsLong())).start();
+                return new String(ps.getInputStream().readAllBytes(), StandardCharsets.UTF_8).contains("T");
+            }
             String stat = Files.readString(Path.of("/proc/" + pid.getAsLong() + "/stat"));
             // The state follows the name, which is in brackets and may hold anything.
             return stat.charAt(stat.lastIndexOf(')') + 2) == 'T';

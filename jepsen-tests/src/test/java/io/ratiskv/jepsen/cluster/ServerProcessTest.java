@@ -8,8 +8,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
+@DisabledOnOs(OS.WINDOWS)
 class ServerProcessTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
@@ -17,6 +21,7 @@ class ServerProcessTest {
     Path directory;
 
     @Test
+    @EnabledOnOs(OS.LINUX)
     void a_killed_process_reports_sigkill_and_its_restart_appends_to_the_same_log() {
         try (ServerProcess process = new ServerProcess("n1", directory)) {
             process.start(sleeper("-Dgreeting=hello"));
@@ -35,6 +40,7 @@ class ServerProcessTest {
     }
 
     @Test
+    @EnabledOnOs(OS.LINUX)
     void a_paused_process_does_nothing_until_it_is_resumed() {
         try (ServerProcess process = new ServerProcess("n1", directory)) {
             process.start(sleeper("-Dgreeting=hello"));

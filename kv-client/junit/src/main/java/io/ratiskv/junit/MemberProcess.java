@@ -134,8 +134,9 @@ final class MemberProcess {
 
     String lastLogLines() {
         try {
-            List<String> lines =
-                    Files.readString(log(), StandardCharsets.UTF_8).lines().toList();
+            List<String> lines = new String(Files.readAllBytes(log()), StandardCharsets.UTF_8)
+                    .lines()
+                    .toList();
             return String.join("\n", lines.subList(Math.max(0, lines.size() - LOG_LINES), lines.size()));
         } catch (IOException unreadable) {
             return "(" + unreadable + ")";

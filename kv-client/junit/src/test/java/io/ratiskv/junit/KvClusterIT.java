@@ -10,6 +10,8 @@ import java.time.Duration;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Uses the extension as an application's test does. */
@@ -68,6 +70,7 @@ class KvClusterIT {
         final KvCluster three = KvCluster.members(3);
 
         @Test
+        @DisabledOnOs(OS.WINDOWS)
         void the_cluster_stays_available_when_its_leader_is_killed_or_paused() {
             KvClient client = three.client();
             String first = three.leader();

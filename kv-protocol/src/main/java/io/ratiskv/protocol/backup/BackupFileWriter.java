@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.ratiskv.protocol.BackupManifest;
 import io.ratiskv.protocol.BackupPiece;
+import io.ratiskv.protocol.platform.Platform;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
@@ -194,10 +195,7 @@ public final class BackupFileWriter implements AutoCloseable {
         channel.force(true);
         channel.close();
         Files.move(draft, target, StandardCopyOption.ATOMIC_MOVE);
-        try (FileChannel directory =
-                FileChannel.open(requireNonNull(target.toAbsolutePath().getParent()), StandardOpenOption.READ)) {
-            directory.force(true);
-        }
+        Platform.CURRENT.syncDirectory(requireNonNull(target.toAbsolutePath().getParent()));
     }
 
     /** Closes the draft, and keeps what has been written. */

@@ -22,6 +22,8 @@ import java.util.List;
 import java.util.Random;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The backup file, byte by byte. */
@@ -225,6 +227,7 @@ class BackupFileTest {
     }
 
     @Test
+    @DisabledOnOs(OS.WINDOWS)
     void a_backup_file_is_accessible_only_to_its_owner() throws IOException {
         assertThat(Files.getPosixFilePermissions(finished("b")))
                 .containsExactlyInAnyOrder(PosixFilePermission.OWNER_READ, PosixFilePermission.OWNER_WRITE);

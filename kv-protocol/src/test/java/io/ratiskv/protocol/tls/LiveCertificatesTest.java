@@ -20,6 +20,8 @@ import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Certificates in use, while their files are replaced. */
@@ -199,6 +201,7 @@ class LiveCertificatesTest {
     }
 
     @Test
+    @DisabledOnOs(OS.WINDOWS)
     void an_atomic_kubernetes_volume_update_is_loaded_at_the_first_check() throws IOException {
         Path volume = directory.resolve("volume");
         Path old = files(volume.resolve("..old"), N1);

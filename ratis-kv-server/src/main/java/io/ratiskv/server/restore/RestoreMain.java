@@ -8,6 +8,7 @@ import io.ratiskv.server.raft.disk.MemberAddresses;
 import io.ratiskv.server.raft.disk.NewMemberDisk;
 import io.ratiskv.server.raft.disk.StoredAddresses;
 import io.ratiskv.server.raft.disk.SurvivorDisk;
+import io.ratiskv.server.storage.NativeCode;
 import io.ratiskv.server.storage.StoreException;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -125,6 +126,9 @@ public final class RestoreMain {
             return FAILED;
         } catch (StoreException e) {
             print("failed", String.valueOf(e.getMessage()).replace(": " + StoreException.REFILL, ""));
+            return FAILED;
+        } catch (UnsatisfiedLinkError e) {
+            print("failed", NativeCode.explain(e));
             return FAILED;
         } catch (RuntimeException e) {
             print("failed", e.toString());

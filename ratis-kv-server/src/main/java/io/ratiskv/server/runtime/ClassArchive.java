@@ -1,5 +1,6 @@
 package io.ratiskv.server.runtime;
 
+import io.ratiskv.protocol.platform.Platform;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.channels.FileChannel;
@@ -94,7 +95,7 @@ public final class ClassArchive {
                     draft,
                     name.resolveSibling(name.getFileName() + "-" + Files.size(draft) + ".jsa"),
                     StandardCopyOption.ATOMIC_MOVE);
-            sync(directory);
+            Platform.CURRENT.syncDirectory(directory);
             removeOldest();
             return Optional.empty();
         } catch (JMException | IOException | RuntimeException e) {

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.net.JarURLConnection;
 import java.net.URL;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -60,17 +61,38 @@ public final class NativeCode {
             RocksDB.loadLibrary();
             return Optional.empty();
         } catch (RuntimeException | LinkageError e) {
-            String library = Environment.getJniLibraryFileName("rocksdb");
-            if (RocksDB.class.getClassLoader().getResource(library) == null) {
-                return Optional.of("This build has no RocksDB library for this platform (" + library
-                        + "). Releases support Linux on x86-64 and ARM64; docs/operate/install.md explains how to build one for"
-                        + " another architecture. The member's data was not touched.");
-            }
-            Throwable cause = e.getCause() == null ? e : e.getCause();
-            return Optional.of("RocksDB's native library cannot be loaded: " + cause
-                    + ". Java unpacks it into its directory for temporary files, which must exist, have 20 MB free and allow"
-                    + " execution; -Djava.io.tmpdir=DIRECTORY names another one. The member's data was not touched.");
+            return Optional.of(explain(e) + " The member's data was not touched.");
         }
+    }
+
+    /** Returns the cause and the remedy of a failure to load the library. */
+    public static String explain(Throwable failure) {
+        String library = Environment.getJniLibraryFileName("rocksdb");
+        if (RocksDB.class.getClassLoader().getResource(library) == null) {
+            return "This build has no RocksDB library for this platform (" + library
+                    + "). docs/operate/install.md lists the supported platforms, and explains how to build a"
+                    + " release for another architecture.";
+        }
+        String cause = String.valueOf(failure.getCause() == null ? failure : failure.getCause());
+        return "RocksDB's native library cannot be loaded: " + cause + ". " + remedy(cause);
+    }
+
+    /** Returns the remedy for an error of the system's dynamic linker, or of unpacking the library. */
+    private static String remedy(String error) {
+        if (error.contains("GLIBC") || error.contains("CXXABI") || error.contains("newer than running OS")) {
+            return "The system's C or C++ library is too old: use a newer release of the operating system.";
+        }
+        if (error.contains("libstdc++") || error.contains("libgcc_s")) {
+            return "Install the C++ library: 'apk add libstdc++' on Alpine, 'apt install libstdc++6' on Debian.";
+        }
+        if (error.contains("dependent libraries")) {
+            return "Install the Microsoft Visual C++ Redistributable for x64.";
+        }
+        if (error.contains("ld-linux") || error.contains("libc.musl")) {
+            return "It was built for another C library: set ROCKSDB_MUSL_LIBC to true on Alpine, otherwise to false.";
+        }
+        return "Java unpacks it into its directory for temporary files, which must exist, have 20 MB free and allow"
+                + " execution; -Djava.io.tmpdir=DIRECTORY names another one.";
     }
 
     /** The directory below this one that holds it; null: it cannot be kept. */
@@ -102,6 +124,11 @@ public final class NativeCode {
                 try {
                     Files.copy(in, draft, StandardCopyOption.REPLACE_EXISTING);
                     Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE);
+                } catch (FileSystemException e) {
+                    // Windows cannot replace the copy that another member has unpacked and loaded in the meantime.
+                    if (file.toFile().length() != entry.getSize()) {
+                        throw e;
+                    }
                 } finally {
                     Files.deleteIfExists(draft);
                 }

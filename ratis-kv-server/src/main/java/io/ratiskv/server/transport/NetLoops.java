@@ -3,6 +3,7 @@ package io.ratiskv.server.transport;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelFactory;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelInitializer;
@@ -17,7 +18,6 @@ import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.channel.epoll.EpollServerSocketChannel;
 import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.channel.nio.NioIoHandler;
-import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.EventExecutor;
@@ -73,7 +73,7 @@ public final class NetLoops implements AutoCloseable {
         return epoll
                 ? server.channel(EpollServerSocketChannel.class)
                         .childOption(EpollChannelOption.TCP_NOTSENT_LOWAT, UNSENT_BYTES_MAX)
-                : server.channel(NioServerSocketChannel.class);
+                : server.channelFactory((ChannelFactory<RetryingServerChannel>) RetryingServerChannel::new);
     }
 
     Class<? extends Channel> channel() {

@@ -32,6 +32,8 @@ import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What is restored, and above all what is not. */
@@ -75,6 +77,7 @@ class RestoreTest {
 
     /** As the backup's file is. */
     @Test
+    @DisabledOnOs(OS.WINDOWS)
     void a_new_directory_is_private_to_its_owner_and_an_existing_directory_keeps_its_permissions() throws Exception {
         Path given = Files.createDirectory(directory.resolve("given"));
         Files.setPosixFilePermissions(given, PosixFilePermissions.fromString("rwxr-x---"));

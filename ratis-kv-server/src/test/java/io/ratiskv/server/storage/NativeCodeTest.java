@@ -13,12 +13,26 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class NativeCodeTest {
     private static final FileTime LONG_AGO = FileTime.fromMillis(1_000_000);
 
     @TempDir
     Path directory;
+
+    @ParameterizedTest
+    @CsvSource({
+        "Error loading shared library libstdc++.so.6: No such file or directory, apk add libstdc++",
+        "libstdc++.so.6: version GLIBCXX_3.4.30 not found, too old",
+        "libc.musl-x86_64.so.1: cannot open shared object file, ROCKSDB_MUSL_LIBC",
+        "Can't find dependent libraries, Visual C++",
+        "failed to map segment from shared object, java.io.tmpdir"
+    })
+    void a_failure_to_load_is_reported_with_its_cause_and_remedy(String cause, String remedy) {
+        assertThat(NativeCode.explain(new UnsatisfiedLinkError(cause))).contains(cause, remedy);
+    }
 
     @Test
     void the_native_library_is_unpacked_once_and_reused_by_later_runs() throws IOException {

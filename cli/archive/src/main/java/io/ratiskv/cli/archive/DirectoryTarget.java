@@ -2,10 +2,10 @@ package io.ratiskv.cli.archive;
 
 import static java.util.Objects.requireNonNull;
 
+import io.ratiskv.protocol.platform.Platform;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.FileAlreadyExistsException;
@@ -73,10 +73,10 @@ public final class DirectoryTarget implements ArchiveTarget {
             try {
                 access.createFile(draft);
                 Files.write(draft, content, StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS);
-                sync(draft);
+                Platform.syncFile(draft);
                 boolean isCreated = link(file, draft);
                 // The other writer may not have synced it yet, and the caller builds on it.
-                sync(folder);
+                Platform.CURRENT.syncDirectory(folder);
                 return isCreated;
             } finally {
                 Files.deleteIfExists(draft);
@@ -107,7 +107,7 @@ public final class DirectoryTarget implements ArchiveTarget {
             // A directory above the archive may hold other things, so it gets the usual mode.
             Files.createDirectories(directory);
         }
-        sync(parent);
+        Platform.CURRENT.syncDirectory(parent);
     }
 
     private void restrictFolders(DirectoryAccess access) {
@@ -127,12 +127,6 @@ public final class DirectoryTarget implements ArchiveTarget {
             if (draft.toFile().lastModified() < limit) {
                 Files.deleteIfExists(draft);
             }
-        }
-    }
-
-    private static void sync(Path path) throws IOException {
-        try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
-            channel.force(true);
         }
     }
 
@@ -193,7 +187,7 @@ public final class DirectoryTarget implements ArchiveTarget {
                 deleteIfEmpty(folder);
             } else {
                 // A base must be gone for good before its files are deleted.
-                sync(folder);
+                Platform.CURRENT.syncDirectory(folder);
             }
         } catch (NoSuchFileException absent) {
             // Another archiver has deleted its folder too.

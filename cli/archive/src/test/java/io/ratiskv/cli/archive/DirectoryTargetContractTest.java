@@ -10,6 +10,9 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 final class DirectoryTargetContractTest extends ArchiveTargetContract {
@@ -22,6 +25,7 @@ final class DirectoryTargetContractTest extends ArchiveTargetContract {
     }
 
     @Test
+    @DisabledOnOs(OS.WINDOWS)
     void missing_parents_are_created() throws IOException {
         target("2026/12/shop").create("archive", new byte[1]);
 
@@ -29,6 +33,7 @@ final class DirectoryTargetContractTest extends ArchiveTargetContract {
     }
 
     @Test
+    @DisabledOnOs(OS.WINDOWS)
     void objects_and_folders_are_private_also_in_a_directory_that_existed() throws IOException {
         Path root = directory.resolve("shop");
         Files.setAttribute(Files.createDirectories(root.resolve("bases")), "unix:mode", 0755);
@@ -41,6 +46,7 @@ final class DirectoryTargetContractTest extends ArchiveTargetContract {
     }
 
     @Test
+    @EnabledOnOs(OS.LINUX)
     void a_directory_with_the_setgid_bit_shares_the_archive_with_its_group() throws IOException {
         Path root = Files.setAttribute(Files.createDirectory(directory.resolve("shop")), "unix:mode", 02775);
 

@@ -3,6 +3,7 @@ package io.ratiskv.cli.command.common;
 import io.ratiskv.cli.session.Console;
 import io.ratiskv.cli.session.ExitCode;
 import io.ratiskv.cli.session.UsageException;
+import io.ratiskv.protocol.platform.Platform;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -22,7 +23,7 @@ public final class ExecProgram {
      */
     public ExecProgram(Console console, List<String> words) {
         this.console = console;
-        this.words = words.size() == 1 ? List.of("sh", "-c", words.get(0)) : List.copyOf(words);
+        this.words = words.size() == 1 ? Platform.CURRENT.inShell(words.get(0)) : List.copyOf(words);
     }
 
     /**

@@ -17,9 +17,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Real programs under a lease whose state the test sets. */
+@DisabledOnOs(OS.WINDOWS)
 final class LockedProcessTest {
     @TempDir
     Path directory;
@@ -96,6 +100,7 @@ final class LockedProcessTest {
     }
 
     @Test
+    @EnabledOnOs(OS.LINUX)
     void a_child_process_that_ignores_sigterm_is_killed_when_the_lock_is_lost() throws IOException {
         try (LockedProcess held = held()) {
             var listener = held.acquired();

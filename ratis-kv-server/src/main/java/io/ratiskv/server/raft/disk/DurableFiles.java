@@ -1,39 +1,42 @@
 package io.ratiskv.server.raft.disk;
 
+import io.ratiskv.protocol.platform.Platform;
 import java.io.IOException;
 import java.nio.channels.ClosedByInterruptException;
-import java.nio.channels.FileChannel;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
-import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import org.jspecify.annotations.Nullable;
 
 /** Small file operations that must survive a power failure. Thread: any. */
 public final class DurableFiles {
+    private interface Sync {
+        void run(Path path) throws IOException;
+    }
+
     private DurableFiles() {}
 
     public static void syncFile(Path file) throws IOException {
-        sync(file, StandardOpenOption.WRITE);
+        sync(file, Platform::syncFile);
     }
 
     /** Makes creations, renames and deletions in the directory durable. */
     public static void syncDirectory(Path directory) throws IOException {
-        sync(directory, StandardOpenOption.READ);
+        sync(directory, Platform.CURRENT::syncDirectory);
     }
 
     /**
      * Works on an interrupted thread too. Ratis interrupts the threads of a leader that steps down, which closes the
      * channel and would look like a disk failure.
      */
-    private static void sync(Path path, StandardOpenOption how) throws IOException {
+    private static void sync(Path path, Sync sync) throws IOException {
         boolean interrupted = Thread.interrupted();
         try {
             while (true) {
-                try (FileChannel channel = FileChannel.open(path, how)) {
-                    channel.force(true);
+                try {
+                    sync.run(path);
                     return;
                 } catch (ClosedByInterruptException again) {
                     interrupted |= Thread.interrupted();

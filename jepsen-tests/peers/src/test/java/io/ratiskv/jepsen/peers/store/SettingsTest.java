@@ -8,6 +8,8 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 class SettingsTest {
@@ -56,6 +58,7 @@ class SettingsTest {
     }
 
     @Test
+    @DisabledOnOs(OS.WINDOWS)
     void a_missing_etcd_binary_is_rejected_with_installation_advice_and_another_program_with_its_output()
             throws Exception {
         assertThatThrownBy(() -> new EtcdStore(directory.resolve("none")))
@@ -68,6 +71,7 @@ class SettingsTest {
     }
 
     @Test
+    @DisabledOnOs(OS.WINDOWS)
     void the_etcd_version_is_parsed_from_the_output_of_the_binary() throws Exception {
         Path etcd = Files.writeString(
                 directory.resolve("etcd"), "#!/bin/sh\necho 'etcd Version: 3.5.99'\necho 'Git SHA: none'\n");

@@ -1,0 +1,54 @@
+name: Platforms
+
+on:
+  push:
+    branches: [main]
+  pull_request:
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+jobs:
+  develop:
+    name: kvctl, kv-junit and PostgreSQL on ${{ matrix.os }}
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          # macOS has bash 3.2 in /bin.
+          - {os: macos-15, kvctl: /bin/bash bin/kvctl, maven: ./mvnw}
+          - {os: windows-2025, kvctl: bin/kvctl.cmd, maven: ./mvnw.cmd}
+          - {os: ubuntu-24.04-arm, kvctl: bin/kvctl, maven: ./mvnw}
+    runs-on: ${{ matrix.os }}
+    timeout-minutes: 25
+    defaults:
+      run:
+        shell: bash
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-java@v4
+        with:
+          distribution: temurin
+          java-version: 17
+          cache: maven
+      - name: Run the commands of the README
+        run: |
+          ${{ matrix.kvctl }} up
+          ${{ matrix.kvctl }} put greeting hello
+          ${{ matrix.kvctl }} kill leader
+          ${{ matrix.kvctl }} get greeting | grep hello
+          ${{ matrix.kvctl }} down
+      - name: Test kv-junit and table sync
+        run: >-
+          ${{ matrix.maven }} -B verify -pl kv-client/junit,kv-client/sql-sync -am
+          -Dtest=PlatformTest,NativeCodeTest -Dit.test=KvClusterIT,SyncSmokeIT
+          -Dsurefire.failIfNoSpecifiedTests=false -Dfailsafe.failIfNoSpecifiedTests=false
+      - uses: actions/upload-artifact@v4
+        if: failure()
+        with:
+          name: logs-${{ matrix.os }}
+          include-hidden-files: true
+          path: |
+            .ratis-kv/*/server.log
+            **/target/*-reports/
