@@ -11,15 +11,16 @@ permissions:
 
 jobs:
   develop:
-    name: kvctl, kv-junit and PostgreSQL on ${{ matrix.os }}
+    name: kvctl and kv-junit on ${{ matrix.os }}
     strategy:
       fail-fast: false
       matrix:
         include:
           # macOS has bash 3.2 in /bin.
-          - {os: macos-15, kvctl: /bin/bash bin/kvctl, maven: ./mvnw}
-          - {os: windows-2025, kvctl: bin/kvctl.cmd, maven: ./mvnw.cmd}
-          - {os: ubuntu-24.04-arm, kvctl: bin/kvctl, maven: ./mvnw}
+          - {os: macos-15, kvctl: /bin/bash bin/kvctl, maven: ./mvnw, tests: 'KvClusterIT,SyncSmokeIT'}
+          # PostgreSQL does not start for this runner's user, who is an administrator.
+          - {os: windows-2025, kvctl: bin/kvctl.cmd, maven: ./mvnw.cmd, tests: KvClusterIT}
+          - {os: ubuntu-24.04-arm, kvctl: bin/kvctl, maven: ./mvnw, tests: 'KvClusterIT,SyncSmokeIT'}
     runs-on: ${{ matrix.os }}
     timeout-minutes: 25
     defaults:
@@ -39,10 +40,10 @@ jobs:
           ${{ matrix.kvctl }} kill leader
           ${{ matrix.kvctl }} get greeting | grep hello
           ${{ matrix.kvctl }} down
-      - name: Test kv-junit and table sync
+      - name: Test the native parts
         run: >-
           ${{ matrix.maven }} -B verify -pl kv-client/junit,kv-client/sql-sync -am
-          -Dtest=PlatformTest,NativeCodeTest -Dit.test=KvClusterIT,SyncSmokeIT
+          -Dtest=PlatformTest,NativeCodeTest -Dit.test=${{ matrix.tests }}
           -Dsurefire.failIfNoSpecifiedTests=false -Dfailsafe.failIfNoSpecifiedTests=false
       - uses: actions/upload-artifact@v4
         if: failure()

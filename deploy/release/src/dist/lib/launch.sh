@@ -8,6 +8,7 @@ fail() {
 
 # Sets java, java_home and java_version.
 find_java() {
+    [[ "$OSTYPE" != msys* && "$OSTYPE" != cygwin* ]] || fail 'on Windows, run bin\kvctl.cmd or mvnw.cmd in PowerShell or cmd'
     if [[ -n "${JAVA_HOME:-}" ]]; then
         java="$JAVA_HOME/bin/java"
         [[ -x "$java" ]] || fail "JAVA_HOME is $JAVA_HOME, where there is no bin/java: set it to a Java 17 or newer, or unset it"
@@ -35,7 +36,6 @@ find_java() {
 # release, the second line of that file is the total size of the jars in bytes.
 class_path() {
     local again="unpack the release again, on a disk with room for all of it" names=() name jars=("${@:3}") bytes="" sizes
-    [[ "$OSTYPE" != msys* && "$OSTYPE" != cygwin* ]] || fail 'on Windows, run bin\kvctl.cmd in PowerShell or cmd'
     [[ "$1" != *:* ]] || fail "Java cannot run from $1: move it to a directory without a colon in its name"
     [[ ! -r "$1/$2.classpath" ]] || { IFS=: read -r -a names && read -r bytes; } <"$1/$2.classpath" || true
     for name in "${names[@]:-$2.classpath}"; do

@@ -88,6 +88,8 @@ final class WatchListTest {
     @Test
     void the_json_output_includes_the_number_of_omitted_watches() {
         assertThat(kvctl("watch", "list", "-o", "json")).isZero();
-        assertThat(out.toString(UTF_8)).contains("\"name\":\"orders\"").endsWith("],\"leftOut\":2}\n");
+        assertThat(out.toString(UTF_8))
+                .contains("\"name\":\"orders\"")
+                .endsWith("],\"leftOut\":2}" + System.lineSeparator());
     }
 }

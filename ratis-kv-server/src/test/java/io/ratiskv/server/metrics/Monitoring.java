@@ -64,7 +64,8 @@ final class Monitoring {
 
     /** What a plain Prometheus reads. */
     static Map<String, Object> ruleFile() throws IOException {
-        return map(read("alerts.yaml"), "spec");
+        // The file in deploy/monitoring is a symbolic link, which Git for Windows does not create.
+        return map(read("../helm/ratis-kv/files/alerts.yaml"), "spec");
     }
 
     static List<Map<String, Object>> panels() throws IOException {

@@ -40,7 +40,9 @@ final class SyncMetricNamesTest {
         assertThat(scraped).contains("ratis_kv_sync_waiting{name=\"orders\",type=\"outbox\"} 0");
         assertThat(namesIn("docs/reference/process-metrics.md")).isEqualTo(names(scraped));
         assertThat(namesIn("deploy/monitoring/dashboard.json")).isEqualTo(names(scraped));
-        assertThat(namesIn("deploy/monitoring/alerts.yaml")).isNotEmpty().isSubsetOf(names(scraped));
+        assertThat(namesIn("deploy/helm/ratis-kv/files/alerts.yaml"))
+                .isNotEmpty()
+                .isSubsetOf(names(scraped));
     }
 
     private static Set<String> namesIn(String file) throws IOException {
