@@ -169,6 +169,9 @@ record ProblemReport(int exitCode, String message, String next) {
             if (text(rejected).contains("certificate was revoked")) {
                 return "";
             }
+            if (text(rejected).matches("(?s).*UNAUTHENTICATED: (the|no) token .*")) {
+                return "check the file of --token-file or KVCTL_TOKEN_FILE; see docs/operate/tokens.md";
+            }
             return "authenticate with --certificates DIRECTORY or --user NAME, or ask an administrator for"
                     + " the permission ('kvctl role grant')";
         }

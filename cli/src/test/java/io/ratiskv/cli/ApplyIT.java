@@ -3,6 +3,8 @@ package io.ratiskv.cli;
 import static java.nio.charset.StandardCharsets.UTF_16;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.ratiskv.cli.apply.Changes;
 import io.ratiskv.cli.apply.DefinitionsExport;
@@ -31,6 +33,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -201,16 +205,84 @@ final class ApplyIT {
     }
 
     @Test
-    void a_cluster_without_security_takes_queues_and_a_refused_request_is_named() throws Exception {
+    void a_cluster_without_security_takes_queues_and_an_old_log_format_is_refused_before_any_change() throws Exception {
         Path home = Files.createDirectory(directory.resolve("open"));
         RealKvctl open = new RealKvctl(home);
         Files.writeString(home.resolve("f"), "queues: {q: {}}\ntopics: {t: {unrouted: refuse}}");
         try (EmbeddedMember old =
                 EmbeddedMember.alone(home.resolve("data")).upToFormat(6).start().awaitReady()) {
             String endpoints = "--endpoints=" + old.endpoint();
-            assertThat(open.here("apply", "f", endpoints).expect(4).err()).contains("made 1 of 2", "topic t", "format");
+            assertThat(open.here("apply", "f", endpoints).expect(5).err()).contains("topic t", "needs log format 7");
+            open.here("apply", "f", "--dry-run", endpoints).expect(5);
+            assertThat(open.here("export", endpoints).expect(0).out()).doesNotContain("q: {}");
+
+            old.upToFormat(7).restart("--raft.log-format=7");
+            await().atMost(Duration.ofMinutes(1))
+                    .untilAsserted(() -> open.here("apply", "f", endpoints).expect(0));
             assertThat(open.here("export", endpoints).expect(0).out()).contains("queues:\n  q: {}\ntopics:");
         }
+        assertThat(changes(ADMIN.replace("users: {", "users: {a: {service-accounts: [n/a]}, ")))
+                .extracting(Changes.Change::logFormat)
+                .containsExactly(0, 8);
+    }
+
+    @Test
+    void no_user_or_subject_gets_a_grant_that_neither_file_gives_it() throws IOException {
+        apply("""
+                roles: {ops: {read: [a]}, wide: {read: ['*']}}
+                users: {bob: {roles: [ops]}, gone: {roles: [ops]}, pod: {roles: [wide]}}
+                """).expect(0);
+
+        List<String> steps = changes("""
+                roles: {admin: {}, ops: {cluster: [admin]}, wide: {read: [b]}}
+                users: {admin: {roles: [ops]}, bob: {roles: [wide]}, pod: {roles: [wide], subjects: {i: [s]}}}
+                """).stream().map(Object::toString).toList();
+
+        assertThat(steps)
+                .containsSubsequence("remove user bob role ops", "remove user gone", "add role ops admin")
+                .containsSubsequence(
+                        "add user admin role ops",
+                        "add role ops admin",
+                        "remove role admin admin",
+                        "remove user admin role admin")
+                .containsSubsequence(
+                        "add role wide read b",
+                        "remove role wide read *",
+                        "add user bob role wide",
+                        "add user pod subject s of i");
+    }
+
+    @Test
+    void a_caller_with_a_token_cannot_lock_itself_out() throws IOException {
+        apply("users: {admin: {roles: [admin], subjects: {i: [a, b]}}}").expect(0);
+        try {
+            for (String rest : List.of("}}", ", subjects: {i: [a]}}, next: {subjects: {i: [b]}}}")) {
+                DefinitionsFile file = parse("users: {admin: {roles: [admin]" + rest);
+                assertThatThrownBy(() -> Changes.of(file, db, access, false, true, note -> {}))
+                        .hasMessageContaining("lock out");
+            }
+        } finally {
+            apply(ADMIN).expect(0);
+        }
+    }
+
+    @Test
+    void many_users_can_share_an_anchor() throws IOException {
+        String users = IntStream.range(0, 60).mapToObj(i -> "u" + i + ": *x, ").collect(Collectors.joining());
+        assertThat(changes(ADMIN.replace("users: {", "users: {a: &x {}, " + users)))
+                .hasSize(61);
+    }
+
+    @Test
+    void a_refused_request_is_named_with_the_number_of_changes_before_it() throws IOException {
+        apply("roles: {r: {manage: [a*], send: [a*], receive: [a*]}}\nusers: {cid: {roles: [r]}}")
+                .expect(0);
+        kvctl.here("cert", "issue", "user", "cid", "--directory", "cluster/certificates")
+                .expect(0);
+
+        RealKvctl.Run run = apply("queues: {a: {}, b: {}}", "--certificates=cluster/certificates/users/cid");
+
+        assertThat(run.expect(4).err()).contains("was not checked", "made 1 of 2", "add queue b");
     }
 
     @ParameterizedTest
@@ -256,8 +328,11 @@ final class ApplyIT {
     }
 
     private static List<Changes.Change> changes(String text) throws IOException {
-        DefinitionsFile file = DefinitionsFile.read(text, new ByteArrayInputStream(text.getBytes(UTF_8)));
-        return Changes.of(file, db, access, true, note -> {});
+        return Changes.of(parse(text), db, access, true, false, note -> {});
+    }
+
+    private static DefinitionsFile parse(String text) throws IOException {
+        return DefinitionsFile.read(text, new ByteArrayInputStream(text.getBytes(UTF_8)));
     }
 
     /** Reads the cluster without the code under test. */

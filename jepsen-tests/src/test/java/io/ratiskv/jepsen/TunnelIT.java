@@ -17,24 +17,34 @@ import io.ratiskv.client.Message;
 import io.ratiskv.client.PermissionDeniedException;
 import io.ratiskv.client.PutResult;
 import io.ratiskv.client.QueueSpec;
+import io.ratiskv.client.TokenSubject;
 import io.ratiskv.client.UnavailableException;
 import io.ratiskv.client.Watch;
 import io.ratiskv.client.WatchItem;
 import io.ratiskv.client.WatchStream;
+import io.ratiskv.jepsen.cluster.ClusterSpec;
 import io.ratiskv.jepsen.cluster.LocalCluster;
 import io.ratiskv.jepsen.cluster.Member;
 import io.ratiskv.jepsen.proxy.TcpProxy;
 import io.ratiskv.jepsen.wire.Identity;
 import io.ratiskv.testing.FreePorts;
+import io.ratiskv.testing.TestIssuer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Clients that cannot resolve the names that the members advertise, and have only one address. */
 class TunnelIT {
@@ -80,9 +90,13 @@ class TunnelIT {
     }
 
     @Test
-    void users_keep_their_identity_in_permissions_and_in_the_audit_log() throws Exception {
-        try (LocalCluster cluster = LocalCluster.start(
-                Scenario.spec("tunnels-secured").internalNames().secured().setting("security.audit", "writes"))) {
+    void users_keep_their_identity_in_permissions_and_in_the_audit_log_and_renew_their_tokens(@TempDir Path keys)
+            throws Exception {
+        TestIssuer issuer = new TestIssuer(keys);
+        ClusterSpec spec =
+                Scenario.spec("tunnels-secured").internalNames().secured().setting("security.audit", "writes");
+        issuer.settings().forEach(spec::setting);
+        try (LocalCluster cluster = LocalCluster.start(spec)) {
             Member relay = cluster.follower();
             Path files = Identity.userIn(cluster.directory().resolve("certificates"));
             try (KvClient admin =
@@ -110,6 +124,29 @@ class TunnelIT {
                 });
                 assertThat(admin.get("ben/1")).isEmpty();
 
+                admin.accessControl().addTokenSubject("ann", new TokenSubject(issuer.name(), "pod"));
+                // Each token has another expiry, and the growing lifetime eventually outlasts any stall.
+                AtomicInteger seconds = new AtomicInteger(3);
+                try (KvClient pod = clientOf(relay.clientPort())
+                        .trust(files.resolve("ca.crt"))
+                        .token(() -> issuer.token("pod", Duration.ofSeconds(seconds.incrementAndGet())))
+                        .build()) {
+                    await().atMost(TIMEOUT.multipliedBy(2))
+                            .pollInSameThread()
+                            .ignoreExceptions()
+                            .untilAsserted(() -> {
+                                if (cluster.awaitLeader(TIMEOUT) == relay) {
+                                    moveLeader(admin, cluster);
+                                }
+                                pod.put("ann/1", "with a token");
+                                // The relay verifies the token that opens a tunnel, but does not see the renewals in
+                                // it.
+                                Set<String> renewals = tokenExpiries(cluster.awaitLeader(TIMEOUT));
+                                renewals.removeAll(tokenExpiries(relay));
+                                assertThat(renewals).hasSizeGreaterThan(1);
+                            });
+                }
+
                 admin.accessControl().disableUser("ann");
                 // The first write may be lost with its tunnel, and then has an unknown outcome.
                 assertThatThrownBy(() -> ann.put("ann/2", "too late")).isInstanceOf(KvException.class);
@@ -119,6 +156,14 @@ class TunnelIT {
                 assertThat(admin.get("ann/2")).isEmpty();
             }
         }
+    }
+
+    private static Set<String> tokenExpiries(Member member) throws IOException {
+        return Pattern.compile("\"subject\":\"pod\",\"not_after\":\"[^\"]+")
+                .matcher(Files.readString(member.dataDirectory().resolve("audit/audit.jsonl")))
+                .results()
+                .map(MatchResult::group)
+                .collect(Collectors.toCollection(HashSet::new));
     }
 
     private static KvClientBuilder clientOf(int port) {

@@ -6,6 +6,7 @@ import io.ratiskv.client.internal.BlockingKvClient;
 import io.ratiskv.client.internal.support.Durations;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -288,7 +289,11 @@ public final class KvClientBuilder {
     public KvClientBuilder tokenFile(Path file) {
         return token(() -> {
             try {
-                return Files.readString(file);
+                // PowerShell writes a byte order mark, and UTF-16 by default.
+                byte[] bytes = Files.readAllBytes(file);
+                boolean isUtf16 = bytes.length > 0 && bytes[0] == (byte) 0xff;
+                return new String(bytes, isUtf16 ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8)
+                        .replace("\ufeff", "");
             } catch (IOException e) {
                 throw new UncheckedIOException("cannot read the token file: " + e, e);
             }

@@ -15,10 +15,13 @@ import io.ratiskv.protocol.tls.LiveCertificates.Callers;
 import io.ratiskv.testing.tls.TestCertificates;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -35,6 +38,7 @@ class TokenLoginTest {
 
     private volatile String token = "ann.1.first";
     private volatile String refused = "";
+    private final AtomicBoolean starting = new AtomicBoolean();
     private FakeMember member;
 
     @BeforeEach
@@ -73,7 +77,9 @@ class TokenLoginTest {
         token = "ann.3600000.first";
         try (KvClient db = client().build()) {
             db.put("greeting", "hello");
-            token = "";
+            token = "ann.3600000.forged";
+            refused = token;
+            starting.set(true);
             member.breakConnections();
             assertThat(db.get("greeting")).isPresent();
 
@@ -105,6 +111,17 @@ class TokenLoginTest {
             assertDenied(db, "not a JWT");
         }
         assertThat(presented()).isEmpty();
+    }
+
+    @Test
+    void a_token_file_may_have_a_byte_order_mark() throws IOException {
+        for (Charset charset : List.of(StandardCharsets.UTF_8, StandardCharsets.UTF_16LE)) {
+            Path file = Files.write(directory.resolve("token"), ("\ufeff" + token + "\r\n").getBytes(charset));
+            try (KvClient db = client().tokenFile(file).build()) {
+                db.put("greeting", "hello");
+            }
+        }
+        assertThat(presented()).containsOnly(token);
     }
 
     @Test
@@ -143,7 +160,9 @@ class TokenLoginTest {
         String jwt = request.getLogin().getJwt();
         String[] parts = jwt.split("[.]");
         Response.Builder response = Response.newBuilder();
-        if (jwt.equals(refused)) {
+        if (starting.getAndSet(false)) {
+            response.getErrorBuilder().setCode(ErrorCode.UNAVAILABLE).setMessage("no key yet");
+        } else if (jwt.equals(refused)) {
             response.getErrorBuilder().setCode(ErrorCode.UNAUTHENTICATED).setMessage("wrong signature");
         } else {
             response.getLoginBuilder().setUser(parts[0]).setRemainingMs(Long.parseLong(parts[1]));

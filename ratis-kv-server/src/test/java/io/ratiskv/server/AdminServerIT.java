@@ -78,6 +78,8 @@ class AdminServerIT {
                 "ratiskv_certificate_user_lifetime_seconds",
                 "ratiskv_certificate_revocation_list_remaining_seconds",
                 "ratiskv_certificate_refused_handshakes_total",
+                "ratiskv_jwt_keys_age_seconds",
+                "ratiskv_jwt_refused_tokens_total",
                 "ratiskv_limit_largest_user_state",
                 "ratiskv_queue_blocking_ratio",
                 "ratiskv_queue_orphaned_queues",

@@ -5,6 +5,7 @@ import io.ratiskv.client.AccessControl;
 import io.ratiskv.client.AccessStatus;
 import io.ratiskv.client.Binding;
 import io.ratiskv.client.Grant;
+import io.ratiskv.client.KeyRange;
 import io.ratiskv.client.KvClient;
 import io.ratiskv.client.QueueSpec;
 import io.ratiskv.client.Queues;
@@ -21,12 +22,12 @@ import java.util.Set;
 import java.util.StringJoiner;
 import java.util.TreeMap;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
-import java.util.stream.Stream;
+import java.util.function.Function;
 
 /**
- * Computes the requests that make a cluster match a file. Grants, roles and bindings are added before any are removed,
- * so that replacing one refuses no request and loses no message, and the cluster always has an administrator.
+ * Computes the requests that make a cluster match a file. After each of them, a user or token subject has only grants
+ * that it had before or has at the end. Otherwise additions come first, so that replacing a grant or binding refuses no
+ * request and loses no message, and the cluster always has an administrator.
  */
 public final class Changes {
     /**
@@ -35,8 +36,32 @@ public final class Changes {
      * @param action add, change or remove
      * @param object such as "role orders"
      * @param detail the affected part of the object; empty for the object itself
+     * @param logFormat the log format that the request needs; 0 if any will do
      */
-    public record Change(String action, String object, String detail, Runnable request) {}
+    public record Change(String action, String object, String detail, int logFormat, Runnable request) {
+        @Override
+        public String toString() {
+            return String.join(" ", action, object, detail).strip();
+        }
+    }
+
+    private enum Phase {
+        ADD,
+        /** Users other than administrators lose roles, or are removed. */
+        LEAVE,
+        /** Roles get the grants that those users must not have. */
+        WIDEN,
+        REMOVE,
+        /** Users get the roles that had too many grants for them, and then their token subjects. */
+        JOIN,
+        /** Removing the subject of the caller's own token closes its connection. */
+        LOG_OUT
+    }
+
+    private static final int QUEUES_AND_QUOTAS_FORMAT = 5;
+    private static final int TOPICS_FORMAT = 7;
+    private static final int SUBJECTS_FORMAT = 8;
+    private static final Grant ADMIN = Grant.of(Grant.Verb.ADMIN);
 
     /** The Helm chart creates each of them with a role of the same name. */
     private static final Set<String> CHART_USERS = Set.of("backup", "monitoring");
@@ -46,8 +71,7 @@ public final class Changes {
     private final Definitions present;
     private final AccessControl access;
     private final Queues queues;
-    private final List<Change> early = new ArrayList<>();
-    private final List<Change> late = new ArrayList<>();
+    private final Map<Phase, List<Change>> phases = new EnumMap<>(Phase.class);
 
     // What the cluster has afterwards.
     private final Map<String, Definitions.User> users = new TreeMap<>();
@@ -66,19 +90,29 @@ public final class Changes {
      *
      * @param access makes the changes of users and roles
      * @param prune whether to remove the users and roles that the file does not name
+     * @param byToken whether the caller has logged in with a signed token
      * @throws UsageException if the file does not fit the cluster
      */
     public static List<Change> of(
-            DefinitionsFile file, KvClient db, AccessControl access, boolean prune, Consumer<String> notes) {
+            DefinitionsFile file,
+            KvClient db,
+            AccessControl access,
+            boolean prune,
+            boolean byToken,
+            Consumer<String> notes) {
         boolean withAccess = prune || !file.wanted.users.isEmpty() || !file.wanted.roles.isEmpty();
         Changes changes = new Changes(file, Definitions.of(db, withAccess), access, db.queues());
         AccessStatus status = access.status();
         String caller = status.isMember() ? "" : status.self();
         changes.chooseUsersAndRoles(prune, notes);
         changes.requireAdministrator(caller);
+        if (byToken) {
+            changes.requireLogin(caller);
+        }
+        changes.removedSubjects(caller);
         changes.queuesAndTopics();
-        changes.usersAndRoles(caller);
-        return Stream.concat(changes.early.stream(), changes.late.stream()).toList();
+        changes.usersAndRoles();
+        return changes.phases.values().stream().flatMap(List::stream).toList();
     }
 
     private void chooseUsersAndRoles(boolean prune, Consumer<String> notes) {
@@ -100,8 +134,8 @@ public final class Changes {
     }
 
     private void requireAdministrator(String caller) {
-        List<String> before = administrators(present.users, present.roles);
-        List<String> after = administrators(users, roles);
+        List<String> before = administrators(present.users.keySet(), this::grantsBefore);
+        List<String> after = administrators(users.keySet(), this::grantsAfter);
         if (after.isEmpty() && !before.isEmpty()) {
             throw new UsageException("the file would remove the last administrator, so nothing was changed; list an"
                     + " enabled user such as " + before.get(0) + ", and its role with 'cluster: [admin]'");
@@ -113,14 +147,52 @@ public final class Changes {
         }
     }
 
-    private List<String> administrators(Map<String, Definitions.User> among, Map<String, List<Grant>> grants) {
-        Predicate<String> administers =
-                role -> grants.getOrDefault(role, List.of()).contains(Grant.of(Grant.Verb.ADMIN));
-        return among.entrySet().stream()
-                .filter(user -> user.getValue().roles().stream().anyMatch(administers))
-                .map(Map.Entry::getKey)
-                .filter(name -> !present.disabledUsers.contains(name))
+    private List<String> administrators(Set<String> names, Function<String, List<Grant>> grants) {
+        return names.stream()
+                .filter(name -> grants.apply(name).contains(ADMIN) && !present.disabledUsers.contains(name))
                 .toList();
+    }
+
+    private void requireLogin(String caller) {
+        List<TokenSubject> lost =
+                without(before(caller).subjects(), after(caller).subjects());
+        if (lost.stream().anyMatch(file.usersBySubject::containsKey)
+                || (!lost.isEmpty() && lost.equals(before(caller).subjects()))) {
+            throw new UsageException("the file would move a token subject of " + caller + " or remove the last one,"
+                    + " which can lock out this command, so nothing was changed; apply it with another login");
+        }
+    }
+
+    private Definitions.User before(String user) {
+        return present.users.getOrDefault(user, Definitions.User.NONE);
+    }
+
+    private Definitions.User after(String user) {
+        return users.getOrDefault(user, Definitions.User.NONE);
+    }
+
+    private List<Grant> grantsBefore(String user) {
+        return grants(before(user), present.roles);
+    }
+
+    private List<Grant> grantsAfter(String user) {
+        return grants(after(user), roles);
+    }
+
+    private static List<Grant> grants(Definitions.User user, Map<String, List<Grant>> byRole) {
+        return user.roles().stream()
+                .flatMap(role -> byRole.getOrDefault(role, List.of()).stream())
+                .toList();
+    }
+
+    private boolean mayHave(String user, List<Grant> grants) {
+        Set<Grant> either = new HashSet<>(grantsBefore(user));
+        either.addAll(grantsAfter(user));
+        return either.contains(ADMIN) || either.containsAll(grants);
+    }
+
+    private Phase leaving(String user) {
+        return grantsBefore(user).contains(ADMIN) ? Phase.REMOVE : Phase.LEAVE;
     }
 
     private void queuesAndTopics() {
@@ -140,7 +212,13 @@ public final class Changes {
                 StringJoiner detail = new StringJoiner(", ");
                 changed.forEach(
                         (key, value) -> detail.add(key + " " + (before == null ? "" : old.get(key) + " -> ") + value));
-                first(before == null ? "add" : "change", object, detail.toString(), () -> queues.define(spec));
+                plan(
+                        Phase.ADD,
+                        before == null ? "add" : "change",
+                        object,
+                        detail.toString(),
+                        QUEUES_AND_QUOTAS_FORMAT,
+                        () -> queues.define(spec));
                 known.addAll(List.of(name, letters));
             }
         });
@@ -151,7 +229,13 @@ public final class Changes {
             // Repeating an existing binding would make the caller its owner.
             List<Binding> before = present.bindingsByQueue.getOrDefault(queue, List.of());
             for (Binding one : without(bindings, before)) {
-                first("add", "queue " + queue, text(one), () -> queues.bind(one.topic(), queue, one.pattern()));
+                plan(
+                        Phase.ADD,
+                        "add",
+                        "queue " + queue,
+                        text(one),
+                        QUEUES_AND_QUOTAS_FORMAT,
+                        () -> queues.bind(one.topic(), queue, one.pattern()));
             }
             for (Binding one : without(before, bindings)) {
                 remove("queue " + queue, text(one), () -> queues.unbind(one.topic(), queue, one.pattern()));
@@ -161,23 +245,30 @@ public final class Changes {
             Unrouted before = present.topics.getOrDefault(name, Unrouted.REPORT);
             if (before != unrouted) {
                 String detail = "unrouted " + Syntax.word(before) + " -> " + Syntax.word(unrouted);
-                first("change", "topic " + name, detail, () -> queues.defineTopic(name, unrouted));
+                plan(
+                        Phase.ADD,
+                        "change",
+                        "topic " + name,
+                        detail,
+                        TOPICS_FORMAT,
+                        () -> queues.defineTopic(name, unrouted));
             }
         });
     }
 
-    private void usersAndRoles(String caller) {
-        // Removing the subject of the caller's own token closes its connection.
-        List<Change> last = new ArrayList<>();
+    private void removedSubjects(String caller) {
         present.users.forEach((name, user) -> {
-            List<TokenSubject> kept =
-                    users.getOrDefault(name, Definitions.User.NONE).subjects();
             for (TokenSubject subject : user.subjects()) {
                 String next = file.usersBySubject.get(subject);
-                if (!kept.contains(subject)) {
-                    Runnable request = () -> access.removeTokenSubject(name, subject);
-                    List<Change> phase = name.equals(caller) && next == null ? last : early;
-                    phase.add(new Change("remove", "user " + name, text(subject), request));
+                if (!after(name).subjects().contains(subject)) {
+                    Phase phase = name.equals(caller) && next == null ? Phase.LOG_OUT : Phase.ADD;
+                    plan(
+                            phase,
+                            "remove",
+                            "user " + name,
+                            text(subject),
+                            0,
+                            () -> access.removeTokenSubject(name, subject));
                 } else if (next != null && !next.equals(name)) {
                     throw file.error(
                             "user " + next,
@@ -186,29 +277,38 @@ public final class Changes {
                 }
             }
         });
+    }
+
+    private void usersAndRoles() {
         wanted.roles.forEach(this::role);
         wanted.users.forEach(this::user);
         for (String name : without(present.users.keySet(), users.keySet())) {
-            remove("user " + name, "", () -> access.removeUser(name));
+            plan(leaving(name), "remove", "user " + name, "", 0, () -> access.removeUser(name));
         }
         for (String name : without(present.roles.keySet(), roles.keySet())) {
             remove("role " + name, "", () -> access.removeRole(name));
         }
-        late.addAll(last);
     }
 
     private void role(String name, List<Grant> grants) {
         String object = "role " + name;
         if (grants.isEmpty() && !present.roles.containsKey(name)) {
-            // Only a grant creates a role. It has no users yet.
-            List<Grant> any = List.of(Grant.of(Grant.Verb.OBSERVE));
-            first("add", object, "", () -> {
+            // Only a grant creates a role. An interruption can leave this one, so it is for an unused key.
+            List<Grant> any = List.of(Grant.of(Grant.Verb.READ, KeyRange.key("\0kvctl apply")));
+            plan(Phase.ADD, "add", object, "", 0, () -> {
                 access.grant(name, any);
                 access.revoke(name, any);
             });
         }
         List<Grant> before = present.roles.getOrDefault(name, List.of());
-        without(grants, before).forEach(one -> first("add", object, text(one), () -> access.grant(name, List.of(one))));
+        List<String> leavers = present.users.keySet().stream()
+                .filter(user -> before(user).roles().contains(name)
+                        && !after(user).roles().contains(name))
+                .toList();
+        for (Grant one : without(grants, before)) {
+            Phase phase = leavers.stream().allMatch(user -> mayHave(user, List.of(one))) ? Phase.ADD : Phase.WIDEN;
+            plan(phase, "add", object, text(one), 0, () -> access.grant(name, List.of(one)));
+        }
         without(before, grants).forEach(one -> remove(object, text(one), () -> access.revoke(name, List.of(one))));
         quotas(Quota.Holder.role(name));
     }
@@ -220,18 +320,25 @@ public final class Changes {
             throw file.error(object, "roles", "role " + unknown.get(0) + " is not defined; add it to roles");
         }
         if (!present.users.containsKey(name)) {
-            first("add", object, "", () -> access.addUser(name, List.of()));
+            plan(Phase.ADD, "add", object, "", 0, () -> access.addUser(name, List.of()));
         }
         quotas(Quota.Holder.user(name));
-        Definitions.User before = present.users.getOrDefault(name, Definitions.User.NONE);
+        Definitions.User before = before(name);
         for (String role : without(user.roles(), before.roles())) {
-            first("add", object, "role " + role, () -> access.addRoles(name, List.of(role)));
+            Phase phase = mayHave(name, present.roles.getOrDefault(role, List.of())) ? Phase.ADD : Phase.JOIN;
+            plan(phase, "add", object, "role " + role, 0, () -> access.addRoles(name, List.of(role)));
         }
         for (String role : without(before.roles(), user.roles())) {
-            remove(object, "role " + role, () -> access.removeRoles(name, List.of(role)));
+            plan(leaving(name), "remove", object, "role " + role, 0, () -> access.removeRoles(name, List.of(role)));
         }
         for (TokenSubject subject : without(user.subjects(), before.subjects())) {
-            first("add", object, text(subject), () -> access.addTokenSubject(name, subject));
+            plan(
+                    Phase.JOIN,
+                    "add",
+                    object,
+                    text(subject),
+                    SUBJECTS_FORMAT,
+                    () -> access.addTokenSubject(name, subject));
         }
     }
 
@@ -242,18 +349,25 @@ public final class Changes {
             Quota old = before.remove(quota.resource());
             if (!quota.equals(old)) {
                 String detail = old == null ? text(quota) : text(old) + " -> " + Syntax.text(quota);
-                first(old == null ? "add" : "change", holder.toString(), detail, () -> access.setQuota(quota));
+                plan(
+                        Phase.ADD,
+                        old == null ? "add" : "change",
+                        holder.toString(),
+                        detail,
+                        QUEUES_AND_QUOTAS_FORMAT,
+                        () -> access.setQuota(quota));
             }
         }
         before.forEach((kind, quota) -> remove(holder.toString(), text(quota), () -> access.removeQuota(holder, kind)));
     }
 
-    private void first(String action, String object, String detail, Runnable request) {
-        early.add(new Change(action, object, detail, request));
+    private void plan(Phase phase, String action, String object, String detail, int logFormat, Runnable request) {
+        phases.computeIfAbsent(phase, any -> new ArrayList<>())
+                .add(new Change(action, object, detail, logFormat, request));
     }
 
     private void remove(String object, String detail, Runnable request) {
-        late.add(new Change("remove", object, detail, request));
+        plan(Phase.REMOVE, "remove", object, detail, 0, request);
     }
 
     private static <T> List<T> without(Collection<T> items, Collection<T> others) {

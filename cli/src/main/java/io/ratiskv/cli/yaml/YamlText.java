@@ -22,6 +22,9 @@ public final class YamlText {
     private static final Pattern TYPOGRAPHIC = Pattern.compile("[\u2010-\u2015\u2018-\u201f\u00ab\u00bb\uff0c\uff1a]");
     private static final Pattern PASSWORD = Pattern.compile("(?i)pass(?!word-file)|pwd|secret");
 
+    /** One for each user of a cluster. */
+    private static final int ALIASES_MAX = 10_000;
+
     private YamlText() {}
 
     /**
@@ -38,8 +41,10 @@ public final class YamlText {
         // SnakeYAML rejects some tabs that YAML allows, and no value can contain one.
         String spaced = String.join("\n", lines).replace('\t', ' ');
         List<Node> documents = new ArrayList<>();
+        LoaderOptions options = new LoaderOptions();
+        options.setMaxAliasesForCollections(ALIASES_MAX);
         try {
-            new Yaml(new LoaderOptions()).composeAll(new StringReader(spaced)).forEach(documents::add);
+            new Yaml(options).composeAll(new StringReader(spaced)).forEach(documents::add);
         } catch (MarkedYAMLException e) {
             throw malformed(file, lines, e);
         } catch (YAMLException e) {

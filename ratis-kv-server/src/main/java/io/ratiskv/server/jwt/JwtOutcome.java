@@ -8,7 +8,8 @@ public enum JwtOutcome {
     MALFORMED("is not a JWT with the claims iss, sub and exp"),
     ALGORITHM("is not signed with RSA or ECDSA"),
     TYPE("has a type or a critical header that is not for logins"),
-    ISSUER("has an issuer that is not configured: see security.jwt.issuers and security.jwt.kubernetes"),
+    ISSUER("has an issuer that is not configured: its claim iss must equal an entry of security.jwt.issuers,"
+            + " including a trailing slash, or be the API server's with security.jwt.kubernetes"),
     UNKNOWN_KEY("is not signed with a usable key that its issuer publishes"),
     SIGNATURE("has an invalid signature"),
     AUDIENCE("is for another audience: request one for the members' security.jwt.audience"),

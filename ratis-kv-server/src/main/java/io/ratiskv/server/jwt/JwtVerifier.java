@@ -41,9 +41,12 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Checks the algorithm, type, issuer, signature, audience and lifetime of tokens (RFC 8725). Thread-safe. */
 public final class JwtVerifier implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(JwtVerifier.class);
     private static final int TOKEN_CHARACTERS_MAX = 16 * 1024;
     private static final int RSA_BITS_MIN = 2048;
     private static final int REMEMBERED_MAX = 10_000;
@@ -121,21 +124,24 @@ public final class JwtVerifier implements AutoCloseable {
         return later(() -> check(token, fetch -> fetch.thenRun(() -> fetched.complete(true))))
                 .thenCompose(first -> first.outcome() == JwtOutcome.NO_KEY
                         ? fetched.completeOnTimeout(false, FETCH_WAIT_MILLIS, TimeUnit.MILLISECONDS)
-                                .thenCompose(ended -> later(() -> verifyNow(token)))
+                                .thenCompose(ended -> verifyWithKnownKeys(token))
                         : CompletableFuture.completedFuture(first));
     }
 
     private CompletableFuture<JwtVerdict> later(Supplier<JwtVerdict> check) {
         try {
-            return CompletableFuture.supplyAsync(check, checker);
+            return CompletableFuture.supplyAsync(check, checker).exceptionally(fault -> {
+                LOG.error("A token could not be checked", fault);
+                return JwtVerdict.of(JwtOutcome.NOT_READY);
+            });
         } catch (RejectedExecutionException busy) {
             return CompletableFuture.completedFuture(JwtVerdict.of(JwtOutcome.NOT_READY));
         }
     }
 
-    /** Checks a token on the calling thread. A missing key is fetched in the background. */
-    public JwtVerdict verifyNow(String token) {
-        return check(token, fetch -> {});
+    /** Checks a token on the {@code jwt} thread. A missing key is fetched in the background. */
+    public CompletableFuture<JwtVerdict> verifyWithKnownKeys(String token) {
+        return later(() -> check(token, fetch -> {}));
     }
 
     /** @param awaited receives the fetch that may bring a missing key */
@@ -158,7 +164,9 @@ public final class JwtVerifier implements AutoCloseable {
             return JwtVerdict.of(JwtOutcome.MALFORMED);
         }
         JWSHeader header = jwt.getHeader();
+        // Logout tokens and other security events need not have a type (RFC 8725, 3.12).
         if (header.getCriticalParams() != null
+                || claims.getClaim("events") != null
                 || (header.getType() != null
                         && !TYPES.matcher(header.getType().getType()).matches())) {
             return JwtVerdict.of(JwtOutcome.TYPE);

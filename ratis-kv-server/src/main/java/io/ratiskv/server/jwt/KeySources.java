@@ -18,17 +18,23 @@ import java.security.KeyStore;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateFactory;
 import java.text.ParseException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocketFactory;
 import javax.net.ssl.TrustManagerFactory;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Reads the keys of issuers from files and over HTTPS. Each fetch reads its files again, so they can be replaced. */
 final class KeySources {
+    private static final Logger LOG = LoggerFactory.getLogger(KeySources.class);
     private static final String DISCOVERY = "/.well-known/openid-configuration";
     private static final int TIMEOUT_MILLIS = 5_000;
     private static final int DOCUMENT_BYTES_MAX = 1024 * 1024;
@@ -36,7 +42,20 @@ final class KeySources {
     /** @param issuer the claim {@code iss} of the tokens that these keys sign */
     record Keys(String issuer, List<JWK> list) {
         static Keys parse(String issuer, Map<String, Object> set) throws ParseException {
-            return new Keys(issuer, JWKSet.parse(set).toPublicJWKSet().getKeys());
+            Map<String, Object>[] entries = JSONObjectUtils.getJSONObjectArray(set, "keys");
+            if (entries == null) {
+                throw new ParseException("a document lacks the field keys", 0);
+            }
+            List<JWK> usable = new ArrayList<>();
+            for (Map<String, Object> entry : entries) {
+                try {
+                    usable.add(JWK.parse(entry));
+                } catch (ParseException | RuntimeException e) {
+                    // It must not stop the rotation of the others (RFC 7517, section 5).
+                    LOG.debug("A key of token issuer {} is ignored: {}", issuer, e.toString());
+                }
+            }
+            return new Keys(issuer, new JWKSet(usable).toPublicJWKSet().getKeys());
         }
     }
 
@@ -91,6 +110,9 @@ final class KeySources {
         URL url = URI.create(address).toURL();
         HttpsURLConnection https =
                 (HttpsURLConnection) (bearer == null ? url.openConnection() : url.openConnection(Proxy.NO_PROXY));
+        // The timeouts apply to each read, and a fetch that never ends would keep withdrawn keys valid.
+        Future<?> abort = CompletableFuture.runAsync(
+                https::disconnect, CompletableFuture.delayedExecutor(3L * TIMEOUT_MILLIS, TimeUnit.MILLISECONDS));
         try {
             https.setInstanceFollowRedirects(false);
             https.setConnectTimeout(TIMEOUT_MILLIS);
@@ -109,6 +131,7 @@ final class KeySources {
         } catch (IOException | ParseException | GeneralSecurityException e) {
             throw new IOException(address + ": " + e, e);
         } finally {
+            abort.cancel(false);
             https.disconnect();
         }
     }

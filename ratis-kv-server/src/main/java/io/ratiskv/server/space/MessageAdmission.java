@@ -303,6 +303,8 @@ public final class MessageAdmission {
             what = "an idempotency key for this kind of write";
         } else if (command.getAccess().hasSetQuota()) {
             what = "a quota";
+        } else if (command.hasAccess() && needed == LogFormat.TOKEN_SUBJECTS) {
+            what = "a token subject";
         } else if (command.hasAccess()) {
             what = "a token";
         } else if (command.hasLeaseGrant()) {

@@ -5,6 +5,7 @@ import io.ratiskv.protocol.AccessQueryRequest;
 import io.ratiskv.protocol.AccessQueryResponse;
 import io.ratiskv.protocol.AccessRequest;
 import io.ratiskv.protocol.Credential;
+import io.ratiskv.protocol.CredentialIdentity;
 import io.ratiskv.protocol.Error;
 import io.ratiskv.protocol.ErrorCode;
 import io.ratiskv.protocol.Request;
@@ -31,6 +32,9 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -85,9 +89,6 @@ final class AccessGate {
     AccessQueryResponse answer(AccessQueryRequest request, PendingReply reply) {
         AccessQueryResponse answer = access.answer(request, reply.caller());
         Permissions now = access.permissions();
-        if (answer.getIdentitiesCount() > 0) {
-            return withSignedTokens(request.getIdentities().getCredentialsList(), answer, now, reply);
-        }
         if (answer.getRetainedPasswordsCount() > 0) {
             return withLogins(answer, now, reply.connection().security().retainedLogins());
         }
@@ -102,18 +103,28 @@ final class AccessGate {
                 .build();
     }
 
-    /** Adds the identities of signed tokens, which the replicated state cannot verify. */
-    private static AccessQueryResponse withSignedTokens(
-            List<Credential> credentials, AccessQueryResponse answer, Permissions now, PendingReply reply) {
-        AccessQueryResponse.Builder completed = answer.toBuilder();
-        String gateway = reply.caller().name();
+    /**
+     * Verifies the signed tokens in a gateway's query. This precedes the read, so that unauthenticated callers cannot
+     * occupy the read threads with signatures.
+     *
+     * @return what adds their identities to the response; complete at once if there are none
+     */
+    CompletableFuture<UnaryOperator<AccessQueryResponse>> verifyTokens(AccessQueryRequest query, PendingReply reply) {
+        List<Credential> credentials = query.getIdentities().getCredentialsList();
+        Map<Integer, CompletableFuture<Function<Permissions, CredentialIdentity>>> tokens = new HashMap<>();
+        Caller caller = reply.caller();
         for (int i = 0; i < credentials.size(); i++) {
-            if (!credentials.get(i).getJwt().isEmpty()) {
-                completed.setIdentities(
-                        i, reply.connection().security().identifyToken(credentials.get(i), gateway, now));
+            if (caller.isMember() && !credentials.get(i).getJwt().isEmpty()) {
+                tokens.put(i, reply.connection().security().verifyToken(credentials.get(i), caller.name()));
             }
         }
-        return completed.build();
+        return CompletableFuture.allOf(tokens.values().toArray(CompletableFuture<?>[]::new))
+                .thenApply(all -> answer -> {
+                    AccessQueryResponse.Builder completed = answer.toBuilder();
+                    tokens.forEach((i, token) ->
+                            completed.setIdentities(i, token.join().apply(access.permissions())));
+                    return completed.build();
+                });
     }
 
     /** Adds this member's connections and logins to a list of retained passwords. */

@@ -200,13 +200,7 @@ final class RequestDispatcher implements Dispatcher {
                 case WATCH -> watch(request.getWatch().hasWaiters() ? withWaiters(request, reply) : request, reply);
                 case WATCH_CONTROL -> watchControl(request, reply);
                 case TUNNEL -> tunnels.probe(request.getTunnel().getClientAddress(), reply);
-                case ACCESS_QUERY ->
-                    ask(
-                            services.validator().check(request.getAccessQuery()),
-                            state -> answer(request.getAccessQuery(), reply),
-                            request,
-                            reply,
-                            Response.Builder::setAccessQuery);
+                case ACCESS_QUERY -> accessQuery(request, reply);
                 case TERM, READ_INDEX, STATUS, HASH, SNAPSHOT, IDENTIFY, MEMBERSHIP, BACKUP, WATCH_LIST -> {
                     long deadline = deadlineNanos(request, reply);
                     Runnable answer = () -> memberRequests.answer(request, deadline, reply);
@@ -216,6 +210,22 @@ final class RequestDispatcher implements Dispatcher {
                     reply.refused(
                             Refusal.of(ErrorCode.INVALID_ARGUMENT, "the request has no body that this member knows"));
             }
+        });
+    }
+
+    private void accessQuery(Request request, PendingReply reply) {
+        AccessQueryRequest query = request.getAccessQuery();
+        Optional<Error> invalid = services.validator().check(query);
+        if (invalid.isPresent()) {
+            reply.refused(invalid.get());
+            return;
+        }
+        long deadline = deadlineNanos(request, reply);
+        StreamedReply<AccessQueryResponse> parts = streamed(request, reply, Response.Builder::setAccessQuery);
+        access.verifyTokens(query, reply).thenAccept(withTokens -> {
+            Runnable read =
+                    () -> services.reads().ask(state -> withTokens.apply(answer(query, reply)), deadline, parts);
+            answering(request, reply, read);
         });
     }
 

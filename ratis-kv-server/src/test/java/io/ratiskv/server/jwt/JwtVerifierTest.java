@@ -109,6 +109,7 @@ class JwtVerifierTest {
         tokens.put(with("exp", now - 1), JwtOutcome.EXPIRED);
         tokens.put(with("nbf", now + 3_000), JwtOutcome.NOT_YET_VALID);
         tokens.put(with("nbf", now + 30), JwtOutcome.OK);
+        tokens.put(with("events", Map.of("logout", Map.of())), JwtOutcome.TYPE);
         tokens.put(with("aud", null), JwtOutcome.AUDIENCE);
         tokens.put(with("aud", "other"), JwtOutcome.AUDIENCE);
         tokens.put(with("aud", List.of("other", "kv")), JwtOutcome.OK);
@@ -119,9 +120,17 @@ class JwtVerifierTest {
         tokens.put(sign(key, header(key).type(new JOSEObjectType("logout+jwt")), claims()), JwtOutcome.TYPE);
 
         assertThat(tokens.keySet())
-                .map(token -> verifier.verifyNow(token).outcome())
+                .map(token -> verdict(verifier, token).outcome())
                 .containsExactlyElementsOf(tokens.values());
-        assertThat(verifier.verifyNow(token(key("1"))).message()).isEqualTo("the token has an invalid signature");
+        assertThat(verdict(verifier, token(key("1"))).message()).isEqualTo("the token has an invalid signature");
+    }
+
+    @Test
+    void an_unusable_key_does_not_hide_the_others() throws Exception {
+        pages.put("/keys", "{\"keys\":[{\"kty\":\"RSA\"}," + key.toPublicJWK() + "]}");
+        assertThat(fetch(address + "/keys").list()).containsExactly(key.toPublicJWK());
+        pages.put("/keys", "{\"keys\":[]}");
+        assertThat(fetch(address + "/keys").list()).isEmpty();
     }
 
     @Test
@@ -133,7 +142,7 @@ class JwtVerifierTest {
         for (JWSAlgorithm algorithm : JWSAlgorithm.Family.RSA) {
             SignedJWT jwt = new SignedJWT(new JWSHeader(algorithm), claims().build());
             jwt.sign(new RSASSASigner(rsa));
-            assertThat(verifier.verifyNow(jwt.serialize()).isValid()).isEqualTo(algorithm.equals(JWSAlgorithm.RS256));
+            assertThat(verdict(verifier, jwt.serialize()).isValid()).isEqualTo(algorithm.equals(JWSAlgorithm.RS256));
         }
     }
 
@@ -174,10 +183,10 @@ class JwtVerifierTest {
         String unknown = token(key("3"));
         await().atMost(SOON).until(() -> {
             allowFetch();
-            return verifier.verifyNow(unknown).outcome() == JwtOutcome.NO_KEY && requests.size() > 1;
+            return verdict(verifier, unknown).outcome() == JwtOutcome.NO_KEY && requests.size() > 1;
         });
 
-        assertThat(verifier.verifyNow(token(next)).outcome()).isEqualTo(JwtOutcome.OK);
+        assertThat(verdict(verifier, token(next)).outcome()).isEqualTo(JwtOutcome.OK);
         assertThat(verifier.keyAges().get(address)).isGreaterThan(5);
         awaitOutcome(verifier("issuers=" + address), renewed, JwtOutcome.OK);
     }
@@ -192,8 +201,8 @@ class JwtVerifierTest {
 
         awaitOutcome(verifier, token, JwtOutcome.OK);
 
-        assertThat(verifier.verifyNow(token).subject().getIssuer()).isEqualTo("kubernetes");
-        assertThat(verifier.verifyNow(with("iss", "kubernetes")).outcome()).isEqualTo(JwtOutcome.ISSUER);
+        assertThat(verdict(verifier, token).subject().getIssuer()).isEqualTo("kubernetes");
+        assertThat(verdict(verifier, with("iss", "kubernetes")).outcome()).isEqualTo(JwtOutcome.ISSUER);
         assertThat(requests).containsExactly(DISCOVERY + " Bearer own", "/openid/v1/jwks Bearer own");
     }
 
@@ -246,6 +255,12 @@ class JwtVerifierTest {
         JwtVerifier verifier = new JwtVerifier(config, root.resolve("issuers"), nanos::get);
         verifiers.add(verifier);
         return verifier;
+    }
+
+    private static JwtVerdict verdict(JwtVerifier verifier, String token) {
+        return verifier.verifyWithKnownKeys(token)
+                .orTimeout(1, TimeUnit.MINUTES)
+                .join();
     }
 
     private void allowFetch() {

@@ -3,6 +3,7 @@ package io.ratiskv.cli.command.access;
 import io.ratiskv.cli.apply.Changes;
 import io.ratiskv.cli.apply.DefinitionsFile;
 import io.ratiskv.cli.command.common.CommandGroup;
+import io.ratiskv.cli.health.MetricsText;
 import io.ratiskv.cli.output.Row;
 import io.ratiskv.cli.session.ExitCode;
 import io.ratiskv.cli.session.PartlyDoneException;
@@ -10,12 +11,18 @@ import io.ratiskv.cli.session.Session;
 import io.ratiskv.cli.session.UsageException;
 import io.ratiskv.client.KvClient;
 import io.ratiskv.client.KvException;
+import io.ratiskv.client.Member;
+import io.ratiskv.client.MemberFigures;
+import io.ratiskv.client.ProtocolMismatchException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -30,6 +37,8 @@ import picocli.CommandLine.Parameters;
         footerHeading = "%nExamples:%n",
         footer = {"  kvctl apply access.yaml --dry-run", "  kvctl apply access.yaml --prune"})
 public final class ApplyCommand implements Callable<Integer> {
+    private static final int METRICS_SECONDS = 20;
+
     private final Session session;
 
     @Parameters(index = "0", paramLabel = "FILE", description = "The file, or - for standard input.")
@@ -49,10 +58,19 @@ public final class ApplyCommand implements Callable<Integer> {
     public Integer call() throws IOException {
         DefinitionsFile file = read();
         try (KvClient db = session.connect()) {
+            boolean byToken = session.access().tokenFile().isPresent();
             List<Changes.Change> changes =
-                    Changes.of(file, db, BindingNotes.printedBy(session, db), prune, session.console()::note);
+                    Changes.of(file, db, BindingNotes.printedBy(session, db), prune, byToken, session.console()::note);
+            changes.stream()
+                    .filter(change -> change.logFormat() > 0)
+                    .max(Comparator.comparingInt(Changes.Change::logFormat))
+                    .ifPresent(change -> requireFormat(db, change));
             warnAboutCertificates(db, changes);
             if (!dryRun) {
+                if (!name.equals("-")) {
+                    // The chart withdraws the file of a superseded Job, which may have waited long for the cluster.
+                    readablePath();
+                }
                 make(changes);
             }
             print(changes);
@@ -64,13 +82,54 @@ public final class ApplyCommand implements Callable<Integer> {
         if (name.equals("-")) {
             return DefinitionsFile.read("standard input", session.console().in());
         }
+        try (InputStream in = Files.newInputStream(readablePath())) {
+            return DefinitionsFile.read(name, in);
+        }
+    }
+
+    private Path readablePath() {
         Path path = session.resolve(Path.of(name));
         if (!Files.isReadable(path) || Files.isDirectory(path)) {
             throw new UsageException("there is no readable file " + name);
         }
-        try (InputStream in = Files.newInputStream(path)) {
-            return DefinitionsFile.read(name, in);
+        return path;
+    }
+
+    private void requireFormat(KvClient db, Changes.Change change) {
+        int needed = change.logFormat();
+        int used = logFormat(db, needed);
+        if (used > 0 && used < needed) {
+            // An idle cluster adopts a raised format only with its next log entry.
+            db.leases().revoke(db.leases().grantOnce(Duration.ofMinutes(1)));
+            used = Math.max(used, logFormat(db, needed));
         }
+        String need = "'" + change + "' needs log format " + needed;
+        if (used == 0) {
+            session.console().note(need + ", which was not checked: no member has shown its metrics to this user");
+        } else if (used < needed) {
+            throw new ProtocolMismatchException(need + ", and the cluster uses format " + used
+                    + ", so nothing was changed; set raft.log-format=" + needed + " on every member");
+        }
+    }
+
+    /** Returns the first sufficient format that a member reports, or else the highest; 0 if none reports one. */
+    private static int logFormat(KvClient db, int sufficient) {
+        int used = 0;
+        for (Member member : db.admin().members()) {
+            if (used < sufficient && !member.clientAddress().isEmpty()) {
+                String metrics = db.async()
+                        .admin()
+                        .figures(member.clientAddress())
+                        .thenApply(MemberFigures::metrics)
+                        .orTimeout(METRICS_SECONDS, TimeUnit.SECONDS)
+                        .exceptionally(downOrDenied -> "")
+                        .join();
+                used = Math.max(used, (int) MetricsText.parse(metrics)
+                        .value("ratiskv_raft_used_log_format")
+                        .orElse(0));
+            }
+        }
+        return used;
     }
 
     private void warnAboutCertificates(KvClient db, List<Changes.Change> changes) {
@@ -98,10 +157,8 @@ public final class ApplyCommand implements Callable<Integer> {
                 if (done > 0) {
                     print(changes.subList(0, done));
                 }
-                String failed = String.join(" ", change.action(), change.object(), change.detail())
-                        .strip();
                 throw new PartlyDoneException(
-                        "made " + done + " of " + changes.size() + " changes, and stopped at '" + failed + "': "
+                        "made " + done + " of " + changes.size() + " changes, and stopped at '" + change + "': "
                                 + e.getMessage(),
                         "remove the cause, and run the same command again to finish",
                         e);

@@ -12,9 +12,12 @@ import io.ratiskv.client.Grant;
 import io.ratiskv.client.KeyRange;
 import io.ratiskv.client.KvClient;
 import io.ratiskv.client.KvClientBuilder;
+import io.ratiskv.client.KvException;
 import io.ratiskv.client.Message;
 import io.ratiskv.client.PermissionDeniedException;
 import io.ratiskv.client.QueueSpec;
+import io.ratiskv.client.Quota;
+import io.ratiskv.client.QuotaExceededException;
 import io.ratiskv.client.TokenSubject;
 import io.ratiskv.client.Watch;
 import io.ratiskv.client.WatchItem;
@@ -28,10 +31,14 @@ import io.ratiskv.testing.TestIssuer;
 import io.ratiskv.testing.tls.TestCertificates;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.UUID;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -101,43 +108,109 @@ class SignedTokensIT {
     }
 
     @Test
+    void the_largest_token_that_members_accept_fits_the_headers() throws Exception {
+        // The subject ends its JSON string, and adds a claim.
+        String token = issuer.token("admin\",\"groups\":\"" + "g".repeat(11_850), LONG);
+
+        assertThat(token).hasSizeBetween(16_200, 16_384);
+        assertThat(get("public/a", token)).startsWith("200");
+        await().atMost(TIMEOUT).until(() -> watch(token).next(), line -> line.contains("created"));
+    }
+
+    @Test
+    void the_quota_of_its_user_applies_to_a_token() {
+        admin.accessControl().grant("limited", List.of(Grant.of(Grant.Verb.WRITE, KeyRange.prefix("limited/"))));
+        admin.accessControl().addUser("limited", List.of("limited"));
+        admin.accessControl().addTokenSubject("limited", new TokenSubject(issuer.name(), "small"));
+        KvClient db = opened(client().token(() -> issuer.token("small", LONG)).build());
+        db.put("limited/first", "x".repeat(2_000));
+
+        admin.accessControl().setQuota(new Quota(Quota.Holder.user("limited"), Quota.Resource.BYTES, 1_000));
+
+        await().atMost(TIMEOUT)
+                .untilAsserted(() -> assertThatThrownBy(() -> db.put("limited/" + UUID.randomUUID(), "x".repeat(2_000)))
+                        .isInstanceOf(QuotaExceededException.class));
+    }
+
+    @Test
     void access_ends_with_the_last_token_and_a_renewal_keeps_a_lock_a_watch_and_a_consumer() throws Exception {
-        admin.queues().define(QueueSpec.of("jobs"));
-        assertThat(watch(issuer.token("admin", LONG)).next()).contains("created");
-        String first = issuer.token("admin", Duration.ofSeconds(12));
-        Path file = Files.writeString(directory.resolve("token"), first + "\n");
+        await().atMost(TIMEOUT)
+                .until(() -> watch(issuer.token("admin", LONG)).next(), line -> line.contains("created"));
+        Duration lifetime = Duration.ofSeconds(6);
+        while (!outlastsFirstToken(lifetime)) {
+            lifetime = lifetime.multipliedBy(3);
+            assertThat(lifetime).as("the time for logging in and renewing").isLessThan(Duration.ofMinutes(3));
+        }
+    }
+
+    /** Returns false if a stall has let the first token expire before its renewal. */
+    private static boolean outlastsFirstToken(Duration lifetime) throws Exception {
+        String name = "within-" + lifetime.toSeconds();
+        admin.queues().define(QueueSpec.of(name));
+        admin.accessControl().addTokenSubject("pod-admin", new TokenSubject(issuer.name(), name));
+        Instant validUntil = Instant.now().plus(lifetime).minusSeconds(1);
+        String first = issuer.token("admin", lifetime);
+        Path file = Files.writeString(directory.resolve(name), first + "\n");
         KvClient renewing = opened(client().tokenFile(file).build());
         KvClient expiring = opened(client().token(() -> first).build());
+        FencedLock lock = FencedLock.of(renewing, "lock-" + name, TIMEOUT);
         Responses stream = watch(first);
-        assertThat(stream.next()).contains("created");
-        expiring.put("public/b", "1");
-        FencedLock lock = FencedLock.of(renewing, "lock", TIMEOUT);
-        assertThat(lock.tryLock(TIMEOUT)).isPresent();
-        WatchStream changes = opened(renewing.watch(Watch.key("later")));
-        Deliveries jobs = opened(renewing.queues().take(Consume.from("jobs")));
+        WatchStream changes;
+        Deliveries jobs;
+        try {
+            assertThat(stream.next()).contains("created");
+            expiring.put("public/b", "1");
+            assertThat(lock.tryLock(TIMEOUT)).isPresent();
+            changes = opened(renewing.watch(Watch.key(name)));
+            assertThat(changes.poll(TIMEOUT)).isPresent();
+            jobs = opened(renewing.queues().take(Consume.from(name)));
+        } catch (KvException | AssertionError e) {
+            if (Instant.now().isBefore(validUntil)) {
+                throw e;
+            }
+            return false;
+        }
 
-        Files.writeString(file, issuer.token("admin", LONG));
+        Files.move(
+                Files.writeString(directory.resolve("next"), issuer.token(name, LONG)),
+                file,
+                StandardCopyOption.ATOMIC_MOVE);
+        Path audit = member.dataDirectory().resolve("audit/audit.jsonl");
+        Pattern renewal = Pattern.compile("\"credential\":\"jwt\".*\"subject\":\"" + name);
+        await().atMost(TIMEOUT.plus(lifetime))
+                .until(() -> Instant.now().isAfter(validUntil)
+                        || renewal.matcher(Files.readString(audit)).find());
+        if (Instant.now().isAfter(validUntil)) {
+            return false;
+        }
 
+        await().atMost(TIMEOUT.plus(lifetime))
+                .until(() -> get("public/a", first).startsWith("401"));
         assertThat(stream.next()).contains("server stopped");
-        await().atMost(TIMEOUT).until(() -> get("public/a", first).startsWith("401"));
         await().atMost(TIMEOUT)
                 .untilAsserted(() -> assertThatThrownBy(() -> expiring.get("public/a"))
                         .isInstanceOf(PermissionDeniedException.class)
                         .hasMessageContaining("expired"));
-        renewing.put("later", "1");
+        renewing.put(name, "1");
         await().atMost(TIMEOUT).until(() -> changes.poll(TIMEOUT).orElseThrow() instanceof WatchItem.Changes);
-        admin.queues().send(Message.to("jobs").body("one"));
+        admin.queues().send(Message.to(name).body("one"));
         jobs.poll(TIMEOUT).orElseThrow().done();
         assertThat(lock.isHeld()).isTrue();
         lock.unlock();
+        return true;
     }
 
     private static KvClientBuilder client() {
         return KvClient.builder().endpoints(member.endpoint()).deadline(TIMEOUT).trust(directory.resolve("ca.crt"));
     }
 
-    private static String get(String key, String token) throws Exception {
-        return caller.get("/v1/keys/" + key, "Authorization", "Bearer " + token);
+    private static String get(String key, String token) {
+        // A stall can outlast the gateway's deadline.
+        return await().atMost(TIMEOUT)
+                .pollDelay(Duration.ZERO)
+                .until(
+                        () -> caller.get("/v1/keys/" + key, "Authorization", "Bearer " + token),
+                        response -> !response.matches("(?s)50[34].*"));
     }
 
     private static Responses watch(String token) {

@@ -36,6 +36,9 @@ public final class Listener extends VerticleBase {
     /** A percent-encoded key of 16 KiB fits. */
     private static final int REQUEST_LINE_BYTES_MAX = 50_000;
 
+    /** A signed token of 16 KiB fits beside the usual 8 KiB. */
+    private static final int HEADER_BYTES_MAX = 24 << 10;
+
     private static final int SWEEP_MILLIS = 1000;
     private static final Logger LOG = LoggerFactory.getLogger(Listener.class);
 
@@ -72,7 +75,9 @@ public final class Listener extends VerticleBase {
                 .setTcpKeepAlive(true)
                 .setIdleTimeout(FIRST_BYTES_SECONDS)
                 .setMaxInitialLineLength(REQUEST_LINE_BYTES_MAX)
+                .setMaxHeaderSize(HEADER_BYTES_MAX)
                 .setInitialSettings(new Http2Settings()
+                        .setMaxHeaderListSize(HEADER_BYTES_MAX)
                         .setMaxConcurrentStreams(STREAMS_MAX)
                         .setInitialWindowSize(STREAM_WINDOW_BYTES))
                 .setHttp2ConnectionWindowSize(CONNECTION_WINDOW_BYTES)

@@ -302,7 +302,8 @@ final class Identities {
     /** Returns the uses that the result invalidates. */
     private synchronized List<Use> checked(Cached cached, Identity identity, long current) {
         if (identity.undecided()) {
-            return List.of();
+            // A change of access may have removed the token's subject.
+            return cached.revision == current ? List.of() : forget(List.of(cached));
         }
         Identity before = cached.identity.join();
         if (before.refused() != identity.refused() || !before.user().equals(identity.user())) {

@@ -39,8 +39,8 @@ final class SecuredUsers implements Users {
     /** Longer ones were not issued by a gateway. */
     private static final int TOKEN_LENGTH_MAX = 128;
 
-    /** Gives a member two seconds to fetch an issuer's new key. */
-    private static final int JWT_RETRIES = 8;
+    /** Gives a member six seconds to fetch an issuer's new key, because its fetches are five seconds apart. */
+    private static final int JWT_RETRIES = 24;
 
     /** Leaves half of the processors to the member. */
     private static final int HASHING_THREADS =

@@ -178,12 +178,17 @@ class IdentitiesTest {
     }
 
     @Test
-    void a_member_without_the_keys_of_a_jwt_ends_no_call_and_is_asked_again() {
+    void a_member_without_the_keys_of_a_jwt_ends_calls_only_after_a_change_of_access_and_is_asked_again() {
         AtomicBoolean ended = new AtomicBoolean();
         use(new Credential.Jwt("a", "")).onInvalid(() -> ended.set(true));
+        identities.recheck();
         hasKeys = false;
+        identities.expireAll();
         identities.recheck();
         assertThat(ended).isFalse();
+        revision++;
+        identities.recheck();
+        assertThat(ended).isTrue();
         assertThat(use(new Credential.Jwt("b", "")).identity().join().undecided())
                 .isTrue();
 

@@ -14,8 +14,6 @@ import io.ratiskv.server.jwt.JwtVerifier;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Runs the login of one connection with a signed token, and its renewals, and closes the connection when the last token
@@ -24,8 +22,6 @@ import org.slf4j.LoggerFactory;
  * <p>Thread: the channel's event loop; {@link #isRevoked} is thread-safe.
  */
 final class JwtLogin {
-    private static final Logger LOG = LoggerFactory.getLogger(JwtLogin.class);
-
     /** @param revision that of the permissions in which the token's subject was bound to the user */
     private record Accepted(JwtVerdict token, String user, long revision) {}
 
@@ -54,12 +50,7 @@ final class JwtLogin {
             refuse(id, JwtVerdict.of(JwtOutcome.ISSUER));
         } else {
             checking = true;
-            verifier.verify(token)
-                    .exceptionally(fault -> {
-                        LOG.error("A token of {} could not be checked", connection.remote(), fault);
-                        return JwtVerdict.of(JwtOutcome.NOT_READY);
-                    })
-                    .thenAccept(verdict -> connection.later(() -> verified(id, verdict, users)));
+            verifier.verify(token).thenAccept(verdict -> connection.later(() -> verified(id, verdict, users)));
         }
     }
 

@@ -16,7 +16,9 @@ import io.ratiskv.server.jwt.JwtVerifier;
 import io.ratiskv.server.transport.tls.ChannelTls;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -99,12 +101,21 @@ public final class PortSecurity {
         audit.tokenRefused(new Actor(false, user, client.address(), client.via()), token);
     }
 
-    /** Identifies the signed token that a caller has presented to a gateway. Never waits for a key. */
-    public CredentialIdentity identifyToken(Credential credential, String gateway, Permissions now) {
+    /**
+     * Starts verifying the signed token that a caller has presented to a gateway. Never waits for a key.
+     *
+     * @return what identifies the token under given permissions
+     */
+    public CompletableFuture<Function<Permissions, CredentialIdentity>> verifyToken(
+            Credential credential, String gateway) {
         JwtVerifier verifier = tokens;
-        JwtVerdict token = verifier == null
-                ? JwtVerdict.of(JwtOutcome.ISSUER)
-                : verifier.verifyNow(credential.getJwt()).boundIn(now);
+        CompletableFuture<JwtVerdict> verdict = verifier == null
+                ? CompletableFuture.completedFuture(JwtVerdict.of(JwtOutcome.ISSUER))
+                : verifier.verifyWithKnownKeys(credential.getJwt());
+        return verdict.thenApply(token -> now -> identify(token.boundIn(now), credential, gateway, now));
+    }
+
+    private CredentialIdentity identify(JwtVerdict token, Credential credential, String gateway, Permissions now) {
         Actor client = new Actor(false, token.userIn(now), credential.getClientAddress(), gateway);
         CredentialIdentity.Builder identity = CredentialIdentity.newBuilder();
         if (token.isValid()) {

@@ -16,6 +16,7 @@ import io.ratiskv.protocol.LoginResponse;
 import io.ratiskv.protocol.Request;
 import io.ratiskv.protocol.Response;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -28,6 +29,7 @@ import org.jspecify.annotations.Nullable;
 final class TokenLogin extends ChannelInboundHandlerAdapter implements Exchange {
     private static final long PAUSE_MILLIS_MIN = 100;
     private static final long PAUSE_MILLIS_MAX = 60_000;
+    private static final Set<ErrorCode> REFUSALS = Set.of(ErrorCode.UNAUTHENTICATED, ErrorCode.PERMISSION_DENIED);
 
     private final Tokens tokens;
     private final Connection connection;
@@ -60,9 +62,9 @@ final class TokenLogin extends ChannelInboundHandlerAdapter implements Exchange 
             } else {
                 PasswordLogin.refuse(context, "the token names another user than this client's first token");
             }
-        } else if (reused && response.hasError() && response.getError().getCode() != ErrorCode.OVERLOADED) {
+        } else if (reused && REFUSALS.contains(response.getError().getCode())) {
             // The refusal is not permanent, because the supplier may have a better token.
-            tokens.reuseFailed = true;
+            tokens.forget(offered);
             Error.Builder retry = response.getError().toBuilder().setCode(ErrorCode.UNAVAILABLE);
             context.fireChannelRead(response.toBuilder().setError(retry).build());
         } else {
@@ -79,13 +81,12 @@ final class TokenLogin extends ChannelInboundHandlerAdapter implements Exchange 
         String known = tokens.reusable();
         if (!supported) {
             PasswordLogin.refuse(context, "a login with a token needs a member of release 0.6 or later");
-        } else if (known != null && !tokens.reuseFailed) {
+        } else if (known != null) {
             reused = true;
             send.accept(known);
         } else {
             connection.loggingIn(true);
-            Consumer<String> refuse = problem -> PasswordLogin.refuse(context, "no token to log in with: " + problem);
-            fetch(send, known == null ? refuse : problem -> send.accept(known));
+            fetch(send, problem -> PasswordLogin.refuse(context, "no token to log in with: " + problem));
         }
     }
 

@@ -29,9 +29,6 @@ final class Tokens {
     private long expiryNanos;
     private String user = "";
 
-    /** Whether a member has rejected the reused token, so that new connections try the supplier first. */
-    boolean reuseFailed;
-
     Tokens(Supplier<String> supplier, Executor mayWait) {
         this.supplier = supplier;
         this.mayWait = mayWait;
@@ -58,13 +55,19 @@ final class Tokens {
         return expiryNanos - System.nanoTime() > REUSE_NANOS_MIN ? accepted : null;
     }
 
+    /** Stops reusing a token that a member has refused. */
+    void forget(String token) {
+        if (token.equals(accepted)) {
+            accepted = null;
+        }
+    }
+
     /** Records a member's acceptance. Returns false if the token names another user than the first one did. */
     boolean accept(String token, String itsUser, long itsExpiryNanos) {
         if (!user.isEmpty() && !user.equals(itsUser)) {
             return false;
         }
         user = itsUser;
-        reuseFailed = false;
         accepted = token;
         expiryNanos = itsExpiryNanos;
         return true;
