@@ -33,6 +33,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -264,6 +266,18 @@ final class ApplyIT {
         } finally {
             apply(ADMIN).expect(0);
         }
+    }
+
+    @Test
+    void two_concurrent_runs_of_one_file_both_succeed() throws Exception {
+        Files.writeString(directory.resolve("same.yaml"), "users: {a: {}, b: {}, c: {}, d: {}, e: {}, f: {}, g: {}}");
+        FutureTask<RealKvctl.Run> other = new FutureTask<>(() -> kvctl.here("apply", "same.yaml"));
+        new Thread(other).start();
+
+        kvctl.here("apply", "same.yaml").expect(0);
+
+        other.get(2, TimeUnit.MINUTES).expect(0);
+        assertThat(access.users()).hasSize(8);
     }
 
     @Test

@@ -14,6 +14,7 @@ import io.ratiskv.client.KvException;
 import io.ratiskv.client.Member;
 import io.ratiskv.client.MemberFigures;
 import io.ratiskv.client.ProtocolMismatchException;
+import io.ratiskv.client.RejectedException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -23,6 +24,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -71,7 +73,7 @@ public final class ApplyCommand implements Callable<Integer> {
                     // The chart withdraws the file of a superseded Job, which may have waited long for the cluster.
                     readablePath();
                 }
-                make(changes);
+                make(changes, () -> Changes.of(file, db, db.accessControl(), prune, byToken, repeated -> {}));
             }
             print(changes);
             return dryRun && !changes.isEmpty() ? ExitCode.NO : ExitCode.OK;
@@ -148,11 +150,11 @@ public final class ApplyCommand implements Callable<Integer> {
         }
     }
 
-    private void make(List<Changes.Change> changes) {
+    private void make(List<Changes.Change> changes, Supplier<List<Changes.Change>> remaining) {
         for (int done = 0; done < changes.size(); done++) {
             Changes.Change change = changes.get(done);
             try {
-                change.request().run();
+                makeOne(change, remaining);
             } catch (KvException e) {
                 if (done > 0) {
                     print(changes.subList(0, done));
@@ -162,6 +164,17 @@ public final class ApplyCommand implements Callable<Integer> {
                                 + e.getMessage(),
                         "remove the cause, and run the same command again to finish",
                         e);
+            }
+        }
+    }
+
+    /** A refusal is no failure if a concurrent run has made the same change. */
+    private static void makeOne(Changes.Change change, Supplier<List<Changes.Change>> remaining) {
+        try {
+            change.request().run();
+        } catch (RejectedException e) {
+            if (remaining.get().stream().map(Object::toString).anyMatch(change.toString()::equals)) {
+                throw e;
             }
         }
     }
