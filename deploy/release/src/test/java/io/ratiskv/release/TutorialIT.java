@@ -17,7 +17,9 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Follows the tutorial word for word. {@link TutorialPage} describes the form of the pages. */
@@ -39,6 +41,7 @@ class TutorialIT {
     Path scratch;
 
     @Test
+    @Timeout(value = 20, unit = TimeUnit.MINUTES) // It takes five beside the tests of another module.
     void every_command_prints_what_the_tutorial_shows_and_no_process_remains() throws Exception {
         RequiredTools.require(
                 !shell("command -v curl psql >/dev/null && ls \"$(pg_config --bindir)/initdb\"")
