@@ -22,6 +22,8 @@
         <release.files>${project.basedir}/target/release</release.files>
         <!-- Whose RocksDB libraries are shipped, 13 MB each. Others: i686, ppc64le, riscv64, s390x. -->
         <release.architectures>x86_64,aarch64</release.architectures>
+        <!-- The SBOM takes most of a minute, so the builds that only test the archives omit it. -->
+        <sbom.phase>none</sbom.phase>
         <!-- Debian requires the field. -->
         <deb.maintainer>none (development build)</deb.maintainer>
         <!-- picocli-codegen has an annotation processor, which is not wanted. -->
@@ -49,8 +51,8 @@
         <!-- check-behavior runs the tests of earlier releases. -->
         <dependency><groupId>org.junit.platform</groupId><artifactId>junit-platform-launcher</artifactId><scope>provided</scope></dependency>
         <!-- Manual pages: from kvctl's own declarations to AsciiDoc, and from there to man. -->
-        <dependency><groupId>info.picocli</groupId><artifactId>picocli-codegen</artifactId><version>${picocli.version}</version></dependency>
-        <dependency><groupId>org.asciidoctor</groupId><artifactId>asciidoctorj</artifactId><version>3.0.1</version></dependency>
+        <dependency><groupId>info.picocli</groupId><artifactId>picocli-codegen</artifactId><version>${picocli.version}</version><scope>provided</scope></dependency>
+        <dependency><groupId>org.asciidoctor</groupId><artifactId>asciidoctorj</artifactId><version>3.0.1</version><scope>provided</scope></dependency>
     </dependencies>
 
     <build>
@@ -107,6 +109,8 @@
                         <goals><goal>exec</goal></goals>
                         <configuration>
                             <executable>${java.home}/bin/java</executable>
+                            <!-- The only scope that includes both "runtime" and "provided". -->
+                            <classpathScope>test</classpathScope>
                             <arguments>
                                 <argument>-XX:TieredStopAtLevel=1</argument>
                                 <argument>-XX:+UseSerialGC</argument>
@@ -124,10 +128,45 @@
                     </execution>
                 </executions>
             </plugin>
+            <!-- Lists the dependencies of this module, except those in the scope "provided". An offline build skips it. -->
+            <plugin>
+                <groupId>org.cyclonedx</groupId>
+                <artifactId>cyclonedx-maven-plugin</artifactId>
+                <version>2.9.3</version>
+                <executions>
+                    <execution>
+                        <id>sbom</id>
+                        <phase>${sbom.phase}</phase>
+                        <goals><goal>makeBom</goal></goals>
+                        <configuration>
+                            <projectType>application</projectType>
+                            <includeProvidedScope>false</includeProvidedScope>
+                            <outputDirectory>${release.root}</outputDirectory>
+                            <outputName>sbom</outputName>
+                            <outputFormat>json</outputFormat>
+                            <skipAttach>true</skipAttach>
+                            <skipNotDeployed>false</skipNotDeployed>
+                        </configuration>
+                    </execution>
+                </executions>
+            </plugin>
             <plugin>
                 <groupId>org.apache.maven.plugins</groupId>
                 <artifactId>maven-assembly-plugin</artifactId>
                 <version>3.8.0</version>
+                <configuration>
+                    <finalName>ratis-kv-${project.version}</finalName>
+                    <outputDirectory>${release.files}</outputDirectory>
+                    <appendAssemblyId>false</appendAssemblyId>
+                    <attach>false</attach>
+                    <tarLongFileMode>posix</tarLongFileMode>
+                    <!-- The content is almost entirely jars. -->
+                    <recompressZippedFiles>false</recompressZippedFiles>
+                    <overrideUid>0</overrideUid>
+                    <overrideGid>0</overrideGid>
+                    <overrideUserName>root</overrideUserName>
+                    <overrideGroupName>root</overrideGroupName>
+                </configuration>
                 <executions>
                     <!-- What `helm package` creates, without Helm. It precedes the archives, which contain it. -->
                     <execution>
@@ -136,14 +175,7 @@
                         <goals><goal>single</goal></goals>
                         <configuration>
                             <descriptors><descriptor>src/assembly/chart.xml</descriptor></descriptors>
-                            <finalName>ratis-kv-${project.version}</finalName>
                             <outputDirectory>${release.root}/helm</outputDirectory>
-                            <appendAssemblyId>false</appendAssemblyId>
-                            <attach>false</attach>
-                            <overrideUid>0</overrideUid>
-                            <overrideGid>0</overrideGid>
-                            <overrideUserName>root</overrideUserName>
-                            <overrideGroupName>root</overrideGroupName>
                         </configuration>
                     </execution>
                     <execution>
@@ -152,17 +184,16 @@
                         <goals><goal>single</goal></goals>
                         <configuration>
                             <descriptors><descriptor>src/assembly/archives.xml</descriptor></descriptors>
-                            <finalName>ratis-kv-${project.version}</finalName>
-                            <outputDirectory>${release.files}</outputDirectory>
-                            <appendAssemblyId>false</appendAssemblyId>
-                            <attach>false</attach>
-                            <tarLongFileMode>posix</tarLongFileMode>
-                            <!-- The content is almost entirely jars. -->
-                            <recompressZippedFiles>false</recompressZippedFiles>
-                            <overrideUid>0</overrideUid>
-                            <overrideGid>0</overrideGid>
-                            <overrideUserName>root</overrideUserName>
-                            <overrideGroupName>root</overrideGroupName>
+                        </configuration>
+                    </execution>
+                    <execution>
+                        <id>server-archive</id>
+                        <phase>${archives.phase}</phase>
+                        <goals><goal>single</goal></goals>
+                        <configuration>
+                            <descriptors><descriptor>src/assembly/server.xml</descriptor></descriptors>
+                            <!-- The pattern ratis-kv-*.tar.gz, which the manual uses, must match only one archive. -->
+                            <finalName>ratis-kv_${project.version}_server</finalName>
                         </configuration>
                     </execution>
                 </executions>
@@ -204,7 +235,7 @@
                                 <data>
                                     <type>directory</type>
                                     <src>${release.root}</src>
-                                    <includes>LICENSE,licenses/**,*.md,docs/**,deploy/**</includes>
+                                    <includes>LICENSE,sbom.json,licenses/**,*.md,docs/**,deploy/**</includes>
                                     <mapper><type>perm</type><prefix>/usr/share/doc/ratis-kv</prefix><filemode>644</filemode></mapper>
                                 </data>
                                 <data>
@@ -337,8 +368,14 @@
             </dependencies>
         </profile>
         <profile>
+            <id>sbom</id>
+            <activation><property><name>quick</name><value>true</value></property></activation>
+            <properties><sbom.phase>${archives.phase}</sbom.phase></properties>
+        </profile>
+        <profile>
             <id>release</id>
             <properties>
+                <sbom.phase>package</sbom.phase>
                 <deb.maintainer>${release.maintainer} &lt;${release.email}&gt;</deb.maintainer>
             </properties>
         </profile>

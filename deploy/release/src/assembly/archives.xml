@@ -5,19 +5,12 @@
         <format>zip</format>
     </formats>
     <baseDirectory>ratis-kv-${project.version}</baseDirectory>
+    <componentDescriptors><componentDescriptor>programs.xml</componentDescriptor></componentDescriptors>
     <fileSets>
         <fileSet>
-            <directory>${release.root}</directory>
-            <outputDirectory>.</outputDirectory>
-            <excludes><exclude>bin/**</exclude><exclude>deploy/roll-out</exclude></excludes>
+            <directory>${release.root}/maven</directory>
+            <outputDirectory>maven</outputDirectory>
             <fileMode>0644</fileMode>
-            <directoryMode>0755</directoryMode>
-        </fileSet>
-        <fileSet>
-            <directory>${release.root}</directory>
-            <outputDirectory>.</outputDirectory>
-            <includes><include>bin/**</include><include>deploy/roll-out</include></includes>
-            <fileMode>0755</fileMode>
             <directoryMode>0755</directoryMode>
         </fileSet>
     </fileSets>
