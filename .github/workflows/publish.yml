@@ -3,7 +3,7 @@ name: Publish
 
 on:
   push:
-    tags: ['v[0-9]*']
+    tags: ['v[0-9]+.[0-9]+.[0-9]+']
 
 permissions:
   contents: read
@@ -33,7 +33,8 @@ jobs:
           RELEASE_EMAIL: ${{ vars.RELEASE_EMAIL }}
           MAVEN_GPG_KEY: ${{ secrets.MAVEN_GPG_KEY }}
           MAVEN_GPG_PASSPHRASE: ${{ secrets.MAVEN_GPG_PASSPHRASE }}
-      # The runner has Buildah, Helm and the GitHub CLI.
+      - uses: docker/setup-buildx-action@v3
+      # The runner has Helm and the GitHub CLI.
       - run: deploy/release/publish upload "$GITHUB_REF_NAME"
         env:
           CENTRAL_URL: ${{ vars.CENTRAL_URL }}

@@ -42,7 +42,7 @@ class PublicationScriptsTest {
     @BeforeEach
     void check_out() throws Exception {
         Path programs = Files.createDirectory(root.resolve("programs"));
-        for (String program : List.of("buildah", "curl", "gh", "git", "helm")) {
+        for (String program : List.of("curl", "docker", "gh", "git", "helm")) {
             Files.writeString(programs.resolve(program), FAKE);
         }
         run(0, """
@@ -55,7 +55,7 @@ class PublicationScriptsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"gh release upload", "buildah manifest push", "helm push"})
+    @ValueSource(strings = {"gh release upload", "docker buildx", "helm push"})
     void a_failed_step_leaves_the_libraries_unpublished_and_the_upload_can_be_repeated(String step) throws Exception {
         assertThat(run(1, "FAILING='" + step + "' " + UPLOAD)).contains("the libraries are not published");
         assertThat(calls()).contains(DROP).doesNotContain(IRREVERSIBLE, "--draft=false");
@@ -70,14 +70,14 @@ class PublicationScriptsTest {
     void the_chart_names_the_published_image() throws Exception {
         run(0, UPLOAD);
 
-        assertThat(calls()).contains("docker://registry.invalid/team/ratis-kv:1.2.0", "--app-version 1.2.0");
+        assertThat(calls()).contains("--tag registry.invalid/team/ratis-kv:1.2.0", "--app-version 1.2.0");
         assertThat(root.resolve("values.yaml")).content().contains("  repository: registry.invalid/team/ratis-kv\n");
     }
 
     @Test
     void nothing_is_pushed_if_maven_central_rejects_the_libraries() throws Exception {
         assertThat(run(1, "STATE=FAILED " + UPLOAD)).contains("rejected the libraries", "published nothing");
-        assertThat(calls()).doesNotContain(" push ", "gh release", IRREVERSIBLE);
+        assertThat(calls()).doesNotContain("push ", "gh release", IRREVERSIBLE);
     }
 
     @Test
@@ -85,7 +85,7 @@ class PublicationScriptsTest {
         run(1, "FAILING='gh release edit' " + UPLOAD);
 
         run(0, UPLOAD);
-        assertThat(calls()).contains("--draft=false").doesNotContain(" push ", "upload");
+        assertThat(calls()).contains("--draft=false").doesNotContain("push ", "upload");
     }
 
     @Test
