@@ -101,6 +101,7 @@ class PublicationScriptsTest {
                     -type f '(' -name '*.*ml' -o -name '*.md' -o -perm -100 ')' -print | tar -cf - -T -) | tar -xf - -C copy
                 cd copy
                 old="$(sed -n 's/^version: //p' deploy/helm/ratis-kv/Chart.yaml)"
+                deploy/release/set-version 91.2.0-SNAPSHOT > /dev/null
                 deploy/release/set-version 91.2.0 > /dev/null
                 echo '<artifactId>other</artifactId><version>91.2.0</version>' >> cli/pom.xml
                 deploy/release/set-version 91.3.0-SNAPSHOT > /dev/null
@@ -113,6 +114,15 @@ class PublicationScriptsTest {
                         "./cli/pom.xml:<artifactId>other</artifactId><version>91.2.0</version>");
         assertThat(root.resolve("copy/CHANGELOG.md")).content().contains("## 91.3.0 (unreleased)\n\n## 91.2.0\n");
         assertThat(root.resolve("copy/deploy/compose/compose.yaml")).content().contains("ratis-kv:91.3.0-SNAPSHOT");
+    }
+
+    @Test
+    void a_version_that_would_falsify_the_changelog_is_refused() throws Exception {
+        Files.writeString(root.resolve("pom.xml"), "    <version>1.3.0</version>\n");
+        Files.writeString(root.resolve("CHANGELOG.md"), "## 1.3.0\n\n## 1.1.0\n");
+
+        assertThat(run(2, "deploy/release/set-version 1.1.0")).contains("lists 1.1.0 as released");
+        assertThat(run(2, "deploy/release/set-version 1.2.0")).contains("1.3.0-SNAPSHOT if it was a mistake");
     }
 
     /** Returns the command lines that the fake programs received during the last script. */
