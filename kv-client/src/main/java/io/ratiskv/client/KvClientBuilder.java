@@ -277,8 +277,8 @@ public final class KvClientBuilder {
      * connections present a renewed token without interruption. All tokens must name the same user.
      *
      * @param token returns the current token. Each connection calls it after a third of its token's remaining lifetime,
-     *     and at least once a minute. Calls do not overlap, and may block for a limited time. If one fails, the last
-     *     token is used until it expires
+     *     and at least once a minute. A call counts as failed after 30 seconds, and only then can the next one overlap
+     *     it. If one fails, the last token is used until it expires
      */
     public KvClientBuilder token(Supplier<String> token) {
         login = new Login("", null, "", "", requireNonNull(token));

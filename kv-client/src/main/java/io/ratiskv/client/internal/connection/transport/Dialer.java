@@ -57,7 +57,7 @@ public final class Dialer {
         this.tls = tls;
         Supplier<String> token =
                 tls == null ? null : tls.login().map(Login::token).orElse(null);
-        this.tokens = token == null ? null : new Tokens(token, lookUps);
+        this.tokens = token == null ? null : new Tokens(token, Tokens.SUPPLIER_TIMEOUT, lookUps);
     }
 
     /**

@@ -1,7 +1,9 @@
 package io.ratiskv.client.internal.connection.transport;
 
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
@@ -22,24 +24,44 @@ final class Tokens {
     /** Leaves a new connection the time to renew its token. */
     private static final long REUSE_NANOS_MIN = TimeUnit.SECONDS.toNanos(5);
 
+    /** Calls that hang must leave threads for DNS lookups. */
+    private static final int CALLS_MAX = 3;
+
+    static final Duration SUPPLIER_TIMEOUT = Duration.ofSeconds(30);
+
+    private final Semaphore calls = new Semaphore(CALLS_MAX);
     private final Supplier<String> supplier;
+    private final Duration timeout;
     private final Executor mayWait;
     private CompletableFuture<String> fetching = CompletableFuture.completedFuture("");
     private @Nullable String accepted;
     private long expiryNanos;
     private String user = "";
 
-    Tokens(Supplier<String> supplier, Executor mayWait) {
+    Tokens(Supplier<String> supplier, Duration timeout, Executor mayWait) {
         this.supplier = supplier;
+        this.timeout = timeout;
         this.mayWait = mayWait;
     }
 
-    /** Calls the supplier, or joins a call in progress. */
+    /** Calls the supplier, or joins a call in progress that has not timed out. */
     CompletableFuture<String> fetch() {
         if (fetching.isDone()) {
-            fetching = CompletableFuture.supplyAsync(() -> checked(supplier.get()), mayWait);
+            fetching = CompletableFuture.supplyAsync(this::call, mayWait)
+                    .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS);
         }
         return fetching;
+    }
+
+    private String call() {
+        if (!calls.tryAcquire()) {
+            throw new IllegalStateException(CALLS_MAX + " earlier calls of the token's supplier have not returned");
+        }
+        try {
+            return checked(supplier.get());
+        } finally {
+            calls.release();
+        }
     }
 
     private static String checked(@Nullable String text) {
