@@ -21,10 +21,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -40,6 +43,7 @@ import picocli.CommandLine.Parameters;
         footer = {"  kvctl apply access.yaml --dry-run", "  kvctl apply access.yaml --prune"})
 public final class ApplyCommand implements Callable<Integer> {
     private static final int METRICS_SECONDS = 20;
+    private static final int CHANGES_PER_NOTE = 500;
 
     private final Session session;
 
@@ -151,10 +155,14 @@ public final class ApplyCommand implements Callable<Integer> {
     }
 
     private void make(List<Changes.Change> changes, Supplier<List<Changes.Change>> remaining) {
+        Set<String> pending = texts(changes);
         for (int done = 0; done < changes.size(); done++) {
             Changes.Change change = changes.get(done);
             try {
-                makeOne(change, remaining);
+                makeOne(change, pending, remaining);
+                if ((done + 1) % CHANGES_PER_NOTE == 0) {
+                    session.console().note("made " + (done + 1) + " of " + changes.size() + " changes");
+                }
             } catch (KvException e) {
                 if (done > 0) {
                     print(changes.subList(0, done));
@@ -168,15 +176,26 @@ public final class ApplyCommand implements Callable<Integer> {
         }
     }
 
-    /** A refusal is no failure if a concurrent run has made the same change. */
-    private static void makeOne(Changes.Change change, Supplier<List<Changes.Change>> remaining) {
+    /**
+     * A refusal is no failure if a concurrent run has made the same change.
+     *
+     * @param pending the changes that were missing when the cluster was last read
+     */
+    private static void makeOne(Changes.Change change, Set<String> pending, Supplier<List<Changes.Change>> remaining) {
         try {
             change.request().run();
         } catch (RejectedException e) {
-            if (remaining.get().stream().map(Object::toString).anyMatch(change.toString()::equals)) {
+            if (pending.contains(change.toString())) {
+                pending.retainAll(texts(remaining.get()));
+            }
+            if (pending.contains(change.toString())) {
                 throw e;
             }
         }
+    }
+
+    private static Set<String> texts(List<Changes.Change> changes) {
+        return changes.stream().map(Object::toString).collect(Collectors.toCollection(HashSet::new));
     }
 
     private void print(List<Changes.Change> changes) {
