@@ -17,6 +17,7 @@ import io.ratiskv.sync.internal.job.VerifiableWorker;
 import io.ratiskv.sync.internal.job.Worker;
 import io.ratiskv.sync.internal.outbox.OutboxWorker;
 import io.ratiskv.sync.internal.set.PositionTable;
+import io.ratiskv.sync.internal.set.capture.SetCaptureSetup;
 import io.ratiskv.sync.internal.set.capture.SetCaptureWorker;
 import io.ratiskv.sync.internal.set.ddl.SetDdl;
 import io.ratiskv.sync.internal.set.follow.AcceptedLosses;
@@ -164,7 +165,7 @@ public final class TableSync implements AutoCloseable {
                 return CaptureWorker.ddl(capture.settings());
             }
             if (job instanceof CaptureSet set) {
-                return SetCaptureWorker.ddl(set.settings());
+                return SetCaptureSetup.ddl(set.settings());
             }
             if (job instanceof FollowSet set) {
                 return CopyInspection.ddl(set.settings());

@@ -3,9 +3,13 @@ package io.ratiskv.sync.internal.set.capture;
 import io.ratiskv.client.Bytes;
 import io.ratiskv.client.KvClient;
 import io.ratiskv.sync.Differences;
+import io.ratiskv.sync.internal.JobBlockedException;
 import io.ratiskv.sync.internal.capture.CaptureVerification;
+import io.ratiskv.sync.internal.set.Marker;
 import io.ratiskv.sync.internal.set.Omission;
+import io.ratiskv.sync.internal.set.SetKeys;
 import io.ratiskv.sync.internal.set.SourceTable;
+import io.ratiskv.sync.internal.settings.CaptureSetSettings;
 import io.ratiskv.sync.internal.sql.Database;
 import io.ratiskv.sync.internal.sql.Session;
 import io.ratiskv.sync.internal.state.Bookmark;
@@ -24,7 +28,25 @@ record SetCaptureVerification(KvClient db, Database database, SetPlan plan, Book
     /** A verification reads a table's change records for each chunk with suspects. */
     private static final int RECORDS_MAX = 50_000;
 
-    Differences run(String job, Map<String, SourceTable> known, List<Omission> omissions, LongConsumer progress)
+    static Differences verify(
+            KvClient db, Database database, CaptureSetSettings set, SetInstallation installation, LongConsumer progress)
+            throws SQLException {
+        SetKeys keys = new SetKeys(set.prefix());
+        Map<String, SourceTable> known = SourceTable.readAll(db, keys, 0);
+        SetPlan plan = installation.plan(known);
+        Bookmark bookmark = database.transaction(session -> Bookmark.findIfCreated(
+                        session, set.name(), plan.changes().table().name()))
+                .orElseThrow(() -> new JobBlockedException("capture " + set.name() + " has never run; start it first"));
+        List<Omission> omissions = new ArrayList<>(installation.omissions(plan, known));
+        // Only a pass finds an oversized row.
+        Marker.latest(db, keys).stream()
+                .flatMap(marker -> marker.omissions().stream())
+                .filter(omission -> omission.cause() == Omission.Cause.BLOCKED && plan.vouchesFor(omission.table()))
+                .forEach(omissions::add);
+        return new SetCaptureVerification(db, database, plan, bookmark).run(set.name(), known, omissions, progress);
+    }
+
+    private Differences run(String job, Map<String, SourceTable> known, List<Omission> omissions, LongConsumer progress)
             throws SQLException {
         String definition = SourceTable.digest(plan.descriptions(known).values());
         List<Verification> verifications = new ArrayList<>();

@@ -13,7 +13,7 @@ import io.ratiskv.sync.internal.set.Omission;
 import io.ratiskv.sync.internal.set.SchemaCatalog;
 import io.ratiskv.sync.internal.set.SetKeys;
 import io.ratiskv.sync.internal.set.SourceTable;
-import io.ratiskv.sync.internal.set.capture.SetCaptureWorker;
+import io.ratiskv.sync.internal.set.capture.SetCaptureSetup;
 import io.ratiskv.sync.internal.set.copy.CopiedTable;
 import io.ratiskv.sync.internal.set.copy.CopyFit;
 import io.ratiskv.sync.internal.set.copy.CopyPlan;
@@ -112,7 +112,7 @@ public record CopyInspection(KvClient db, Database database, FollowSetSettings f
                             + ", but follower " + follow.name() + " reads " + follow.prefix()
                             + "; give both the same");
                 }
-                return SetCaptureWorker.describe(capture);
+                return SetCaptureSetup.describe(capture);
             }
         }
         Kv db = store.get();
