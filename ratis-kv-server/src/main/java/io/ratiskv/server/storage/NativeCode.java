@@ -92,7 +92,8 @@ public final class NativeCode {
             return "It was built for another C library: set ROCKSDB_MUSL_LIBC to true on Alpine, otherwise to false.";
         }
         return "Java unpacks it into its directory for temporary files, which must exist, have 20 MB free and allow"
-                + " execution; -Djava.io.tmpdir=DIRECTORY names another one.";
+                + " execution; -Djava.io.tmpdir=DIRECTORY names another one (for 'kvctl up', in"
+                + " KVCTL_SERVER_JAVA_OPTS).";
     }
 
     /** The directory below this one that holds it; null: it cannot be kept. */

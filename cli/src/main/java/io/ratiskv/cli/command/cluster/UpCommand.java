@@ -225,7 +225,8 @@ public final class UpCommand implements Callable<Integer> {
         }
         if (basePort != null && basePort != layout.basePort()) {
             throw new UsageException("the cluster in " + place.path() + " was created with --base-port "
-                    + layout.basePort() + "; its addresses are stored in its data and cannot be changed");
+                    + layout.basePort() + "; its addresses are stored in its data and cannot be changed"
+                    + "; create another cluster with --dir, or delete this one and its data with 'kvctl down --wipe'");
         }
         return new ClusterProcesses(place, secure ? secured(place, layout) : layout);
     }
@@ -346,7 +347,7 @@ public final class UpCommand implements Callable<Integer> {
                 '%1$s cert issue user NAME --directory %3$s' issues one for another user, '%1$s user add NAME' adds that user.\
                 """.formatted(
                         System.getProperty("kvctl.name", "kvctl"),
-                        certificates,
+                        certificates.toString().replace("\\", "\\\\"),
                         session.typed(certificates.resolve("../..").normalize())));
     }
 
