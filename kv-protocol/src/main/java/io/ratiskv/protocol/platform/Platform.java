@@ -63,6 +63,11 @@ public enum Platform {
         return this == LINUX;
     }
 
+    /** Returns whether a file can always be deleted at once, even while it or a hard link to it is open. */
+    public boolean deletesOpenFiles() {
+        return this != WINDOWS;
+    }
+
     public File nullDevice() {
         return new File(this == WINDOWS ? "NUL" : "/dev/null");
     }

@@ -2,8 +2,10 @@ package io.ratiskv.server.raft.disk;
 
 import static java.util.Objects.requireNonNull;
 
+import io.ratiskv.protocol.platform.Platform;
 import java.io.File;
 import java.io.IOException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -376,7 +378,14 @@ public final class SnapshotArchive implements StateMachineStorage {
             }
         }
         for (Path old : older.subList(0, Math.max(0, older.size() - Math.max(0, keptNow)))) {
-            DurableFiles.deleteTree(old);
+            try {
+                DurableFiles.deleteTree(old);
+            } catch (FileSystemException e) {
+                if (Platform.CURRENT.deletesOpenFiles()) {
+                    throw e;
+                }
+                LOG.info("{} is in use, and is deleted after a later snapshot: {}", old, e.toString());
+            }
         }
     }
 
