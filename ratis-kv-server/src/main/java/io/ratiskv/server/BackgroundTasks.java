@@ -14,6 +14,7 @@ import io.ratiskv.server.failover.FollowerReports;
 import io.ratiskv.server.failover.HangingConnections;
 import io.ratiskv.server.failover.LaggingMembers;
 import io.ratiskv.server.failover.LeaderlessWatches;
+import io.ratiskv.server.failover.Pulse;
 import io.ratiskv.server.failover.RaftLinks;
 import io.ratiskv.server.live.AppliedRelay;
 import io.ratiskv.server.membership.MemberFormats;

@@ -28,6 +28,7 @@ import io.ratiskv.server.monitoring.QueueGauges;
 import io.ratiskv.server.monitoring.QuotaGauges;
 import io.ratiskv.server.monitoring.TransactionGauges;
 import io.ratiskv.server.peer.MemberConnections;
+import io.ratiskv.server.peer.MemberHostTracker;
 import io.ratiskv.server.peer.VoterTargets;
 import io.ratiskv.server.raft.EarlierData;
 import io.ratiskv.server.raft.RatisMember;
@@ -35,10 +36,13 @@ import io.ratiskv.server.raft.disk.DataDirectoryException;
 import io.ratiskv.server.raft.disk.LogWrites;
 import io.ratiskv.server.raft.disk.UnarchivedLog;
 import io.ratiskv.server.runtime.FatalFaultHandler;
+import io.ratiskv.server.runtime.OrderlyStop;
 import io.ratiskv.server.runtime.PeriodicTask;
 import io.ratiskv.server.runtime.Stops;
 import io.ratiskv.server.runtime.Threads;
 import io.ratiskv.server.space.WriteAdmission;
+import io.ratiskv.server.startup.DiskReview;
+import io.ratiskv.server.startup.FounderYield;
 import io.ratiskv.server.transport.FrontEnd;
 import io.ratiskv.server.transport.RequestServices;
 import io.ratiskv.server.transport.WriteGate;
@@ -115,16 +119,14 @@ public final class KvServer implements AutoCloseable {
         }
         applied.openWith(now -> requireCertificates(preGroup, now));
         applied.events.relayTo(now -> protect(preGroup, now));
-        FounderYield yielding = new FounderYield(preGroup, () -> restart(parts, faults), faults);
+        FounderYield yielding = new FounderYield(
+                preGroup.directory(), preGroup.join().founders(), () -> restart(parts, faults), faults);
         stops.push(yielding::afterRaft);
         CoreServices on = CoreServices.lay(config, preGroup, parts, faults, stops, applied);
         stops.push(() -> yielding.afterClients(on.member()));
         HistoryCheck history = preGroup.history();
-        history.started(
-                preGroup.join().founders(),
-                on.member().state()::historyId,
-                () -> on.log().status().leaderReady());
-        history.whenClaimed(claim -> yielding.claimed(claim, on.member()));
+        history.started(preGroup.join().founders());
+        preGroup.historyRelay().raftStarted(on.member(), on.log(), yielding);
         on.member().whenMisaddressed(history::misaddressed);
         MemberComparison comparison = ComparisonServices.start(on);
         trackMemberHosts(on);
@@ -336,7 +338,7 @@ public final class KvServer implements AutoCloseable {
                 preGroup.peers(),
                 membership::handle,
                 LOG::info);
-        preGroup.history().whenNewIncarnation(readmissions::found);
+        preGroup.historyRelay().readmitWith(readmissions);
         PeriodicTask.aligned(on.timer(), ADMISSION_CHECK_MILLIS, "readmit members", readmissions::check);
     }
 

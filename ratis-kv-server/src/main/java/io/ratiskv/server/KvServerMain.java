@@ -14,6 +14,8 @@ import io.ratiskv.server.monitoring.JsonLogging;
 import io.ratiskv.server.raft.disk.DataDirectoryException;
 import io.ratiskv.server.runtime.ClassArchive;
 import io.ratiskv.server.runtime.FatalFaultHandler;
+import io.ratiskv.server.runtime.OrderlyStop;
+import io.ratiskv.server.runtime.ProcessExit;
 import io.ratiskv.server.runtime.UncaughtFaults;
 import io.ratiskv.server.runtime.Version;
 import io.ratiskv.server.storage.NativeCode;

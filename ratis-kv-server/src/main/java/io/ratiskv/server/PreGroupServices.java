@@ -3,6 +3,7 @@ package io.ratiskv.server;
 import io.ratiskv.server.audit.AuditLog;
 import io.ratiskv.server.config.ServerConfig;
 import io.ratiskv.server.consensus.LogTimeBound;
+import io.ratiskv.server.http.WebConsole;
 import io.ratiskv.server.jwt.JwtVerifier;
 import io.ratiskv.server.live.LogTimeRelay;
 import io.ratiskv.server.membership.HistoryCheck;
@@ -15,6 +16,8 @@ import io.ratiskv.server.runtime.FatalFaultHandler;
 import io.ratiskv.server.runtime.PeriodicTask;
 import io.ratiskv.server.runtime.Stops;
 import io.ratiskv.server.runtime.Threads;
+import io.ratiskv.server.startup.DiskReview;
+import io.ratiskv.server.startup.GroupJoin;
 import io.ratiskv.server.transport.FrontEnd;
 import io.ratiskv.server.transport.FrontEndLimits;
 import io.ratiskv.server.transport.NetLoops;
@@ -38,6 +41,7 @@ record PreGroupServices(
         DiskReview review,
         GroupJoin join,
         HistoryCheck history,
+        HistoryRelay historyRelay,
         FrontEnd frontEnd,
         MemberMonitoring monitoring,
         WebConsole console,
@@ -90,9 +94,9 @@ record PreGroupServices(
                 config, directory, peers, parts.membership(), parts.formats().newest());
         join.warnIfMoved();
         boolean isEmpty = !directory.begun() && directory.origin().isEmpty();
-        HistoryCheck history = new HistoryCheck(directory.memberId(), isEmpty, System::nanoTime);
+        HistoryRelay relay = new HistoryRelay(join);
+        HistoryCheck history = new HistoryCheck(directory.memberId(), isEmpty, relay, System::nanoTime);
         DiskFinding.HISTORY.read(directory.raftGroup()).ifPresent(history::learn);
-        history.whenClaimed(join::claimed);
         peers.introduceWith(history);
         if (security != null) {
             // A member that has lost its disk does not know the hosts of those that will tell it so.
@@ -113,7 +117,7 @@ record PreGroupServices(
         }
         stops.push(frontEnd::close);
         return new PreGroupServices(
-                directory, peers, logTime, review, join, history, frontEnd, monitoring, console, security);
+                directory, peers, logTime, review, join, history, relay, frontEnd, monitoring, console, security);
     }
 
     private static MemberConnections connections(

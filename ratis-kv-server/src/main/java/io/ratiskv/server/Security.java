@@ -6,6 +6,7 @@ import io.ratiskv.protocol.tls.LiveCertificates;
 import io.ratiskv.server.config.ClusterMember;
 import io.ratiskv.server.config.SecurityConfig;
 import io.ratiskv.server.config.ServerConfig;
+import io.ratiskv.server.peer.MemberHostTracker;
 import io.ratiskv.server.runtime.PeriodicTask;
 import io.ratiskv.server.runtime.Stops;
 import io.ratiskv.server.runtime.Threads;

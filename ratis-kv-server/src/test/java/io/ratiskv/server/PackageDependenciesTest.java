@@ -116,11 +116,23 @@ class PackageDependenciesTest {
                             "space",
                             "storage")),
             entry("compare", Set.of("apply", "command", "config", "consensus", "storage")),
-            entry("failover", Set.of("command", "consensus", "peer", "tls")),
+            entry(
+                    "startup",
+                    Set.of("apply", "command", "config", "consensus", "membership", "raft", "raft.disk", "runtime")),
+            entry("failover", Set.of("command", "consensus", "peer", "propose", "runtime", "tls")),
             entry(
                     "peer",
-                    Set.of("command", "consensus", "membership", "read", "runtime", "transport", "transport.tls")),
-            entry("http", Set.of("access", "runtime", "transport.tls")),
+                    Set.of(
+                            "command",
+                            "config",
+                            "consensus",
+                            "membership",
+                            "read",
+                            "runtime",
+                            "tls",
+                            "transport",
+                            "transport.tls")),
+            entry("http", Set.of("access", "config", "membership", "runtime", "transport.auth", "transport.tls")),
             entry(
                     "transport",
                     Set.of(

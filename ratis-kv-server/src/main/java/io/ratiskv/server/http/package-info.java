@@ -1,5 +1,5 @@
 /**
- * Serves health probes and metrics over HTTP and HTTPS, and hands browsers over to the web console. Start with
+ * Serves health probes and metrics over HTTP and HTTPS, and hands browsers over to the {@link WebConsole}. Start with
  * {@link AdminPages}, then {@link HttpEndpoint}.
  *
  * <p>Invariant: {@code /livez} fails only for faults that a restart of this process repairs. It never depends on other

@@ -13,10 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
-import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -51,24 +48,36 @@ public final class HistoryCheck implements Introductions {
         }
     }
 
+    /** The member in which the check runs. No method may block. */
+    public interface LocalMember {
+        /** Returns the id in the replicated state; empty if it has none, or Raft does not run yet. */
+        String storedId();
+
+        boolean leads();
+
+        /** Called for each greeting and request that makes a claim. */
+        void claimed(Claim claim);
+
+        /** Called for a process that responds at a member's address with its name, but not with its disk. */
+        void foundIncarnation(MemberId found);
+    }
+
     private record Contact(String historyId, long nanos) {}
 
     private final MemberId self;
     private final boolean startedEmpty;
+    private final LocalMember local;
     private final LongSupplier nanoTime;
     // By member name. Guarded by this object's lock.
     private final Map<String, Contact> others = new TreeMap<>();
-    private volatile Supplier<String> stored = () -> "";
-    private volatile BooleanSupplier leads = () -> false;
     private volatile boolean isFounder;
     private volatile String known = "";
-    private volatile Consumer<Claim> claims = claim -> {};
-    private volatile Consumer<MemberId> newIncarnations = found -> {};
 
     /** @param startedEmpty whether this process has started on an empty disk */
-    public HistoryCheck(MemberId self, boolean startedEmpty, LongSupplier nanoTime) {
+    public HistoryCheck(MemberId self, boolean startedEmpty, LocalMember local, LongSupplier nanoTime) {
         this.startedEmpty = startedEmpty;
         this.self = self;
+        this.local = local;
         this.nanoTime = nanoTime;
     }
 
@@ -76,22 +85,19 @@ public final class HistoryCheck implements Introductions {
      * Called once Raft runs.
      *
      * @param founders the members that formed the group with this one; empty if it has joined
-     * @param stored supplies the id in the replicated state; empty if it has none
      */
-    public synchronized void started(List<MemberId> founders, Supplier<String> stored, BooleanSupplier leads) {
+    public synchronized void started(List<MemberId> founders) {
         if (!founders.isEmpty()
                 && founders.stream().noneMatch(id -> id.incarnation().isEmpty())) {
             String all = founders.stream().map(MemberId::raftId).sorted().collect(Collectors.joining(","));
             known = digits(UUID.nameUUIDFromBytes(all.getBytes(UTF_8)));
         }
         this.isFounder = !founders.isEmpty();
-        this.stored = stored;
-        this.leads = leads;
     }
 
     /** Returns the id of this member's history; empty if it is not known. */
     public String id() {
-        String inState = stored.get();
+        String inState = local.storedId();
         return inState.isEmpty() ? known : inState;
     }
 
@@ -101,21 +107,11 @@ public final class HistoryCheck implements Introductions {
 
     /** Returns the id that the leader's next entry of format 7 must store; empty if the state has one. */
     public String idToStore() {
-        if (!stored.get().isEmpty()) {
+        if (!local.storedId().isEmpty()) {
             return "";
         }
         // A format is activated only after all members have responded, and so have told what they know.
         return known.isEmpty() ? digits(UUID.randomUUID()) : known;
-    }
-
-    /** Sets the listener for claims. It is called for each greeting and request that makes one. */
-    public void whenClaimed(Consumer<Claim> listener) {
-        claims = listener;
-    }
-
-    /** Sets the listener for processes that respond at a member's address with its name, but not with its disk. */
-    public void whenNewIncarnation(Consumer<MemberId> listener) {
-        newIncarnations = listener;
     }
 
     @Override
@@ -124,7 +120,7 @@ public final class HistoryCheck implements Introductions {
                 .setSender(self.raftId())
                 .setAddressee(peer.memberId())
                 .setHistoryId(id())
-                .setSenderLeads(leads.getAsBoolean())
+                .setSenderLeads(local.leads())
                 .build();
     }
 
@@ -141,7 +137,7 @@ public final class HistoryCheck implements Introductions {
         }
         boolean isOther = compare(found.name(), welcome.getTopology().getHistoryId(), found.equals(expected));
         if (!isOther && isOtherIncarnation(found, expected)) {
-            newIncarnations.accept(found);
+            local.foundIncarnation(found);
         }
     }
 
@@ -155,14 +151,14 @@ public final class HistoryCheck implements Introductions {
         }
         boolean isOther = compare(sender.name(), introduction.getHistoryId(), addressee.equals(self));
         if (isOtherIncarnation(addressee, self)) {
-            claims.accept(new Claim(sender, addressee, isOther && introduction.getSenderLeads()));
+            local.claimed(new Claim(sender, addressee, isOther && introduction.getSenderLeads()));
         }
     }
 
     /** Handles a Raft request that is not for this member. Members of release 0.4 send no introduction. */
     public void misaddressed(MemberId sender, MemberId addressee) {
         if (isOtherIncarnation(addressee, self)) {
-            claims.accept(new Claim(sender, addressee, false));
+            local.claimed(new Claim(sender, addressee, false));
         }
     }
 

@@ -7,9 +7,8 @@ import io.ratiskv.protocol.Topology;
 import io.ratiskv.protocol.Welcome;
 import io.ratiskv.server.consensus.Leadership.Peer;
 import io.ratiskv.server.consensus.MemberId;
+import io.ratiskv.server.fakes.FakeLocalMember;
 import io.ratiskv.server.membership.HistoryCheck.Claim;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -117,20 +116,14 @@ class HistoryCheckTest {
                 .containsExactly("n1~a");
     }
 
-    private final class Member {
+    private final class Member extends FakeLocalMember {
         final MemberId id;
         final HistoryCheck check;
-        final List<Claim> claims = new ArrayList<>();
-        final List<MemberId> found = new ArrayList<>();
-        String stored = "";
-        boolean leads;
 
         Member(String raftId, String... founders) {
             id = MemberId.parse(raftId);
-            check = new HistoryCheck(id, founders.length == 0, () -> nanos);
-            check.started(Stream.of(founders).map(MemberId::parse).toList(), () -> stored, () -> leads);
-            check.whenClaimed(claims::add);
-            check.whenNewIncarnation(found::add);
+            check = new HistoryCheck(id, founders.length == 0, this, () -> nanos);
+            check.started(Stream.of(founders).map(MemberId::parse).toList());
         }
 
         void greet(Member other, String as) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ratiskv.protocol.Introduction;
 import io.ratiskv.server.consensus.MemberId;
+import io.ratiskv.server.fakes.FakeLocalMember;
 import io.ratiskv.server.http.Check;
 import io.ratiskv.server.http.Health;
 import io.ratiskv.server.membership.HistoryCheck;
@@ -25,7 +26,8 @@ class DataAlarmsTest {
         }
     };
 
-    private final HistoryCheck history = new HistoryCheck(new MemberId("n1", "a"), false, () -> 0);
+    private final HistoryCheck history =
+            new HistoryCheck(new MemberId("n1", "a"), false, new FakeLocalMember(), () -> 0);
 
     @Test
     void a_healthy_member_has_no_alarm() {

@@ -1,4 +1,4 @@
-package io.ratiskv.server;
+package io.ratiskv.server.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

@@ -1,6 +1,5 @@
-package io.ratiskv.server;
+package io.ratiskv.server.runtime;
 
-import io.ratiskv.server.runtime.Threads;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Arrays;
@@ -20,12 +19,12 @@ import org.slf4j.LoggerFactory;
  * <p>Thread: {@link #run} runs once, in a shutdown hook. It calls {@link Runtime#halt}, because the exit code would
  * otherwise be that of the signal.
  */
-final class OrderlyStop implements Runnable {
+public final class OrderlyStop implements Runnable {
     /**
      * The shutdown timeout. The slow steps have their own timeouts: 3 s to transfer leadership, 5 s to drain requests,
      * 5 s for a final snapshot, and 10 s for readers to release the store.
      */
-    static final Duration WITHIN = Duration.ofSeconds(30);
+    public static final Duration WITHIN = Duration.ofSeconds(30);
 
     /** After a slower shutdown, there is no time left for the optional final step. */
     private static final Duration QUICK = Duration.ofSeconds(10);
@@ -42,7 +41,7 @@ final class OrderlyStop implements Runnable {
 
     /** The member to close. */
     @FunctionalInterface
-    interface Member {
+    public interface Member {
         void close() throws IOException, InterruptedException;
     }
 
@@ -50,7 +49,7 @@ final class OrderlyStop implements Runnable {
      * @param afterwards an optional step that runs after a quick shutdown and does not affect the exit code
      * @param halt terminates the process with the given exit code
      */
-    OrderlyStop(Member member, Runnable afterwards, Duration within, IntConsumer halt) {
+    public OrderlyStop(Member member, Runnable afterwards, Duration within, IntConsumer halt) {
         this.member = member;
         this.afterwards = afterwards;
         this.within = within;
@@ -85,7 +84,7 @@ final class OrderlyStop implements Runnable {
      *
      * @throws IOException if closing fails or times out; after a timeout, the stacks of all threads are logged
      */
-    static void close(Member member, Duration within) throws IOException, InterruptedException {
+    public static void close(Member member, Duration within) throws IOException, InterruptedException {
         FutureTask<Boolean> closing = new FutureTask<>(() -> {
             member.close();
             return true;

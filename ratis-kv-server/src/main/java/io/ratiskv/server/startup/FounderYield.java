@@ -1,4 +1,4 @@
-package io.ratiskv.server;
+package io.ratiskv.server.startup;
 
 import io.ratiskv.server.consensus.MemberId;
 import io.ratiskv.server.membership.GroupMember;
@@ -10,6 +10,7 @@ import io.ratiskv.server.runtime.FatalFaultHandler;
 import io.ratiskv.server.runtime.Stops;
 import io.ratiskv.server.runtime.Threads;
 import java.io.IOException;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
@@ -25,7 +26,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Thread: {@link #claimed} on any; the rest on {@code yield}, or where the member is stopped.
  */
-final class FounderYield {
+public final class FounderYield {
     private static final Logger LOG = LoggerFactory.getLogger(FounderYield.class);
 
     private final DataDirectory directory;
@@ -37,16 +38,17 @@ final class FounderYield {
     private volatile boolean hasLeft;
     private volatile boolean hasNothingToKeep;
 
-    FounderYield(PreGroupServices preGroup, Stops.Stop restart, FatalFaultHandler faults) {
-        this.directory = preGroup.directory();
-        this.founders = Set.copyOf(preGroup.join().founders());
+    public FounderYield(
+            DataDirectory directory, List<MemberId> founders, Stops.Stop restart, FatalFaultHandler faults) {
+        this.directory = directory;
+        this.founders = Set.copyOf(founders);
         this.isRestored = !directory.origin().isEmpty();
         this.restart = restart;
         this.faults = faults;
     }
 
     /** Yields if the claim shows that this cluster is the accidental one. Never blocks. */
-    void claimed(Claim claim, RatisMember member) {
+    public void claimed(Claim claim, RatisMember member) {
         if (isRestored || founders.isEmpty() || (founders.size() > 1 && !claim.isOtherLiveHistory())) {
             return;
         }
@@ -75,7 +77,7 @@ final class FounderYield {
     }
 
     /** A step of the shutdown, after the last response to a client. */
-    void afterClients(RatisMember member) {
+    public void afterClients(RatisMember member) {
         // After a crash, acknowledged writes are only in the log until a leader has committed an entry.
         hasNothingToKeep = hasLeft
                 && member.state().get().applied().index() >= member.logEnd()
@@ -83,7 +85,7 @@ final class FounderYield {
     }
 
     /** A step of the shutdown, while the data directory is still locked. */
-    void afterRaft() throws IOException {
+    public void afterRaft() throws IOException {
         if (hasNothingToKeep) {
             directory.discardData();
         }

@@ -1,4 +1,4 @@
-package io.ratiskv.server;
+package io.ratiskv.server.peer;
 
 import io.ratiskv.protocol.IdentifyResponse;
 import io.ratiskv.server.config.ClusterConfig;
@@ -23,8 +23,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Thread: {@link #update} must not be called concurrently. It never blocks.
  */
-final class MemberHostTracker {
-    static final long UPDATE_MILLIS = 250;
+public final class MemberHostTracker {
+    public static final long UPDATE_MILLIS = 250;
 
     private static final Logger LOG = LoggerFactory.getLogger(MemberHostTracker.class);
 
@@ -36,7 +36,8 @@ final class MemberHostTracker {
     private boolean waitsToBeAdded;
 
     /** @param joins whether this member has founded no cluster on its disk */
-    MemberHostTracker(ClusterHosts hosts, ClusterConfig cluster, boolean joins, Group group, AddressProbe others) {
+    public MemberHostTracker(
+            ClusterHosts hosts, ClusterConfig cluster, boolean joins, Group group, AddressProbe others) {
         this.hosts = hosts;
         this.cluster = cluster;
         this.group = group;
@@ -44,7 +45,7 @@ final class MemberHostTracker {
         this.waitsToBeAdded = joins;
     }
 
-    void update() {
+    public void update() {
         Group.Configuration configuration = group.configuration();
         for (GroupMember member : configuration.members()) {
             List<String> its = hostsOf(member.raftAddress(), member.clientAddress());

@@ -1,4 +1,4 @@
-package io.ratiskv.server;
+package io.ratiskv.server.startup;
 
 import io.ratiskv.protocol.IdentifyResponse;
 import io.ratiskv.server.config.ClusterMember;
@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Thread: {@link #await} runs on {@code form}; the other methods on any thread.
  */
-final class GroupJoin {
+public final class GroupJoin {
     private static final Logger LOG = LoggerFactory.getLogger(GroupJoin.class);
     private static final long ROUND_PAUSE_MILLIS = 100;
 
@@ -41,7 +41,7 @@ final class GroupJoin {
     private final CountDownLatch claimed = new CountDownLatch(1);
 
     /** @param logFormatMax the newest log format that this member supports */
-    GroupJoin(
+    public GroupJoin(
             ServerConfig config, DataDirectory directory, AddressProbe others, MembershipParts parts, int logFormatMax)
             throws IOException {
         this.hasEntries = directory.begun() && directory.logEnd() >= 0;
@@ -54,13 +54,13 @@ final class GroupJoin {
     }
 
     /** Returns this member with its advertised addresses, if they are configured. */
-    GroupMember self() {
+    public GroupMember self() {
         MemberId id = directory.memberId();
         return config.cluster().member(id.name()).map(m -> member(m, id)).orElseGet(() -> new GroupMember(id, "", ""));
     }
 
     /** Client addresses of the other configured members. */
-    List<String> endpoints() {
+    public List<String> endpoints() {
         return config.cluster().members().stream()
                 .filter(m -> !m.id().equals(directory.memberId().name()))
                 .map(m -> m.client().toString())
@@ -68,7 +68,7 @@ final class GroupJoin {
     }
 
     /** Members that have moved one at a time are replaced through the cluster; a majority that has moved cannot be. */
-    void warnIfMoved() throws IOException {
+    public void warnIfMoved() throws IOException {
         if (!directory.begun()) {
             return;
         }
@@ -89,7 +89,7 @@ final class GroupJoin {
     }
 
     /** Keeps a member with an empty disk from founding a cluster, because one exists. A restored disk is not empty. */
-    synchronized void claimed(Claim claim) {
+    public synchronized void claimed(Claim claim) {
         if (!directory.begun() && directory.origin().isEmpty() && mayForm() && !isClaimed()) {
             LOG.warn(
                     "This member founds no cluster, and waits to be readmitted: {}. To begin a new cluster instead,"
@@ -104,12 +104,12 @@ final class GroupJoin {
     }
 
     /** Returns whether the other members must be consulted before Raft can start. */
-    boolean mustWait() {
+    public boolean mustWait() {
         return !directory.begun() && mayForm() && config.cluster().members().size() > 1;
     }
 
     /** Polls the other members until it is decided with whom this member forms the group, or that it forms none. */
-    void await() throws InterruptedException, IOException {
+    public void await() throws InterruptedException, IOException {
         while (!round()) {
             Thread.sleep(ROUND_PAUSE_MILLIS);
         }
@@ -127,7 +127,7 @@ final class GroupJoin {
     }
 
     /** Decides without polling. The only initial member first listens for a cluster that it has belonged to. */
-    void decideAlone() throws IOException, InterruptedException {
+    public void decideAlone() throws IOException, InterruptedException {
         if (directory.begun()) {
             return;
         }
@@ -141,7 +141,7 @@ final class GroupJoin {
     }
 
     /** Returns the members that formed the group with this one; empty if it has joined an existing one. */
-    List<MemberId> founders() {
+    public List<MemberId> founders() {
         return directory.group().stream().map(m -> MemberId.parse(m.id())).toList();
     }
 
@@ -149,12 +149,12 @@ final class GroupJoin {
      * Returns the newest log format that another member reported while this process formed the group, or 0 if it
      * reported none.
      */
-    int logFormatOf(String name) {
+    public int logFormatOf(String name) {
         return formation.logFormatOf(name);
     }
 
     /** Returns the initial members for Raft; empty if this member joins a group or knows it from its log. */
-    List<MemberAddresses> group() {
+    public List<MemberAddresses> group() {
         // A disk that predates incarnations has no member list. It used the configured members, identified by name.
         boolean old = directory.memberId().incarnation().isEmpty();
         return old && config.cluster().bootstrap()
@@ -163,7 +163,7 @@ final class GroupJoin {
     }
 
     /** Returns the identity that this member reports before it is in a group. */
-    IdentifyResponse identity() {
+    public IdentifyResponse identity() {
         IdentifyResponse.Builder identity = IdentifyResponse.newBuilder()
                 .setClusterId(config.cluster().id())
                 .setMember(self().toMessage())

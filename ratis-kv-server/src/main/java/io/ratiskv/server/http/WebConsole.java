@@ -1,4 +1,4 @@
-package io.ratiskv.server;
+package io.ratiskv.server.http;
 
 import io.ratiskv.protocol.console.MemberConsole;
 import io.ratiskv.server.access.Permissions;
@@ -25,7 +25,7 @@ import java.util.stream.Stream;
  *
  * <p>Thread-safe.
  */
-final class WebConsole {
+public final class WebConsole {
     private final Set<String> configuredHosts;
     private final Optional<MemberConsole.Running> running;
     private volatile Supplier<Group.Configuration> group = () -> new Group.Configuration(List.of(), false);
@@ -42,7 +42,7 @@ final class WebConsole {
     }
 
     /** @throws IOException if the console is enabled but not on the class path */
-    static WebConsole open(ServerConfig config, Stops stops) throws IOException {
+    public static WebConsole open(ServerConfig config, Stops stops) throws IOException {
         if (config.http().console() == HttpConfig.Console.OFF) {
             return new WebConsole(config, Optional.empty());
         }
@@ -56,17 +56,17 @@ final class WebConsole {
     }
 
     /** Returns the console, or empty if it is disabled. */
-    Optional<MemberConsole.Running> running() {
+    public Optional<MemberConsole.Running> running() {
         return running;
     }
 
     /** Sets the source of the group's configuration. */
-    void isOf(Supplier<Group.Configuration> newGroup) {
+    public void isOf(Supplier<Group.Configuration> newGroup) {
         group = newGroup;
     }
 
     /** Browsers without TLS are served only while permissions are not required. */
-    void accessChanged(Permissions now) {
+    public void accessChanged(Permissions now) {
         permissions = now;
         running.ifPresent(console -> console.allowPlaintext(!now.areRequired()));
     }

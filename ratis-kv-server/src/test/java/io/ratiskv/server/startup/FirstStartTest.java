@@ -1,4 +1,4 @@
-package io.ratiskv.server;
+package io.ratiskv.server.startup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package io.ratiskv.server;
+package io.ratiskv.server.runtime;
 
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
@@ -12,9 +12,9 @@ import java.util.function.IntConsumer;
  *
  * <p>Thread: any.
  */
-final class ProcessExit {
+public final class ProcessExit {
     /** A log that takes longer is blocked, for example on a full pipe, and must not keep a faulty member alive. */
-    static final Duration LOG_TIMEOUT = Duration.ofSeconds(5);
+    public static final Duration LOG_TIMEOUT = Duration.ofSeconds(5);
 
     private static final int UNDECIDED = -1;
 
@@ -24,13 +24,13 @@ final class ProcessExit {
     private final CountDownLatch logged = new CountDownLatch(1);
 
     /** @param halt terminates the process with the given exit code */
-    ProcessExit(IntConsumer halt, Duration logTimeout) {
+    public ProcessExit(IntConsumer halt, Duration logTimeout) {
         this.halt = halt;
         this.logTimeout = logTimeout;
     }
 
     /** @param log logs the reason; it runs only for the first caller */
-    void exit(int exitCode, Runnable log) {
+    public void exit(int exitCode, Runnable log) {
         try {
             if (code.compareAndSet(UNDECIDED, exitCode)) {
                 try {

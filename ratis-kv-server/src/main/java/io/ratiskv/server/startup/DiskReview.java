@@ -1,4 +1,4 @@
-package io.ratiskv.server;
+package io.ratiskv.server.startup;
 
 import io.ratiskv.server.config.ServerConfig;
 import io.ratiskv.server.membership.AddressProbe;
@@ -26,11 +26,11 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Thread: {@link #beforeRaft} on the starting thread; then the rest on {@code timer}.
  */
-final class DiskReview {
+public final class DiskReview {
     /** The time for the other members to start, if all were stopped. A supervisor's restart repeats the wait. */
-    static final Duration MAJORITY_TIMEOUT = Duration.ofSeconds(60);
+    public static final Duration MAJORITY_TIMEOUT = Duration.ofSeconds(60);
 
-    static final long ASK_INTERVAL_MILLIS = 500;
+    public static final long ASK_INTERVAL_MILLIS = 500;
 
     private static final Logger LOG = LoggerFactory.getLogger(DiskReview.class);
     private static final String SALVAGE =
@@ -45,7 +45,7 @@ final class DiskReview {
 
     private boolean hasRecordedHistory;
 
-    DiskReview(ServerConfig config, DataDirectory directory, AddressProbe others, Duration majorityTimeout) {
+    public DiskReview(ServerConfig config, DataDirectory directory, AddressProbe others, Duration majorityTimeout) {
         this.config = config;
         this.directory = directory;
         this.check = new StaleDiskCheck(others, directory.memberId(), StaleDiskCheck.TIMEOUT);
@@ -58,7 +58,7 @@ final class DiskReview {
      * @throws DataDirectoryException if a restart would not help
      * @throws IOException if no majority of the other members was running in time
      */
-    void beforeRaft() throws IOException, InterruptedException {
+    public void beforeRaft() throws IOException, InterruptedException {
         if (!directory.begun()) {
             return;
         }
@@ -121,7 +121,7 @@ final class DiskReview {
     }
 
     /** Asks the members that have not responded since the start, and halts if one reveals that the disk was outdated. */
-    void askAgain(RatisMember member, FatalFaultHandler faults) {
+    public void askAgain(RatisMember member, FatalFaultHandler faults) {
         if (resumes) {
             check.askAgain(member.group().configuration().members(), member::logEnd, evidence -> {
                 IOException notRecorded = null;
@@ -138,7 +138,7 @@ final class DiskReview {
     }
 
     /** Keeps an id that only the founders can derive, so that it outlives them in a cluster below log format 7. */
-    void recordHistory(RatisMember member, String historyId) {
+    public void recordHistory(RatisMember member, String historyId) {
         if (hasRecordedHistory
                 || historyId.isEmpty()
                 || !directory.group().isEmpty()

@@ -1,4 +1,4 @@
-package io.ratiskv.server;
+package io.ratiskv.server.failover;
 
 import io.ratiskv.server.consensus.LogStatus;
 import io.ratiskv.server.propose.LeaseExpirer;
@@ -15,9 +15,9 @@ import java.util.function.Supplier;
  *
  * <p>Thread: {@link #beat} runs on {@code timer}; events are reported on any thread.
  */
-final class Pulse {
+public final class Pulse {
     /** Half of the longest step that the log clock counts. */
-    static final long IDLE_MILLIS = 100;
+    public static final long IDLE_MILLIS = 100;
 
     private final Supplier<LogStatus> status;
     private final BooleanSupplier asLeader;
@@ -30,7 +30,7 @@ final class Pulse {
      * @param asFollower the check of any other member; returns whether it lacks a connection to a leader
      * @param alarm has {@link #beat} run, in addition to every {@link #IDLE_MILLIS}
      */
-    Pulse(
+    public Pulse(
             Supplier<LogStatus> status,
             BooleanSupplier asLeader,
             BooleanSupplier asFollower,
@@ -43,21 +43,21 @@ final class Pulse {
         this.nanoTime = nanoTime;
     }
 
-    void beat() {
+    public void beat() {
         if ((status.get().leaderReady() ? asLeader : asFollower).getAsBoolean()) {
             soon();
         }
     }
 
     /** An entry may set a deadline, and the first one of a term starts the leader's clock. */
-    void applied() {
+    public void applied() {
         if (status.get().isLeader()) {
             soon();
         }
     }
 
     /** The lost connection may be the one to the leader. */
-    void connectionLost() {
+    public void connectionLost() {
         soon();
     }
 

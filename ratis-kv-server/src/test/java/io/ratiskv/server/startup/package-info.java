@@ -1,0 +1,4 @@
+@NullMarked
+package io.ratiskv.server.startup;
+
+import org.jspecify.annotations.NullMarked;
