@@ -2,21 +2,18 @@ package io.ratiskv.jepsen.peers;
 
 import io.ratiskv.cli.bench.load.Data;
 import io.ratiskv.cli.bench.load.Target;
-import io.ratiskv.jepsen.cluster.ShippedPrograms;
 import io.ratiskv.jepsen.peers.harness.Benchmark;
 import io.ratiskv.jepsen.peers.harness.ClusterSize;
 import io.ratiskv.jepsen.peers.report.Metric;
 import io.ratiskv.jepsen.peers.report.Sample;
 import io.ratiskv.jepsen.peers.report.Table;
-import io.ratiskv.jepsen.peers.store.GatewayStore;
-import io.ratiskv.jepsen.peers.store.RatisKvStore;
 import io.ratiskv.jepsen.peers.store.Store;
 import io.ratiskv.jepsen.peers.store.StoreCluster;
 import io.ratiskv.jepsen.peers.store.Tenant;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -25,9 +22,8 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Help.Visibility;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Measures a {@link LightService} that holds a lock, while a neighbor overloads the cluster in several ways. */
@@ -40,7 +36,6 @@ import picocli.CommandLine.Option;
             ""
         })
 final class OverloadCommand extends Benchmark {
-    private static final String HEAP = "1g";
     private static final Duration LOCK_TTL = Duration.ofSeconds(10);
 
     /** The limit of a transaction in both stores. */
@@ -48,20 +43,8 @@ final class OverloadCommand extends Benchmark {
 
     private static final int PAGE = 10_000;
 
-    @Option(
-            names = "--stores",
-            split = ",",
-            defaultValue = "ours,etcd",
-            paramLabel = "NAME",
-            description = "Stores to measure: ours, gateway or etcd.")
-    private List<String> names;
-
-    @Option(
-            names = "--etcd",
-            paramLabel = "FILE",
-            showDefaultValue = Visibility.NEVER,
-            description = "The etcd server binary. Default: etcd on the PATH")
-    private @Nullable Path etcd;
+    @Mixin
+    private final StoreOptions selected = new StoreOptions();
 
     @Option(names = "--keys", paramLabel = "N", description = "Number of keys that the neighbor writes and deletes.")
     private int keys = 100_000;
@@ -84,37 +67,23 @@ final class OverloadCommand extends Benchmark {
         requireAtLeast("--keys", keys, ROWS);
         requireAtLeast("--warm-up", warmUp, 0);
         requireAtLeast("--seconds", seconds, 1);
-        names.forEach(this::store);
-    }
-
-    private Store store(String name) {
-        return switch (name) {
-            case "ours" -> RatisKvStore.product(HEAP);
-            case "gateway" -> new GatewayStore(name, ShippedPrograms.THIS_BUILD, HEAP);
-            case "etcd" -> PeersCommand.etcdStore(etcd);
-            default ->
-                throw new IllegalArgumentException("--stores accepts ours, gateway and etcd, but not '" + name + "'");
-        };
+        selected.stores();
     }
 
     @Override
     protected List<Table> measure() throws Exception {
-        List<Store> stores = names.stream().map(this::store).toList();
         List<Sample> samples = new ArrayList<>();
-        for (Store store : stores) {
-            measureStore(store, samples);
+        List<String> versions = new ArrayList<>();
+        for (Map.Entry<String, Store> store : selected.stores().entrySet()) {
+            measureStore(store.getKey(), store.getValue(), samples);
+            versions.add(store.getKey() + ": " + store.getValue().version());
         }
-        return List.of(Table.of(
-                "A light service beside a neighbor, on 3 members.",
-                samples,
-                stores.stream()
-                        .map(store -> store.name() + ": " + store.version())
-                        .toList()));
+        return List.of(Table.of("A light service beside a neighbor, on 3 members.", samples, versions));
     }
 
-    private void measureStore(Store store, List<Sample> samples) throws Exception {
+    private void measureStore(String name, Store store, List<Sample> samples) throws Exception {
         Data data = new Data(Data.PREFIX, keys, ClusterSize.KEY_SIZE, 64, 1);
-        try (StoreCluster cluster = store.start(directory().resolve(store.name()));
+        try (StoreCluster cluster = store.start(directory().resolve(name));
                 Target heavy = cluster.connect(data, StoreCluster.Access.LEADER);
                 Target light = cluster.connect(LightService.DATA, StoreCluster.Access.LEADER);
                 Tenant holder = cluster.tenant();
@@ -149,7 +118,7 @@ final class OverloadCommand extends Benchmark {
             for (Neighbor neighbor : neighbors) {
                 long term = holder.term();
                 Sample sample = beside(neighbor, service, seconds)
-                        .labeled("store", store.name())
+                        .labeled("store", name)
                         .labeled("neighbor", neighbor.name());
                 boolean lost = !held.getAsBoolean();
                 if (lost) {

@@ -2,18 +2,15 @@ package io.ratiskv.jepsen.peers;
 
 import io.ratiskv.cli.bench.load.Data;
 import io.ratiskv.cli.bench.load.Target;
-import io.ratiskv.jepsen.cluster.ShippedPrograms;
 import io.ratiskv.jepsen.peers.harness.Benchmark;
 import io.ratiskv.jepsen.peers.harness.ClusterSize;
 import io.ratiskv.jepsen.peers.harness.ProcessorTime;
 import io.ratiskv.jepsen.peers.report.Metric;
 import io.ratiskv.jepsen.peers.report.Sample;
 import io.ratiskv.jepsen.peers.report.Table;
-import io.ratiskv.jepsen.peers.store.RatisKvStore;
 import io.ratiskv.jepsen.peers.store.Store;
 import io.ratiskv.jepsen.peers.store.StoreCluster;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -26,9 +23,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Help.Visibility;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Measures new clusters of several stores at the same time, first idle and then under a light load. */
@@ -42,33 +38,11 @@ import picocli.CommandLine.Option;
         })
 final class YoungCommand extends Benchmark {
     private static final int RATE = 20;
-    private static final String ETCD = "etcd";
-    private static final String HEAP = "1g";
     private static final long WRITE_SECONDS_MAX = 30;
     private static final Data DATA = new Data(Data.PREFIX, ComparisonPlan.FIRST_KEYS, ClusterSize.KEY_SIZE, 256, 1);
 
-    @Option(
-            names = "--stores",
-            split = ",",
-            defaultValue = "ours,etcd",
-            paramLabel = "NAME",
-            description = "Stores to measure: ours, previous or etcd.")
-    private List<String> names;
-
-    @Option(
-            names = "--previous",
-            split = ",",
-            paramLabel = "DIR",
-            showDefaultValue = Visibility.NEVER,
-            description = "Absolute paths of unpacked release archives. The store previous has a cluster of each.")
-    private List<Path> previous = new ArrayList<>();
-
-    @Option(
-            names = "--etcd",
-            paramLabel = "FILE",
-            showDefaultValue = Visibility.NEVER,
-            description = "The etcd server binary. Default: etcd on the PATH")
-    private @Nullable Path etcd;
+    @Mixin
+    private final StoreOptions selected = new StoreOptions();
 
     @Option(names = "--idle", paramLabel = "SECONDS", description = "Duration of the measurement of idle members.")
     private double idle = 20;
@@ -88,36 +62,12 @@ final class YoungCommand extends Benchmark {
         requireAtLeast("--periods", periods, 0);
         requireAtLeast("--seconds", seconds, 1);
         requireAtLeast("--rounds", rounds, 1);
-        stores();
-    }
-
-    private Map<String, Store> stores() {
-        Map<String, Store> stores = new LinkedHashMap<>();
-        for (String name : names) {
-            switch (name) {
-                case "ours" -> stores.put(name, RatisKvStore.product(HEAP));
-                case ETCD -> stores.put(name, PeersCommand.etcdStore(etcd));
-                case "previous" -> {
-                    if (previous.isEmpty()) {
-                        throw new IllegalArgumentException("the store previous needs --previous=DIR");
-                    }
-                    for (int i = 0; i < previous.size(); i++) {
-                        stores.put(
-                                i == 0 ? name : name + "-" + (i + 1),
-                                RatisKvStore.previous(ShippedPrograms.ofRelease(previous.get(i)), HEAP));
-                    }
-                }
-                default ->
-                    throw new IllegalArgumentException(
-                            "--stores accepts ours, previous and etcd, but not '" + name + "'");
-            }
-        }
-        return stores;
+        selected.stores();
     }
 
     @Override
     protected List<Table> measure() throws Exception {
-        Map<String, Store> stores = stores();
+        Map<String, Store> stores = selected.stores();
         List<Sample> idling = new ArrayList<>();
         List<Sample> writing = new ArrayList<>();
         for (int round = 1; round <= rounds; round++) {
@@ -219,7 +169,7 @@ final class YoungCommand extends Benchmark {
 
     private static List<Sample> withRatios(List<Sample> samples) {
         Optional<Double> ofEtcd = samples.stream()
-                .filter(sample -> sample.label("store").equals(ETCD))
+                .filter(sample -> sample.label("store").equals(StoreOptions.ETCD))
                 .map(sample -> sample.value(Metric.P50))
                 .findFirst();
         return samples.stream()

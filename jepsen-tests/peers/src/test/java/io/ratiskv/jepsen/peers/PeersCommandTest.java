@@ -46,7 +46,7 @@ class PeersCommandTest {
                 "tpcc --threads=1,129       | --threads must be at most 128",
                 "tpcc --stores=etcd         | --stores accepts ours, postgresql",
                 "young --stores=previous    | needs --previous",
-                "young --stores=zookeeper   | --stores accepts ours, previous and etcd",
+                "young --stores=zookeeper   | --stores accepts ours, gateway, previous and etcd",
                 "--seconds=1 values         | Options must follow the command"
             })
     void invalid_arguments_are_rejected_before_anything_starts(String arguments, String message) {
