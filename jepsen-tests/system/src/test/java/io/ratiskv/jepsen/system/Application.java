@@ -25,7 +25,7 @@ interface Application extends AutoCloseable {
 
     /**
      * Creates the databases and users, and starts the services with the cluster's release, and then the load. Unless
-     * that is release 0.4, they have the new defaults from the start.
+     * that is release 0.4, they have its defaults from the start. If it has token login, one service uses that.
      */
     void start();
 
@@ -38,8 +38,11 @@ interface Application extends AutoCloseable {
     /** Redeploys the services with the libraries of this release, as the upgrade notes say. */
     void upgrade(Release release);
 
-    /** Sets {@code defaults: 0.5} for all services and sync files, and redeploys them. */
+    /** Sets the {@code defaults} of their release for all services and sync files, and redeploys them. */
     void adoptDefaults();
+
+    /** Redeploys one service with a token file instead of its certificate. */
+    void adoptTokens();
 
     /** Returns the URL of each process's Prometheus metrics by its name. They stay the same after {@link #start}. */
     Map<String, String> metrics();

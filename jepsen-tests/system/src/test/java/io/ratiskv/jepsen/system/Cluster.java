@@ -26,6 +26,9 @@ interface Cluster {
      */
     Path addUser(String name, List<String> grants);
 
+    /** Lets a user log in with signed tokens, and returns the file in which they are renewed. Needs log format 8. */
+    Path addTokenLogin(String user);
+
     /** Returns the gateway's HTTPS address, which never changes. */
     URI gateway();
 }

@@ -5,10 +5,11 @@ import static io.ratiskv.jepsen.system.MemberProcedures.any;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 
-/** The procedures of the manual's pages "Certificates" and "Security". */
+/** The procedures of the manual's pages "Certificates", "Security" and "Login with signed tokens". */
 final class CredentialProcedures {
     /** Members use new files within ten seconds; the rest is for a busy machine. */
     private static final int RELOAD_SECONDS = 12;
@@ -28,12 +29,16 @@ final class CredentialProcedures {
     }
 
     List<Procedure> all() {
-        return List.of(
+        List<Procedure> all = new ArrayList<>(List.of(
                 new Procedure("renew", this::renew),
                 new Procedure("rotate-members-ca", random -> rotateMembers()),
                 new Procedure("rotate-users-ca", this::rotateUsers),
                 new Procedure("revoke", this::revoke),
-                new Procedure("disable-users", this::disableUsers));
+                new Procedure("disable-users", this::disableUsers)));
+        if (Release.underTest().hasTokens()) {
+            all.add(new Procedure("rotate-signing-key", this::rotateSigningKey));
+        }
+        return all;
     }
 
     /** All holders get certificates that are about to expire, connect with them, and renew them in time. */
@@ -89,6 +94,39 @@ final class CredentialProcedures {
             cluster.deployCertificates();
             Await.seconds(RELOAD_SECONDS);
         }
+    }
+
+    /** The issuer replaces its key. Services must keep their connections beyond the last token of the former key. */
+    private void rotateSigningKey(Random random) {
+        String user = any(cluster.tokenUsers(), random);
+        Path old = cluster.tokens().longLived(user);
+        List<String> probe = List.of("put " + SecuredCluster.probeKey(user) + " x");
+        withToken(user, old).batch(probe);
+
+        cluster.tokens().rotateKey();
+        // Members also fetch the keys within this time.
+        int seconds = (int) TokenFiles.LIFETIME.toSeconds() + RELOAD_SECONDS;
+        Await.seconds(seconds);
+        String closed = "ratiskv_jwt_refused_tokens_total{reason='not_renewed'}";
+        if (site.measures("%1$s > 0 unless %1$s == %1$s offset %2$ds".formatted(closed, seconds))) {
+            throw new Finding("a member has closed a connection whose token was not renewed");
+        }
+        if (withToken(user, old)
+                        .with("KVCTL_TIMEOUT", "10s")
+                        .attemptBatch(probe)
+                        .code()
+                == 0) {
+            throw new Finding("the members still accept a token of the withdrawn key");
+        }
+        withToken(user, cluster.tokens().renewed(user)).batch(probe);
+    }
+
+    private Kvctl withToken(String user, Path token) {
+        return cluster.kvctl()
+                .with(
+                        "KVCTL_CERTIFICATES",
+                        cluster.deployed(user).resolve("ca.crt").toString())
+                .with("KVCTL_TOKEN_FILE", token.toString());
     }
 
     /** A user's key is lost. Nobody knows whether that happened before or after its latest renewal. */

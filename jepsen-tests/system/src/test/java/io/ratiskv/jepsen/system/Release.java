@@ -50,6 +50,16 @@ record Release(Path root, String version) {
         return version.startsWith("0.4.");
     }
 
+    /** Returns whether this release has token login and {@code kvctl apply}. */
+    boolean hasTokens() {
+        return !is04() && !version.startsWith("0.5.");
+    }
+
+    /** Returns the value of {@code defaults} that selects this release, such as {@code 0.6}. */
+    String defaults() {
+        return version.replaceFirst("(\\d+\\.\\d+).*", "$1");
+    }
+
     Path kvctl() {
         return root.resolve("bin/kvctl");
     }

@@ -33,6 +33,8 @@ final class SecuredCluster implements Cluster, AutoCloseable {
     private final ServerProcess archiver;
     private final List<Integer> ports = FreePorts.free(2);
     private final Map<String, String> sharedSettings = new LinkedHashMap<>();
+    private final AccessFile access = new AccessFile();
+    private final TokenFiles tokens;
     private Release release;
     private @Nullable Member gatewayHost;
     private int generation;
@@ -41,6 +43,7 @@ final class SecuredCluster implements Cluster, AutoCloseable {
         this.release = release;
         this.directory = directory;
         this.journal = journal;
+        this.tokens = new TokenFiles(directory.resolve("tokens"), journal);
         this.gateway = new ServerProcess("gateway", directory.resolve("gateway"));
         this.archiver = new ServerProcess("archiver", directory.resolve("archiver"));
     }
@@ -54,6 +57,9 @@ final class SecuredCluster implements Cluster, AutoCloseable {
     void install(int size) {
         kvctl().run("cert", "init");
         issue(ADMIN);
+        if (release.hasTokens()) {
+            trustIssuer();
+        }
         List<Member> founders = new ArrayList<>();
         while (founders.size() < size) {
             founders.add(newHost(nextName()));
@@ -98,6 +104,34 @@ final class SecuredCluster implements Cluster, AutoCloseable {
     }
 
     @Override
+    public Path addTokenLogin(String user) {
+        access.bind(user, tokens.issuer());
+        applyAccess();
+        return tokens.renewed(user);
+    }
+
+    TokenFiles tokens() {
+        return tokens;
+    }
+
+    List<String> tokenUsers() {
+        return access.boundUsers();
+    }
+
+    /** Makes the members accept the tokens from their next start. */
+    void trustIssuer() {
+        tokens.memberSettings().forEach(this::set);
+    }
+
+    /** Follows "Users and queues from a file". The dry run fails if a difference remains. */
+    private void applyAccess() {
+        String file =
+                TextFiles.write(directory.resolve("access.yaml"), access.text()).toString();
+        kvctl().run("apply", file);
+        kvctl().run("apply", file, "--dry-run");
+    }
+
+    @Override
     public URI gateway() {
         return URI.create("https://127.0.0.1:" + ports.get(0));
     }
@@ -137,13 +171,19 @@ final class SecuredCluster implements Cluster, AutoCloseable {
         List<String> names = grantsByUser.keySet().stream().sorted().toList();
         List<String> commands = new ArrayList<>();
         for (String name : names) {
-            grantsByUser
-                    .getOrDefault(name, List.of())
-                    .forEach(grant -> commands.add("role grant " + name + " " + grant));
-            commands.add("role grant " + name + " read-write " + probeKey(name));
+            List<String> grants = new ArrayList<>(grantsByUser.getOrDefault(name, List.of()));
+            grants.add("read-write " + probeKey(name));
+            for (String grant : grants) {
+                access.grant(name, grant);
+                commands.add("role grant " + name + " " + grant);
+            }
             commands.add("user add " + name + " --role " + name);
         }
-        kvctl().batch(commands);
+        if (release.hasTokens()) {
+            applyAccess();
+        } else {
+            kvctl().batch(commands);
+        }
         names.forEach(this::issue);
         users.addAll(names);
     }
@@ -300,6 +340,7 @@ final class SecuredCluster implements Cluster, AutoCloseable {
 
     @Override
     public void close() {
+        tokens.close();
         kill();
     }
 }

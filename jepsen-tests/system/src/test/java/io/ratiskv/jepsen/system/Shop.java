@@ -142,13 +142,15 @@ final class Shop implements Application {
     private final Customers customers;
     private final Deque<AutoCloseable> resources = new ArrayDeque<>();
     private final Map<Service, List<String>> properties = new HashMap<>();
+    private final Map<Service, Path> certificates = new HashMap<>();
+    private final Map<Service, Path> tokenFiles = new HashMap<>();
     private final Map<String, String> metrics = new HashMap<>();
     private final List<Schema> schemas = new ArrayList<>();
     private @Nullable Books books;
     private @Nullable Remedies remedies;
     private Release release;
     private boolean wasOn04;
-    private boolean hasDefaults;
+    private String defaults = "";
     private String clusterId = "";
 
     Shop(Cluster cluster, Path directory, Journal journal) {
@@ -172,6 +174,9 @@ final class Shop implements Application {
         release = cluster.release();
         if (!release.is04()) {
             selectDefaults();
+        }
+        if (release.hasTokens()) {
+            selectTokenLogin();
         }
         deployBoth();
         resources.push(customers);
@@ -215,10 +220,9 @@ final class Shop implements Application {
     private void configure(Service service, Service peer, Database database, String grants, String settings)
             throws IOException {
         resources.push(service);
-        Path certificates = cluster.addUser(service.name(), fill(GRANTS + grants, service, peer));
+        certificates.put(service, cluster.addUser(service.name(), fill(GRANTS + grants, service, peer)));
         List<String> all = new ArrayList<>(fill(PROPERTIES + settings, service, peer));
         all.add("spring.datasource.url=" + database.url());
-        all.add("ratis-kv.certificates=" + certificates.toAbsolutePath());
         all.add("shop.peer-file=" + peer.addressFile());
         all.add("shop.report-file=" + reportFile);
         properties.put(service, all);
@@ -306,8 +310,15 @@ final class Shop implements Application {
         journal.note("deploy " + service.name() + " with the libraries of " + release.version());
         List<String> all = new ArrayList<>(requireNonNull(properties.get(service)));
         all.add("ratis-kv.endpoints=" + cluster.endpoints());
-        if (hasDefaults) {
-            all.add("ratis-kv.defaults=0.5");
+        Path tls = requireNonNull(certificates.get(service)).toAbsolutePath();
+        if (tokenFiles.containsKey(service)) {
+            all.add("ratis-kv.authorities=" + tls.resolve("ca.crt"));
+            all.add("ratis-kv.token-file=" + tokenFiles.get(service));
+        } else {
+            all.add("ratis-kv.certificates=" + tls);
+        }
+        if (!defaults.isEmpty()) {
+            all.add("ratis-kv.defaults=" + defaults);
         }
         service.deploy(release, all);
     }
@@ -326,10 +337,19 @@ final class Shop implements Application {
     }
 
     private void selectDefaults() {
-        if (!hasDefaults) {
-            TextFiles.write(syncFile, "defaults: \"0.5\"\n" + TextFiles.read(syncFile));
-        }
-        hasDefaults = true;
+        defaults = release.defaults();
+        String jobs = TextFiles.read(syncFile).replaceFirst("^defaults: .*\n", "");
+        TextFiles.write(syncFile, "defaults: \"" + defaults + "\"\n" + jobs);
+    }
+
+    @Override
+    public void adoptTokens() {
+        selectTokenLogin();
+        deploy(billing);
+    }
+
+    private void selectTokenLogin() {
+        tokenFiles.put(billing, cluster.addTokenLogin(billing.name()));
     }
 
     @Override

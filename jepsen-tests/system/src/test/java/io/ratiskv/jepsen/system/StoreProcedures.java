@@ -40,7 +40,8 @@ final class StoreProcedures {
         return List.of(
                 new Procedure("upgrade", random -> upgrade(next)),
                 new Procedure("activate-format", random -> activateFormat()),
-                new Procedure("set-defaults", random -> site.application().adoptDefaults()));
+                new Procedure("set-defaults", random -> site.application().adoptDefaults()),
+                new Procedure("adopt-tokens", random -> adoptTokens()));
     }
 
     /** "A disk is full": another client uses up the quota, and the operator deletes its keys. */
@@ -161,6 +162,13 @@ final class StoreProcedures {
         cluster.restartGateway();
         cluster.restartArchiver();
         site.application().upgrade(next);
+    }
+
+    /** "Login with signed tokens". The applied file takes over the users and roles that commands have created. */
+    private void adoptTokens() {
+        cluster.trustIssuer();
+        new MemberProcedures(cluster).rollingRestart();
+        site.application().adoptTokens();
     }
 
     private void activateFormat() {
