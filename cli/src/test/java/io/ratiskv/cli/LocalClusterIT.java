@@ -134,6 +134,8 @@ final class LocalClusterIT {
             RealKvctl.Run up = kvctl.here("up", "--base-port", Integer.toString(kvctl.basePort()))
                     .expect(6);
             assertThat(up.err()).contains("port " + taken.getLocalPort() + " (client port of n2) is in use");
+            assertThat(kvctl.here("get", "a", "--timeout", "100ms").err())
+                    .contains("goes to another process at 127.0.0.1:" + taken.getLocalPort());
             assertThat(kvctl.here("down").expect(0).out()).contains("no member of");
         }
     }

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** Starts, stops and kills the processes of a local cluster. Not thread-safe. */
 public final class ClusterProcesses {
@@ -62,6 +63,22 @@ public final class ClusterProcesses {
 
     public List<LocalMember> notRunning() {
         return members.stream().filter(member -> member.process().isEmpty()).toList();
+    }
+
+    /** Returns a warning if calls to this cluster's endpoints may reach another cluster. */
+    public Optional<String> endpointWarning() {
+        try {
+            if (notRunning().size() < members.size()) {
+                return Optional.empty();
+            }
+        } catch (LocalClusterException unreadable) {
+            return Optional.ofNullable(unreadable.getMessage());
+        }
+        return layout.places().stream()
+                .filter(place -> !PortCheck.isFree(place.clientPort()))
+                .findFirst()
+                .map(place -> "the cluster in " + directory.path() + " is not running, so this command goes to another"
+                        + " process at " + place.endpoint() + "; if that is intended, name it with --endpoints");
     }
 
     /**

@@ -47,7 +47,7 @@ final class PortCheck {
                 + alternative);
     }
 
-    private static boolean isFree(int port) {
+    static boolean isFree(int port) {
         try (ServerSocket probe = new ServerSocket()) {
             // Bind as the member does, so that a port with connections in TIME_WAIT counts as free.
             probe.setReuseAddress(true);

@@ -62,23 +62,26 @@ final class Configuration {
      * @throws UsageException if none are configured
      */
     List<String> endpoints() {
-        if (options.endpoints != null) {
-            return checked(options.endpoints, "--endpoints");
-        }
-        Optional<String> named = variable(console, "KVCTL_ENDPOINTS");
-        if (named.isPresent()) {
-            return checked(Arrays.asList(named.get().split(",")), "KVCTL_ENDPOINTS");
-        }
-        String filed = file.getProperty("endpoints");
-        if (filed != null) {
-            return checked(Arrays.asList(filed.split(",")), "endpoints in the config file");
-        }
-        return localCluster()
-                .map(ClusterLayout::endpoints)
+        return namedEndpoints()
+                .or(() -> localCluster().map(ClusterLayout::endpoints))
                 .orElseThrow(() -> new UsageException("no cluster was specified, and there is none in "
                         + clusterDirectory().path()
                         + ": start one with 'kvctl up', or specify one with --endpoints HOST:PORT or the"
                         + " environment variable KVCTL_ENDPOINTS"));
+    }
+
+    private Optional<List<String>> namedEndpoints() {
+        return Optional.ofNullable(options.endpoints)
+                .map(given -> checked(given, "--endpoints"))
+                .or(() -> variable(console, "KVCTL_ENDPOINTS")
+                        .map(named -> checked(Arrays.asList(named.split(",")), "KVCTL_ENDPOINTS")))
+                .or(() -> Optional.ofNullable(file.getProperty("endpoints"))
+                        .map(filed -> checked(Arrays.asList(filed.split(",")), "endpoints in the config file")));
+    }
+
+    /** Returns the local cluster if the endpoints come from it. */
+    Optional<ClusterLayout> impliedCluster() {
+        return namedEndpoints().isPresent() ? Optional.empty() : localCluster();
     }
 
     /** Returns the expected cluster name. */

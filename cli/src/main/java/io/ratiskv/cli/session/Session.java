@@ -17,6 +17,7 @@ public final class Session {
     private final Console console;
     private final GlobalOptions options;
     private final ClientFactory clients;
+    private boolean endpointsChecked;
 
     public Session(Console console, GlobalOptions options, ClientFactory clients) {
         this.console = console;
@@ -83,6 +84,14 @@ public final class Session {
 
     /** Returns the connection settings of the selected cluster. */
     public Access access() {
+        if (!endpointsChecked) {
+            endpointsChecked = true;
+            // Not a refusal, because a forwarded port may be what the user wants.
+            configuration()
+                    .impliedCluster()
+                    .flatMap(layout -> new ClusterProcesses(clusterDirectory(null), layout).endpointWarning())
+                    .ifPresent(warning -> console.note("warning: " + warning));
+        }
         return access(endpoints(), timeout());
     }
 
