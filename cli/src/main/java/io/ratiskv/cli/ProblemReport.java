@@ -14,6 +14,7 @@ import io.ratiskv.client.BackupException;
 import io.ratiskv.client.BackupFileException;
 import io.ratiskv.client.ClientClosedException;
 import io.ratiskv.client.CompactedException;
+import io.ratiskv.client.ErrorDetail.Kind;
 import io.ratiskv.client.FenceException;
 import io.ratiskv.client.FutureRevisionException;
 import io.ratiskv.client.InvalidRequestException;
@@ -151,7 +152,7 @@ record ProblemReport(int exitCode, String message, String next) {
         if (failure instanceof ProtocolMismatchException) {
             String versions = "'kvctl status -o json' shows each member's version, and 'kvctl version' shows kvctl's";
             // Only a member that has understood the request names a log format.
-            String next = text(failure).contains("log format") ? versions : "check --endpoints; " + versions;
+            String next = failure.detail().kind() == Kind.LOG_FORMAT ? versions : "check --endpoints; " + versions;
             return new ProblemReport(ExitCode.REJECTED, text(failure), next);
         }
         if (failure instanceof ClientClosedException) {
@@ -166,10 +167,10 @@ record ProblemReport(int exitCode, String message, String next) {
             return "the oldest revision that can still be read is " + compacted.oldestRevision();
         }
         if (rejected instanceof PermissionDeniedException) {
-            if (text(rejected).contains("certificate was revoked")) {
+            if (rejected.detail().kind() == Kind.CLIENT_CERTIFICATE) {
                 return "";
             }
-            if (text(rejected).matches("(?s).*UNAUTHENTICATED: (the|no) token .*")) {
+            if (rejected.detail().kind() == Kind.LOGIN_TOKEN) {
                 return "check the file of --token-file or KVCTL_TOKEN_FILE; see docs/operate/tokens.md";
             }
             return "authenticate with --certificates DIRECTORY or --user NAME, or ask an administrator for"

@@ -6,6 +6,7 @@ import io.ratiskv.cli.session.ExitCode;
 import io.ratiskv.cli.session.UsageException;
 import io.ratiskv.client.ClientClosedException;
 import io.ratiskv.client.CompactedException;
+import io.ratiskv.client.ErrorDetail;
 import io.ratiskv.client.FutureRevisionException;
 import io.ratiskv.client.InvalidArgumentException;
 import io.ratiskv.client.Outcome;
@@ -33,10 +34,11 @@ final class ProblemReportTest {
 
     @Test
     void a_revoked_certificate_is_reported_without_the_advice_to_ask_for_a_permission() {
-        assertThat(ProblemReport.of(new PermissionDeniedException("ann may not read a", null))
+        assertThat(ProblemReport.of(new PermissionDeniedException("ann may not read 'certificate was revoked'", null))
                         .next())
                 .contains("role grant");
-        assertThat(ProblemReport.of(new PermissionDeniedException("this certificate was revoked", null))
+        assertThat(ProblemReport.of(new PermissionDeniedException("refused", null)
+                                .initDetail(ErrorDetail.of(ErrorDetail.Kind.CLIENT_CERTIFICATE, "")))
                         .next())
                 .isEmpty();
     }
@@ -73,7 +75,8 @@ final class ProblemReportTest {
         ProblemReport tooNew = ProblemReport.of(new ProtocolMismatchException("upgrade the others first"));
         assertThat(tooNew.exitCode()).isEqualTo(ExitCode.REJECTED);
         assertThat(tooNew.next()).contains("kvctl status -o json");
-        ProblemReport oldFormat = ProblemReport.of(new ProtocolMismatchException("this is new in log format 7"));
+        ProblemReport oldFormat = ProblemReport.of(
+                new ProtocolMismatchException("too new").initDetail(ErrorDetail.of(ErrorDetail.Kind.LOG_FORMAT, "")));
         assertThat(oldFormat.next()).contains("kvctl status -o json").doesNotContain("--endpoints");
         assertThat(ProblemReport.of(new WrongClusterException("other")).exitCode())
                 .isEqualTo(ExitCode.USAGE);

@@ -1,5 +1,6 @@
 package io.ratiskv.client;
 
+import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +27,7 @@ public abstract sealed class KvException extends RuntimeException
     private final Outcome outcome;
     private final boolean retryable;
     private final transient @Nullable RequestId requestId;
+    private transient volatile @Nullable ErrorDetail detail;
 
     KvException(
             String message,
@@ -55,5 +57,16 @@ public abstract sealed class KvException extends RuntimeException
     /** Returns the request id, if the call was a write and had already been assigned one. */
     public final Optional<RequestId> requestId() {
         return Optional.ofNullable(requestId);
+    }
+
+    /** Returns what distinguishes this failure from others of its type, or {@link ErrorDetail#NONE}. */
+    public final ErrorDetail detail() {
+        return Objects.requireNonNullElse(detail, ErrorDetail.NONE);
+    }
+
+    /** Sets the detail of an exception that has not been thrown yet, and returns this exception. */
+    public final KvException initDetail(ErrorDetail detail) {
+        this.detail = detail;
+        return this;
     }
 }

@@ -20,7 +20,7 @@ public final class QueueFullException extends RejectedException {
         return queue;
     }
 
-    /** Returns the queue's maximum number of messages or of bytes. The exception message says which was reached. */
+    /** Returns the queue's maximum number of messages or of bytes. See {@link ErrorDetail.Kind#QUEUE_BYTES}. */
     public long limit() {
         return limit;
     }

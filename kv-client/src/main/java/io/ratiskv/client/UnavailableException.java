@@ -16,7 +16,11 @@ public sealed class UnavailableException extends KvException
      * @param endpoint the {@code host:port}
      * @param failure a human-readable reason
      */
-    public record Tried(String endpoint, String failure) {}
+    public record Tried(String endpoint, String failure, ErrorDetail detail) {
+        public Tried(String endpoint, String failure) {
+            this(endpoint, failure, ErrorDetail.NONE);
+        }
+    }
 
     public UnavailableException(String message, List<Tried> tried, @Nullable RequestId requestId) {
         super(message, Outcome.NOT_APPLIED, true, requestId, null);

@@ -116,6 +116,8 @@ final class SampleMessages {
             "TopicListResponse.definitions",
             "QueueRequest.define_topic",
             "Error.topic",
+            "Error.reason",
+            "Error.subject",
             "SendRequest.require_binding",
             "AccessResponse.bindings",
             "AccessResponse.bindings_omitted",

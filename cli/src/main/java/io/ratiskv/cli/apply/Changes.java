@@ -18,6 +18,7 @@ import java.util.EnumMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.StringJoiner;
 import java.util.TreeMap;
@@ -38,7 +39,8 @@ public final class Changes {
      * @param detail the affected part of the object; empty for the object itself
      * @param logFormat the log format that the request needs; 0 if any will do
      */
-    public record Change(String action, String object, String detail, int logFormat, Runnable request) {
+    public record Change(
+            String action, String object, String detail, int logFormat, Runnable request, Optional<String> addedUser) {
         @Override
         public String toString() {
             return String.join(" ", action, object, detail).strip();
@@ -320,7 +322,7 @@ public final class Changes {
             throw file.error(object, "roles", "role " + unknown.get(0) + " is not defined; add it to roles");
         }
         if (!present.users.containsKey(name)) {
-            plan(Phase.ADD, "add", object, "", 0, () -> access.addUser(name, List.of()));
+            plan(Phase.ADD, new Change("add", object, "", 0, () -> access.addUser(name, List.of()), Optional.of(name)));
         }
         quotas(Quota.Holder.user(name));
         Definitions.User before = before(name);
@@ -362,8 +364,11 @@ public final class Changes {
     }
 
     private void plan(Phase phase, String action, String object, String detail, int logFormat, Runnable request) {
-        phases.computeIfAbsent(phase, any -> new ArrayList<>())
-                .add(new Change(action, object, detail, logFormat, request));
+        plan(phase, new Change(action, object, detail, logFormat, request, Optional.empty()));
+    }
+
+    private void plan(Phase phase, Change change) {
+        phases.computeIfAbsent(phase, any -> new ArrayList<>()).add(change);
     }
 
     private void remove(String object, String detail, Runnable request) {

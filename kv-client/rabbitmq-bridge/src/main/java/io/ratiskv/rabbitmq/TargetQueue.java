@@ -3,6 +3,7 @@ package io.ratiskv.rabbitmq;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.ratiskv.client.DuplicateMessageException;
+import io.ratiskv.client.ErrorDetail;
 import io.ratiskv.client.History;
 import io.ratiskv.client.InvalidArgumentException;
 import io.ratiskv.client.InvalidRequestException;
@@ -176,8 +177,7 @@ final class TargetQueue {
 
     /** Whether the message, which was refused in a commit of its own, would not fit even if the queue were empty. */
     boolean neverFits(Message message, QueueFullException refusal) {
-        // Only the message of the exception distinguishes the two limits.
-        boolean limitIsBytes = String.valueOf(refusal.getMessage()).endsWith(" bytes of messages");
+        boolean limitIsBytes = refusal.detail().kind() == ErrorDetail.Kind.QUEUE_BYTES;
         return refusal.queue().equals(queue) && limitIsBytes && bytesMax(message) > refusal.limit();
     }
 

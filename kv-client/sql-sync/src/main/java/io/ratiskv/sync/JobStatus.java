@@ -1,6 +1,6 @@
 package io.ratiskv.sync;
 
-import io.ratiskv.sync.internal.state.MessageLoss;
+import io.ratiskv.sync.internal.state.FormerReports;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -25,6 +25,8 @@ import java.util.OptionalLong;
  * @param notes what an operator should know although the job can work, such as the fields that a follower ignores
  * @param consistentAt for a job of a set, the source's time of the latest consistent state in the store or in the
  *     target; empty until the first load has ended, and for other jobs
+ * @param remedy the decision that a blocked job asks for
+ * @param losses those of the notes that report lost messages; see {@link #loss}
  */
 public record JobStatus(
         String name,
@@ -39,9 +41,45 @@ public record JobStatus(
         OptionalLong differences,
         Instant reported,
         List<String> notes,
-        Optional<Instant> consistentAt) {
+        Optional<Instant> consistentAt,
+        Remedy remedy,
+        List<String> losses) {
     public JobStatus {
         notes = List.copyOf(notes);
+        losses = List.copyOf(losses);
+    }
+
+    /** Creates a status whose remedy and losses follow from the texts of release 0.5. */
+    public JobStatus(
+            String name,
+            Job.Type type,
+            State state,
+            String problem,
+            long waiting,
+            long held,
+            Duration lag,
+            long rewinds,
+            long duplicates,
+            OptionalLong differences,
+            Instant reported,
+            List<String> notes,
+            Optional<Instant> consistentAt) {
+        this(
+                name,
+                type,
+                state,
+                problem,
+                waiting,
+                held,
+                lag,
+                rewinds,
+                duplicates,
+                differences,
+                reported,
+                notes,
+                consistentAt,
+                FormerReports.remedy(state, problem),
+                FormerReports.losses(notes));
     }
 
     /** Creates the status of a job that is not a set's. */
@@ -107,9 +145,7 @@ public record JobStatus(
      * with {@link TableSync#resume}.
      */
     public Optional<String> loss() {
-        return notes.stream()
-                .filter(note -> note.startsWith(MessageLoss.NOTE_PREFIX))
-                .findFirst();
+        return losses.stream().findFirst();
     }
 
     /** What a job is doing. */
@@ -128,5 +164,20 @@ public record JobStatus(
         BLOCKED,
         /** It was closed, or no process has reported on it for a minute. */
         STOPPED
+    }
+
+    /** The decision of an operator that lets a blocked job continue. The problem states when it is appropriate. */
+    public enum Remedy {
+        NONE,
+        /** {@link TableSync#resume} with {@link RowsInDoubt#SEND}; for a follower, that of its capture. */
+        SEND,
+        /** {@link TableSync#resume} with {@link RowsInDoubt#DISCARD}, which accepts lost rows. */
+        DISCARD,
+        /** A repair, which replaces the rows of the follower's tables. */
+        REPAIR,
+        /** A repair that names the tables whose foreign rows it may replace. */
+        TAKE_OVER,
+        /** The acceptance of the restore that has paused the cluster. */
+        ACCEPT_RESTORE
     }
 }

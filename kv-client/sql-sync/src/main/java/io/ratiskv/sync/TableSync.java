@@ -6,6 +6,7 @@ import io.ratiskv.client.Kv;
 import io.ratiskv.client.KvClient;
 import io.ratiskv.client.KvException;
 import io.ratiskv.client.PermissionDeniedException;
+import io.ratiskv.sync.JobStatus.Remedy;
 import io.ratiskv.sync.internal.JobBlockedException;
 import io.ratiskv.sync.internal.capture.CaptureWorker;
 import io.ratiskv.sync.internal.capture.ChangeRecorder;
@@ -259,13 +260,13 @@ public final class TableSync implements AutoCloseable {
 
     /** Measures the job's backlog now, and combines it with the state that a running process has last reported. */
     public JobStatus status(Job job) throws SQLException {
-        record Measured(Worker.Backlog backlog, List<String> notes) {}
+        record Measured(Worker.Backlog backlog, List<String> notes, List<String> losses) {}
         Measured measured = OwnThread.call(job, () -> {
             try (Worker worker = worker(job)) {
                 if (worker instanceof OutboxWorker outbox) {
                     outbox.inspect();
                 }
-                return new Measured(worker.measure(), worker.notes());
+                return new Measured(worker.measure(), worker.notes(), worker.losses());
             }
         });
         Worker.Backlog backlog = measured.backlog();
@@ -275,9 +276,11 @@ public final class TableSync implements AutoCloseable {
         Optional<JobStatus> follower = report.filter(status ->
                 job instanceof Follow follow && follow.settings().queue().isEmpty());
         List<String> notes = report.map(JobStatus::notes).orElse(List.of());
+        List<String> losses = report.map(JobStatus::losses).orElse(List.of());
         if (job instanceof OutboxTable outbox) {
             // A loss is recorded in the database or the store, and holds whether or not the outbox runs.
             notes = outbox.settings().keepsRelayed() ? measured.notes() : MessageLoss.addTo(notes, db, job.name());
+            losses = outbox.settings().keepsRelayed() ? measured.losses() : MessageLoss.addTo(losses, db, job.name());
         }
         return new JobStatus(
                 job.name(),
@@ -292,7 +295,9 @@ public final class TableSync implements AutoCloseable {
                 PublishedStatus.readDifferences(db, job.name()),
                 Instant.now(),
                 notes,
-                backlog.consistentAt());
+                backlog.consistentAt(),
+                report.map(JobStatus::remedy).orElse(Remedy.NONE),
+                losses);
     }
 
     /** Verifies a job that runs here; see {@link #verify(Job, LongConsumer)}. */

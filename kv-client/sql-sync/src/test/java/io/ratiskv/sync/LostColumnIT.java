@@ -44,6 +44,7 @@ final class LostColumnIT {
         // The first attempt still selects the previous columns.
         capture.blocked();
         String problem = capture.inspect().blocked();
+        assertThat(capture.blockage().remedy()).isEqualTo(JobStatus.Remedy.SEND);
         assertThat(problem)
                 .contains(
                         "captured column n,",

@@ -94,6 +94,10 @@ final class SteppedJob implements AutoCloseable {
 
     /** Steps until the job is blocked, and returns the problem that its status would show. */
     String blocked() {
+        return blockage().problem();
+    }
+
+    Worker.Condition blockage() {
         AtomicReference<Worker.Condition> condition = new AtomicReference<>();
         eventually(() -> {
             try {
@@ -105,7 +109,7 @@ final class SteppedJob implements AutoCloseable {
             }
             assertThat(condition.get()).returns(JobStatus.State.BLOCKED, Worker.Condition::state);
         });
-        return condition.get().problem();
+        return condition.get();
     }
 
     @Override

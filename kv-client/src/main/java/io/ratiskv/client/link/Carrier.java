@@ -1,6 +1,7 @@
 package io.ratiskv.client.link;
 
 import io.ratiskv.client.DuplicateMessageException;
+import io.ratiskv.client.ErrorDetail;
 import io.ratiskv.client.InvalidRequestException;
 import io.ratiskv.client.KvException;
 import io.ratiskv.client.LimitReachedException;
@@ -325,7 +326,6 @@ final class Carrier {
         }
     }
 
-    /** Only the text tells which limit was reached. If it changes, the message waits as for any full queue. */
     private static boolean exceedsQueue(ReceivedMessage message, KvException rejection) {
         long bytesMin = message.body().length()
                 + message.sent().headers().entrySet().stream()
@@ -333,7 +333,7 @@ final class Carrier {
                                 header.getKey().length() + header.getValue().length())
                         .sum();
         return rejection instanceof QueueFullException full
-                && String.valueOf(full.getMessage()).contains(full.limit() + " bytes")
+                && full.detail().kind() == ErrorDetail.Kind.QUEUE_BYTES
                 && bytesMin > full.limit();
     }
 }

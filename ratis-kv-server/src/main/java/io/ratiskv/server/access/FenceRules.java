@@ -29,6 +29,8 @@ public final class FenceRules {
                 return Error.newBuilder()
                         .setCode(ErrorCode.FENCE_REQUIRED)
                         .setKey(fence.getKey())
+                        .setReason(Error.Reason.UNISSUED_FENCE)
+                        .setSubject(Long.toString(fence.getToken()))
                         .setMessage("nothing was changed: no lock of this cluster has issued the fencing token "
                                 + fence.getToken() + ", which is greater than the newest revision")
                         .build();

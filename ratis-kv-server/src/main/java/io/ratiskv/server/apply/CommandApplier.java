@@ -10,6 +10,7 @@ import io.ratiskv.server.access.TokenTable;
 import io.ratiskv.server.command.Command;
 import io.ratiskv.server.command.CommandLimits;
 import io.ratiskv.server.command.CommandValidator;
+import io.ratiskv.server.command.LogFormat;
 import io.ratiskv.server.lease.DeniedException;
 import io.ratiskv.server.lease.LeaseTable;
 import io.ratiskv.server.lease.ProtectedRange;
@@ -40,10 +41,12 @@ final class CommandApplier {
     private final AccessCommands access;
     private final ReserveCheck reserve;
     private final IdempotencyKeys idempotencyKeys;
+    private final IntSupplier storeFormat;
     private long rejected;
 
     /** @param storeFormat includes the entry being applied, so that old entries keep their original effects */
     CommandApplier(Tables tables, IntSupplier storeFormat) {
+        this.storeFormat = storeFormat;
         this.sessions = tables.sessions();
         this.leaseTable = tables.leases();
         this.expiringKeys = tables.expiringKeys();
@@ -249,7 +252,11 @@ final class CommandApplier {
     private byte[] undone(WriteTxn txn, Error error) {
         rejected++;
         txn.rollbackCommand();
-        return error(error);
+        boolean hasReasons = storeFormat.getAsInt() >= LogFormat.ERROR_REASONS;
+        return error(
+                hasReasons
+                        ? error
+                        : error.toBuilder().clearReason().clearSubject().build());
     }
 
     private static byte[] error(Error error) {

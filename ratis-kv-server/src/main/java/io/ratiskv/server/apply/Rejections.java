@@ -75,11 +75,23 @@ final class Rejections {
         if (key != null) {
             error.setKey(UnsafeByteOperations.unsafeWrap(key));
         }
+        if (e.reason() == DeniedException.Reason.LEASE_NOT_FOUND) {
+            error.setReason(Error.Reason.MISSING_LEASE).setSubject(Long.toString(e.lease()));
+        }
         return error.build();
     }
 
     static Error of(QueueRefusedException e) {
         return Error.newBuilder()
+                .setReason(
+                        switch (e.detail()) {
+                            case NONE -> Error.Reason.NONE;
+                            case TOKEN -> Error.Reason.GONE_DELIVERY;
+                            case MESSAGE_ID -> Error.Reason.KNOWN_MESSAGE_ID;
+                            case ROUTING_KEY -> Error.Reason.UNMATCHED_ROUTING_KEY;
+                            case BYTES -> Error.Reason.QUEUE_BYTES;
+                        })
+                .setSubject(e.value())
                 .setCode(
                         switch (e.reason()) {
                             case QUEUE_NOT_FOUND, NO_BINDING -> ErrorCode.QUEUE_NOT_FOUND;
@@ -110,6 +122,8 @@ final class Rejections {
     static Error leaseNotFound(long lease) {
         return Error.newBuilder()
                 .setCode(ErrorCode.LEASE_NOT_FOUND)
+                .setReason(Error.Reason.MISSING_LEASE)
+                .setSubject(Long.toString(lease))
                 .setMessage("lease " + lease + " does not exist, or has ended")
                 .build();
     }

@@ -104,6 +104,9 @@ public final class LogFormat {
     /** The first format that binds the subjects of signed tokens to users. */
     public static final int TOKEN_SUBJECTS = 8;
 
+    /** Errors have a reason and a subject, also in the stored responses and the state hash. */
+    public static final int ERROR_REASONS = 8;
+
     /** The first with queues. */
     private static final int QUEUES = 4;
 

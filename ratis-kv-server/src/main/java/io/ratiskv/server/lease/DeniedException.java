@@ -24,6 +24,7 @@ public final class DeniedException extends RuntimeException {
     private final transient byte @Nullable [] key;
     private final long limit;
     private final long actual;
+    private long lease;
 
     private DeniedException(Reason reason, String message, byte @Nullable [] key, long limit, long actual) {
         super(message, null, false, false);
@@ -34,7 +35,9 @@ public final class DeniedException extends RuntimeException {
     }
 
     static DeniedException lease(Reason reason, long id, String what) {
-        return new DeniedException(reason, "lease " + id + " " + what, null, 0, 0);
+        DeniedException denied = new DeniedException(reason, "lease " + id + " " + what, null, 0, 0);
+        denied.lease = id;
+        return denied;
     }
 
     static DeniedException limit(Reason reason, String what, long limit) {
@@ -67,5 +70,10 @@ public final class DeniedException extends RuntimeException {
     /** The newest token that was seen; 0 if that does not matter. */
     public long actual() {
         return actual;
+    }
+
+    /** The lease that is missing or exists already; otherwise 0. */
+    public long lease() {
+        return lease;
     }
 }

@@ -33,4 +33,9 @@ public interface AddressProbe {
             return leaderAddress;
         }
     }
+
+    /** The cause of a failure if the process at the address belongs to another cluster. */
+    final class WrongCluster extends RuntimeException {
+        private static final long serialVersionUID = 1L;
+    }
 }

@@ -281,7 +281,9 @@ public final class MembershipService {
             if (failure != null) {
                 String why = String.valueOf(cause(failure).getMessage());
                 throw new MembershipRefused(
-                        why.contains("WRONG_CLUSTER") ? Reason.WRONG_CLUSTER : Reason.UNREACHABLE,
+                        cause(failure).getCause() instanceof AddressProbe.WrongCluster
+                                ? Reason.WRONG_CLUSTER
+                                : Reason.UNREACHABLE,
                         "no member " + wanted.name() + " of this cluster answers at " + wanted.clientAddress() + ": "
                                 + why
                                 + ". Start its process on an empty data directory with cluster.bootstrap=false and the same"

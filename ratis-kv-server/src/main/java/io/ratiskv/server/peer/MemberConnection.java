@@ -7,6 +7,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.EventLoop;
 import io.netty.util.ReferenceCountUtil;
+import io.ratiskv.protocol.ErrorCode;
 import io.ratiskv.protocol.Hello;
 import io.ratiskv.protocol.Protocol;
 import io.ratiskv.protocol.Request;
@@ -14,6 +15,7 @@ import io.ratiskv.protocol.Response;
 import io.ratiskv.protocol.Welcome;
 import io.ratiskv.server.consensus.Leadership.Peer;
 import io.ratiskv.server.consensus.MemberId;
+import io.ratiskv.server.membership.AddressProbe;
 import io.ratiskv.server.membership.Introductions;
 import io.ratiskv.server.peer.MemberConnections.Limits;
 import io.ratiskv.server.peer.MemberConnections.MemberUnavailableException;
@@ -274,8 +276,10 @@ final class MemberConnection {
             introductions.welcomed(peer, response.getWelcome());
         }
         if (!response.hasWelcome()) {
-            lost("rejected the connection: " + response.getError().getCode() + ", "
-                    + response.getError().getMessage());
+            ErrorCode code = response.getError().getCode();
+            String why = "rejected the connection: " + code + ", "
+                    + response.getError().getMessage();
+            lost(why, false, code == ErrorCode.WRONG_CLUSTER ? new AddressProbe.WrongCluster() : null);
         } else if (!peer.memberId().isEmpty() && !peer.memberId().equals(idOf(response.getWelcome()))) {
             lost("calls itself " + idOf(response.getWelcome()));
         } else {
@@ -318,6 +322,10 @@ final class MemberConnection {
     }
 
     private void lost(String why, boolean refused) {
+        lost(why, refused, null);
+    }
+
+    private void lost(String why, boolean refused, @Nullable Throwable cause) {
         Channel gone = channel;
         channel = null;
         welcomed = false;
@@ -334,7 +342,7 @@ final class MemberConnection {
         }
         List<Question> unanswered = new ArrayList<>(questions.values());
         questions.clear();
-        MemberUnavailableException failure = new MemberUnavailableException(peer, why, refused);
+        MemberUnavailableException failure = new MemberUnavailableException(peer, why, refused, cause);
         unanswered.forEach(q -> q.answer.completeExceptionally(failure));
     }
 

@@ -368,7 +368,11 @@ public final class MemberConnections implements TermProbe, AddressProbe, AutoClo
         }
 
         public MemberUnavailableException(Peer peer, String what, boolean refused) {
-            super(sentence(peer, what), null, false, false);
+            this(peer, what, refused, null);
+        }
+
+        MemberUnavailableException(Peer peer, String what, boolean refused, @Nullable Throwable cause) {
+            super(sentence(peer, what), cause, false, false);
             this.refused = refused;
         }
 

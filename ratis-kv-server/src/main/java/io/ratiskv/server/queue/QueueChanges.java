@@ -1,5 +1,6 @@
 package io.ratiskv.server.queue;
 
+import io.ratiskv.server.queue.QueueRefusedException.Detail;
 import io.ratiskv.server.queue.QueueRefusedException.Reason;
 import io.ratiskv.server.queue.QueueSettings.Overflow;
 import java.util.ArrayList;
@@ -98,10 +99,12 @@ public final class QueueChanges {
         if (topics.unroutedOf(topic) == Unrouted.REFUSE) {
             requireBinding(topic);
             throw new QueueRefusedException(
-                    Reason.NO_BINDING,
-                    topic,
-                    0,
-                    "topic " + topic + " has no binding that matches the routing key '" + message.routingKey() + "'");
+                            Reason.NO_BINDING,
+                            topic,
+                            0,
+                            "topic " + topic + " has no binding that matches the routing key '" + message.routingKey()
+                                    + "'")
+                    .about(Detail.ROUTING_KEY, message.routingKey());
         }
         steps.add(revision ->
                 messages.dropped.countUnrouted(topic, nowMillis, name -> topics.unroutedOf(name) == Unrouted.DISCARD));
@@ -125,10 +128,11 @@ public final class QueueChanges {
         boolean isNew = messageIds.add(List.of(queue.id.name(), messageId));
         if (!isNew || messages.known().isKnown(queue.id.number(), messageId, nowMillis)) {
             throw new QueueRefusedException(
-                    Reason.DUPLICATE_MESSAGE,
-                    queue.id.name(),
-                    0,
-                    "queue " + queue.id.name() + " has got message " + messageId + " before");
+                            Reason.DUPLICATE_MESSAGE,
+                            queue.id.name(),
+                            0,
+                            "queue " + queue.id.name() + " has got message " + messageId + " before")
+                    .about(Detail.MESSAGE_ID, messageId);
         }
         int idsMax = isFormat5 ? QueueBounds.KNOWN_IDS_ON_DISK_MAX : QueueBounds.KNOWN_IDS_MAX;
         if (messages.known().size() + messageIds.size() > idsMax) {
@@ -205,7 +209,7 @@ public final class QueueChanges {
             throw full(growth, settings.messagesMax(), " messages");
         }
         if (growth.bytes > 0 && bytesLeft + growth.bytes > settings.bytesMax()) {
-            throw full(growth, settings.bytesMax(), " bytes of messages");
+            throw full(growth, settings.bytesMax(), " bytes of messages").about(Detail.BYTES, "");
         }
     }
 

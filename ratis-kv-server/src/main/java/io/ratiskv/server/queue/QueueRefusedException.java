@@ -24,9 +24,20 @@ public final class QueueRefusedException extends RuntimeException {
         TOO_MANY
     }
 
+    /** The property of a message or delivery that has caused the refusal. */
+    public enum Detail {
+        NONE,
+        TOKEN,
+        MESSAGE_ID,
+        ROUTING_KEY,
+        BYTES
+    }
+
     private final Reason reason;
     private final String subject;
     private final long limit;
+    private Detail detail = Detail.NONE;
+    private String value = "";
 
     QueueRefusedException(Reason reason, String subject, long limit, String message) {
         super(message, null, false, false);
@@ -51,7 +62,8 @@ public final class QueueRefusedException extends RuntimeException {
 
     static QueueRefusedException deliveryGone(long token) {
         return new QueueRefusedException(
-                Reason.DELIVERY_GONE, "", 0, "delivery " + token + " was taken back, or is settled");
+                        Reason.DELIVERY_GONE, "", 0, "delivery " + token + " was taken back, or is settled")
+                .about(Detail.TOKEN, Long.toString(token));
     }
 
     static QueueRefusedException tooMany(String what, long limit) {
@@ -71,5 +83,20 @@ public final class QueueRefusedException extends RuntimeException {
     /** The bound that was hit; 0 if none was. */
     public long limit() {
         return limit;
+    }
+
+    QueueRefusedException about(Detail detail, String value) {
+        this.detail = detail;
+        this.value = value;
+        return this;
+    }
+
+    public Detail detail() {
+        return detail;
+    }
+
+    /** The token, message id or routing key; otherwise empty. */
+    public String value() {
+        return value;
     }
 }

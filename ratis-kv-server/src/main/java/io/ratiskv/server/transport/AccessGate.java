@@ -353,7 +353,8 @@ final class AccessGate {
         return Command.newBuilder()
                 .setWriteId(command.getWriteId())
                 .setUser(command.getUser())
-                .setDenied(denied)
+                // An older member would copy the fields that it does not know into its state.
+                .setDenied(denied.toBuilder().clearReason().clearSubject())
                 .build();
     }
 }

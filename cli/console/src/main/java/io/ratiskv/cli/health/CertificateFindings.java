@@ -1,6 +1,7 @@
 package io.ratiskv.cli.health;
 
 import io.ratiskv.cli.health.Finding.Severity;
+import io.ratiskv.client.ErrorDetail;
 import io.ratiskv.protocol.tls.CertificateTimes;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -18,9 +19,6 @@ final class CertificateFindings {
 
     /** Assumed for a member that reports none, so that the longest thresholds apply. */
     private static final double UNKNOWN_LIFETIME_SECONDS = 365 * 86_400;
-
-    /** The words with which the client's error describes a rejected member certificate. */
-    private static final String REFUSED = "shows a certificate";
 
     private static final String REPLACE =
             "replace the files in its security.certificates directory; it reloads them within ten"
@@ -55,14 +53,13 @@ final class CertificateFindings {
 
     /** Returns a finding if the member is running but cannot be examined because its certificate is rejected. */
     static Optional<Finding> ofRefused(MemberReport report) {
-        int start = report.problem().indexOf(REFUSED);
-        return start < 0
+        return report.detail().kind() != ErrorDetail.Kind.MEMBER_CERTIFICATE
                 ? Optional.empty()
                 : Optional.of(new Finding(
                         Severity.CRITICAL,
                         report.member(),
                         "is running at " + report.endpoint() + ", but "
-                                + report.problem().substring(start),
+                                + report.detail().subject().utf8(),
                         "check its files with 'kvctl cert show DIRECTORY', and the ca.crt that kvctl uses;"
                                 + " replaced files are reloaded without a restart"));
     }

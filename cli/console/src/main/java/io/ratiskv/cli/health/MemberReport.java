@@ -1,5 +1,6 @@
 package io.ratiskv.cli.health;
 
+import io.ratiskv.client.ErrorDetail;
 import io.ratiskv.client.Member;
 import io.ratiskv.client.MemberDifference;
 import io.ratiskv.client.MemberRole;
@@ -46,7 +47,8 @@ public record MemberReport(
         double clockAheadSeconds,
         double clockErrorSeconds,
         String historyId,
-        List<OtherHistory> otherHistories) {
+        List<OtherHistory> otherHistories,
+        ErrorDetail detail) {
     /**
      * Combines a member's status and scrape.
      *
@@ -73,6 +75,7 @@ public record MemberReport(
                 scrape.clockAheadSeconds(),
                 scrape.clockErrorSeconds(),
                 status.map(s -> s.history().id()).orElse(""),
-                status.map(MemberStatus::otherHistories).orElse(List.of()));
+                status.map(MemberStatus::otherHistories).orElse(List.of()),
+                view.detail());
     }
 }

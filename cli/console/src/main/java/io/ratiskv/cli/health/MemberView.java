@@ -1,6 +1,8 @@
 package io.ratiskv.cli.health;
 
 import io.ratiskv.client.AsyncAdmin;
+import io.ratiskv.client.ErrorDetail;
+import io.ratiskv.client.ErrorDetail.Kind;
 import io.ratiskv.client.KvClient;
 import io.ratiskv.client.KvException;
 import io.ratiskv.client.Member;
@@ -9,6 +11,7 @@ import io.ratiskv.client.MemberRole;
 import io.ratiskv.client.MemberStatus;
 import io.ratiskv.client.PermissionDeniedException;
 import io.ratiskv.client.UnavailableException;
+import io.ratiskv.client.UnavailableException.Tried;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -31,7 +34,13 @@ import java.util.concurrent.TimeUnit;
  * @param isDenied whether it is running but denied this user's request
  */
 public record MemberView(
-        String endpoint, String id, Optional<MemberStatus> status, String problem, boolean isLate, boolean isDenied) {
+        String endpoint,
+        String id,
+        Optional<MemberStatus> status,
+        String problem,
+        boolean isLate,
+        boolean isDenied,
+        ErrorDetail detail) {
     private static final Duration FOR_EVER = Duration.ofDays(1);
 
     /** The role shown for a member that does not respond. */
@@ -81,7 +90,13 @@ public record MemberView(
             if (view.status().isEmpty()
                     || seen.add(id + "/" + view.status().get().history().id())) {
                 named.add(new MemberView(
-                        view.endpoint(), id, view.status(), view.problem(), view.isLate(), view.isDenied()));
+                        view.endpoint(),
+                        id,
+                        view.status(),
+                        view.problem(),
+                        view.isLate(),
+                        view.isDenied(),
+                        view.detail()));
             }
         }
         named.sort(java.util.Comparator.comparing(MemberView::id).thenComparing(MemberView::endpoint));
@@ -114,7 +129,13 @@ public record MemberView(
         Map<String, CompletableFuture<MemberView>> answers = new LinkedHashMap<>();
         for (String endpoint : endpoints) {
             MemberView late = new MemberView(
-                    endpoint, "?", Optional.empty(), "no response within " + timeout.toMillis() + " ms", true, false);
+                    endpoint,
+                    "?",
+                    Optional.empty(),
+                    "no response within " + timeout.toMillis() + " ms",
+                    true,
+                    false,
+                    ErrorDetail.NONE);
             answers.put(
                     endpoint,
                     admin.status(endpoint)
@@ -129,31 +150,23 @@ public record MemberView(
             @org.jspecify.annotations.Nullable MemberStatus status,
             @org.jspecify.annotations.Nullable Throwable failure) {
         if (status != null) {
-            return new MemberView(endpoint, status.memberId(), Optional.of(status), "", false, false);
+            return new MemberView(endpoint, status.memberId(), Optional.of(status), "", false, false, ErrorDetail.NONE);
         }
         Throwable cause =
                 failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
         if (cause instanceof KvException refused) {
-            Optional<String> refusal = refused instanceof UnavailableException unavailable
-                    ? unavailable.tried().stream()
-                            .map(UnavailableException.Tried::failure)
-                            .filter(MemberView::isRefused)
-                            .findFirst()
-                    : Optional.empty();
-            String problem = refusal.orElse(String.valueOf(refused.getMessage()));
-            boolean late = refused instanceof UnavailableException && refusal.isEmpty();
+            List<Tried> tried = refused instanceof UnavailableException unavailable ? unavailable.tried() : List.of();
+            Optional<Tried> known = tried.stream()
+                    .filter(one -> one.detail().kind() != Kind.NONE)
+                    .findFirst();
+            ErrorDetail detail = known.map(Tried::detail).orElse(refused.detail());
+            // A busy or stopped process accepts the connection but does not respond.
+            boolean isDown = detail.kind() == Kind.NOT_LISTENING;
+            String problem = isDown ? known.orElseThrow().failure() : String.valueOf(refused.getMessage());
+            boolean late = refused instanceof UnavailableException && !isDown;
             boolean denied = refused instanceof PermissionDeniedException;
-            return new MemberView(endpoint, "?", Optional.empty(), problem, late, denied);
+            return new MemberView(endpoint, "?", Optional.empty(), problem, late, denied, detail);
         }
         throw new IllegalStateException("asking " + endpoint + " failed", cause);
-    }
-
-    /**
-     * Returns whether the connection was refused or the host is unknown. A busy or stopped process accepts the
-     * connection but does not respond.
-     */
-    private static boolean isRefused(String failure) {
-        return failure.startsWith("no such host")
-                || (failure.startsWith("cannot connect") && !failure.contains("timed out"));
     }
 }

@@ -125,24 +125,22 @@ public final class SyncFindings {
 
     /** A decision can delete rows or duplicate messages, so it is offered only if the job asks for it. */
     private Finding blocked() {
-        String advice;
-        if (job.type() == Job.Type.FOLLOW && job.problem().contains("'kvctl sync resume")) {
-            // The follower of a set has its own remedy, or passes on that of its capture.
-            advice = job.problem().contains("--send")
-                    ? "take one of these steps; a command that names the capture also decides for the followers in its file"
-                    : "if no restore is in progress, run " + command("resume")
-                            + " with --discard, which accepts lost rows";
-        } else if (job.problem().contains("'kvctl sync resume")) {
-            advice = "if the change is intended, run " + command("resume") + " with --send"
-                    + (job.type() == Job.Type.OUTBOX ? " or --discard, which can duplicate or lose messages" : "")
-                    + "; otherwise undo it";
-        } else if (job.problem().contains("--take-over")) {
-            advice = "if the table's rows may be replaced, run that command; otherwise exclude the table";
-        } else if (job.problem().contains("'kvctl sync repair")) {
-            advice = "if the table's rows may be replaced, run " + command("repair") + "; otherwise correct the job";
-        } else {
-            advice = "fix that cause, and the job continues automatically";
-        }
+        String advice = switch (job.remedy()) {
+            case SEND ->
+                job.type() == Job.Type.FOLLOW
+                        ? "take one of these steps; a command that names the capture also decides for the followers in its file"
+                        : "if the change is intended, run " + command("resume") + " with --send"
+                                + (job.type() == Job.Type.OUTBOX
+                                        ? " or --discard, which can duplicate or lose messages"
+                                        : "")
+                                + "; otherwise undo it";
+            case DISCARD ->
+                "if no restore is in progress, run " + command("resume") + " with --discard, which accepts lost rows";
+            case TAKE_OVER -> "if the table's rows may be replaced, run that command; otherwise exclude the table";
+            case REPAIR ->
+                "if the table's rows may be replaced, run " + command("repair") + "; otherwise correct the job";
+            case NONE, ACCEPT_RESTORE -> "fix that cause, and the job continues automatically";
+        };
         return finding(
                 Severity.CRITICAL,
                 "is blocked: " + job.problem(),

@@ -2,6 +2,7 @@ package io.ratiskv.cli.health;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ratiskv.client.ErrorDetail;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -75,7 +76,8 @@ final class ClusterFindingsTest {
                 0,
                 0,
                 historyId,
-                List.of());
+                List.of(),
+                ErrorDetail.NONE);
     }
 
     private static List<String> findings(MemberReport... exams) {
@@ -114,6 +116,7 @@ final class ClusterFindingsTest {
                 Double.NaN,
                 0,
                 "",
-                List.of());
+                List.of(),
+                ErrorDetail.NONE);
     }
 }

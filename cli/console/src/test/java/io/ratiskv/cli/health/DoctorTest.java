@@ -3,6 +3,7 @@ package io.ratiskv.cli.health;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ratiskv.cli.health.Finding.Severity;
+import io.ratiskv.client.ErrorDetail;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -59,7 +60,10 @@ class DoctorTest {
 
     @Test
     void a_member_whose_certificate_has_expired_is_not_reported_as_stopped() {
-        MemberReport refused = silent("h:7103 shows a certificate that has expired", false);
+        MemberReport refused = silent(
+                "any text",
+                false,
+                ErrorDetail.of(ErrorDetail.Kind.MEMBER_CERTIFICATE, "shows a certificate that has expired"));
         assertThat(sentences(Doctor.diagnose(List.of(member("n1", true), member("n2", false), refused))))
                 .contains("CRITICAL n3: is running at h:7103, but shows a certificate that has expired");
     }
@@ -248,7 +252,8 @@ class DoctorTest {
                 0,
                 0,
                 "",
-                List.of());
+                List.of(),
+                ErrorDetail.NONE);
         assertThat(sentences(Doctor.diagnose(List.of(member("n1", true), other, member("n3", false)))))
                 .containsExactly("WARNING : members run different versions: 0.1.0, 0.2.0");
     }
@@ -291,7 +296,8 @@ class DoctorTest {
                 Double.NaN,
                 0,
                 "",
-                List.of());
+                List.of(),
+                ErrorDetail.NONE);
         List<Finding> findings = Doctor.diagnose(List.of(dark, member("n2", false), member("n3", false)));
         assertThat(findings).singleElement().satisfies(finding -> {
             assertThat(finding.severity()).isEqualTo(Severity.NOTE);
@@ -377,6 +383,10 @@ class DoctorTest {
 
     /** A third member that does not respond. */
     private static MemberReport silent(String why, boolean isLate) {
+        return silent(why, isLate, ErrorDetail.NONE);
+    }
+
+    private static MemberReport silent(String why, boolean isLate, ErrorDetail detail) {
         return new MemberReport(
                 "n3",
                 "h:7103",
@@ -395,7 +405,8 @@ class DoctorTest {
                 Double.NaN,
                 0,
                 "",
-                List.of());
+                List.of(),
+                detail);
     }
 
     private static MemberReport clock(String id, boolean leads, double ahead, double error) {
@@ -428,7 +439,8 @@ class DoctorTest {
                 ahead,
                 error,
                 "",
-                List.of());
+                List.of(),
+                ErrorDetail.NONE);
     }
 
     private static List<String> sentences(List<Finding> findings) {

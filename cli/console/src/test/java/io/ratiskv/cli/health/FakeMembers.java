@@ -3,6 +3,7 @@ package io.ratiskv.cli.health;
 import io.ratiskv.client.Admin;
 import io.ratiskv.client.AsyncAdmin;
 import io.ratiskv.client.AsyncKvClient;
+import io.ratiskv.client.ErrorDetail;
 import io.ratiskv.client.Member;
 import io.ratiskv.client.MemberRole;
 import io.ratiskv.client.MemberStatus;
@@ -71,7 +72,12 @@ public final class FakeMembers extends MemoryKv {
             }
             return CompletableFuture.failedFuture(new UnavailableException(
                     "the member cannot serve [" + why + "]",
-                    List.of(new UnavailableException.Tried(endpoint, String.valueOf(why))),
+                    List.of(new UnavailableException.Tried(
+                            endpoint,
+                            String.valueOf(why),
+                            REFUSED.equals(why)
+                                    ? ErrorDetail.of(ErrorDetail.Kind.NOT_LISTENING, "")
+                                    : ErrorDetail.NONE)),
                     null));
         }
         String id = members.stream()

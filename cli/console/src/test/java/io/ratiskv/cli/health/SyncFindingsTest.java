@@ -88,6 +88,22 @@ final class SyncFindingsTest {
         assertThat(adviceFor(OUTBOX, "outbox", "permission denied")).doesNotContain("resume");
     }
 
+    @Test
+    void the_reported_remedy_decides_the_advice_whatever_the_problem_quotes() {
+        String discard = "run 'kvctl sync resume FILE re--send --discard', but not during a restore";
+        assertThat(adviceFor(FOLLOW, "follower", discard)).contains("with --discard");
+        assertThat(adviceWith("NONE", "table \"" + discard + "\" is missing")).startsWith("fix that cause");
+        assertThat(adviceWith("OF_A_LATER_RELEASE", discard)).startsWith("fix that cause");
+        assertThat(adviceWith("REPAIR", "table a--take-over has rows")).contains("'kvctl sync repair FILE job'");
+    }
+
+    private String adviceWith(String remedy, String problem) {
+        report(db, "job", FOLLOW, State.BLOCKED, problem, LATE);
+        String json = db.get("sync/job/status").orElseThrow().valueText();
+        db.put("sync/job/status", "{\"remedy\":\"" + remedy + "\"," + json.substring(1));
+        return only(Severity.CRITICAL, "follower job is blocked: " + problem).advice();
+    }
+
     private String adviceFor(Job.Type type, String kind, String problem) {
         report(db, "job", type, State.BLOCKED, problem, LATE);
         return only(Severity.CRITICAL, kind + " job is blocked: " + problem).advice();

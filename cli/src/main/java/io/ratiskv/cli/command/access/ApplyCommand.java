@@ -9,6 +9,7 @@ import io.ratiskv.cli.session.ExitCode;
 import io.ratiskv.cli.session.PartlyDoneException;
 import io.ratiskv.cli.session.Session;
 import io.ratiskv.cli.session.UsageException;
+import io.ratiskv.client.ErrorDetail;
 import io.ratiskv.client.KvClient;
 import io.ratiskv.client.KvException;
 import io.ratiskv.client.Member;
@@ -114,7 +115,8 @@ public final class ApplyCommand implements Callable<Integer> {
             session.console().note(need + ", which was not checked: no member has shown its metrics to this user");
         } else if (used < needed) {
             throw new ProtocolMismatchException(need + ", and the cluster uses format " + used
-                    + ", so nothing was changed; set raft.log-format=" + needed + " on every member");
+                            + ", so nothing was changed; set raft.log-format=" + needed + " on every member")
+                    .initDetail(ErrorDetail.of(ErrorDetail.Kind.LOG_FORMAT, ""));
         }
     }
 
@@ -139,15 +141,11 @@ public final class ApplyCommand implements Callable<Integer> {
     }
 
     private void warnAboutCertificates(KvClient db, List<Changes.Change> changes) {
-        List<String> added = changes.stream()
-                .filter(change ->
-                        change.action().equals("add") && change.detail().isEmpty())
-                .map(Changes.Change::object)
-                .filter(object -> object.startsWith("user "))
-                .toList();
+        List<String> added =
+                changes.stream().flatMap(change -> change.addedUser().stream()).toList();
         if (!added.isEmpty()) {
             db.accessControl().userRevocations().stream()
-                    .filter(one -> one.removed() && added.contains("user " + one.user()))
+                    .filter(one -> one.removed() && added.contains(one.user()))
                     .forEach(one -> session.console()
                             .note("the certificates of the removed user " + one.user()
                                     + " are valid for the new one; 'kvctl user revoke-certificates' revokes them"));

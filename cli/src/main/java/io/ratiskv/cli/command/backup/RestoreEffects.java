@@ -38,9 +38,6 @@ final class RestoreEffects {
     private static final String LINKS = "links/";
     private static final String BRIDGE_RECEIPTS = ".bridge-receipts";
 
-    /** Begins the problem of a paused relay. Only release 0.5 pauses, and it does so after its comparison. */
-    private static final String PAUSED = "the cluster was restored and is paused";
-
     private final KvClient db;
     private final History.Gap gap;
     private final List<RestoreEffect> effects = new ArrayList<>();
@@ -233,7 +230,8 @@ final class RestoreEffects {
 
     /** Why a report without a loss does not show that the relay has compared its database and found none. */
     static Optional<String> doubt(JobStatus job, boolean keepsRelayed) {
-        if (job.state() == JobStatus.State.BLOCKED && job.problem().startsWith(PAUSED)) {
+        // Relays pause from release 0.5 on, and do so after their comparison.
+        if (job.remedy() == JobStatus.Remedy.ACCEPT_RESTORE) {
             return Optional.empty();
         }
         if (job.state() != JobStatus.State.RUNNING && job.state() != JobStatus.State.HOLDING) {

@@ -7,6 +7,7 @@ import io.ratiskv.cli.output.Output;
 import io.ratiskv.cli.output.Row;
 import io.ratiskv.cli.session.ExitCode;
 import io.ratiskv.cli.session.Session;
+import io.ratiskv.client.ErrorDetail;
 import io.ratiskv.client.KvClient;
 import io.ratiskv.client.KvException;
 import io.ratiskv.client.MemberDifference;
@@ -121,7 +122,8 @@ public final class CheckCommand implements Callable<Integer> {
                         Optional.of(db.admin().status(member.endpoint())),
                         "",
                         false,
-                        false))
+                        false,
+                        ErrorDetail.NONE))
                 .toList();
     }
 

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.ratiskv.cli.health.MemberPages;
 import io.ratiskv.cli.health.MemberView;
 import io.ratiskv.cli.session.UsageException;
+import io.ratiskv.client.ErrorDetail;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -16,7 +17,7 @@ import picocli.CommandLine;
 final class HttpOptionsTest {
     private static String url(String address) {
         MemberPages pages = new MemberPages(Duration.ofSeconds(1));
-        MemberView member = new MemberView("n1:7101", "n1", Optional.empty(), "", false, false);
+        MemberView member = new MemberView("n1:7101", "n1", Optional.empty(), "", false, false, ErrorDetail.NONE);
         HttpOptions options = CommandLine.populateCommand(new HttpOptions(), "--http", address);
         return pages.url(options.of(List.of(member), pages).get(0), "/metrics");
     }

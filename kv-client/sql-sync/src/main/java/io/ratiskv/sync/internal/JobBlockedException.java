@@ -1,5 +1,6 @@
 package io.ratiskv.sync.internal;
 
+import io.ratiskv.sync.JobStatus.Remedy;
 import java.util.List;
 
 /**
@@ -9,6 +10,7 @@ import java.util.List;
 public final class JobBlockedException extends RuntimeException {
     private final List<String> problems;
     private boolean isNameTaken;
+    private Remedy remedy = Remedy.NONE;
 
     public JobBlockedException(String problem) {
         this(List.of(problem));
@@ -19,7 +21,7 @@ public final class JobBlockedException extends RuntimeException {
         this.problems = List.of(problem);
     }
 
-    JobBlockedException(List<String> problems) {
+    public JobBlockedException(List<String> problems) {
         super(String.join(". Also, ", problems));
         this.problems = List.copyOf(problems);
     }
@@ -44,5 +46,15 @@ public final class JobBlockedException extends RuntimeException {
     /** Returns the problems, each with its remedy. */
     public List<String> problems() {
         return problems;
+    }
+
+    /** Records the decision that the message offers. */
+    public JobBlockedException offering(Remedy offered) {
+        remedy = offered;
+        return this;
+    }
+
+    public Remedy remedy() {
+        return remedy;
     }
 }

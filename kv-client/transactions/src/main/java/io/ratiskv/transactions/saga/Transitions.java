@@ -37,9 +37,6 @@ final class Transitions {
     /** With the backoff, the repetition of completed steps is retried for about five minutes. */
     private static final int REPETITION_FAILURES_MAX = 15;
 
-    /** Begins the reason of a stuck saga that only a command for its ID resumes. No step name contains a space. */
-    private static final String STOPPED = "stopped by ";
-
     private static final String MAY_BE_FURTHER = "; it was in flight at a restore of the store and may have progressed"
             + " further, so check its services before you retry or compensate it";
 
@@ -63,7 +60,8 @@ final class Transitions {
     }
 
     static boolean isStopped(SagaRecord saga) {
-        return saga.getPhase() == Phase.STUCK && saga.getLastError().startsWith(STOPPED);
+        return saga.getPhase() == Phase.STUCK
+                && (FormerSagas.lacksCause(saga) ? FormerSagas.isStopped(saga) : saga.getStopped());
     }
 
     static boolean isFinished(SagaRecord saga) {
@@ -129,10 +127,10 @@ final class Transitions {
         if (isFinished(saga) || saga.getRestoredRevision() >= lastRevision) {
             return saga;
         }
-        String reason = STOPPED + "a restore of the store; check whether its work was done manually before you retry"
+        String reason = "a restore of the store; check whether its work was done manually before you retry"
                 + " or skip it; " + saga.getLastError();
         SagaRecord.Builder restored =
-                (isRetrying(saga) ? stuck(saga, reason) : saga).toBuilder().setRestoredRevision(lastRevision);
+                (isRetrying(saga) ? stoppedBy(saga, reason) : saga).toBuilder().setRestoredRevision(lastRevision);
         return isUndoing(saga) || isDecided(saga) || mustRepeat(saga)
                 ? restored.build()
                 : restored.setRepetition(Repetition.NEEDED).build();
@@ -357,7 +355,16 @@ final class Transitions {
                 .setStuckUndoing(isUndoing(saga))
                 .setPhase(Phase.STUCK)
                 .setLastError(reason)
+                .setErrorHash(reason.hashCode())
+                .setStopped(false)
                 .setDueMs(0)
+                .build();
+    }
+
+    /** Marks the saga as stuck, so that only a command for its ID resumes it. */
+    private static SagaRecord stoppedBy(SagaRecord saga, String cause) {
+        return stuck(saga, FormerSagas.STOPPED + cause).toBuilder()
+                .setStopped(true)
                 .build();
     }
 
@@ -377,12 +384,12 @@ final class Transitions {
     }
 
     private static SagaRecord stopped(SagaRecord saga) {
-        return isStopped(saga) ? saga : stuck(saga, STOPPED + "an operator; " + saga.getLastError());
+        return isStopped(saga) ? saga : stoppedBy(saga, "an operator; " + saga.getLastError());
     }
 
     private static SagaRecord compensated(SagaRecord saga, long nowMillis) {
         if (isRestored(saga) && isLive(saga)) {
-            return stuck(saga, STOPPED + "a request to compensate it" + MAY_BE_FURTHER);
+            return stoppedBy(saga, "a request to compensate it" + MAY_BE_FURTHER);
         }
         List<String> kept = irreversible(saga);
         String reason = "compensated by an operator"
@@ -530,6 +537,8 @@ final class Transitions {
                 .setStageMs(nowMillis)
                 .setFailures(0)
                 .setLastError("")
+                .clearErrorHash()
+                .clearStopped()
                 .setDueMs(0);
     }
 

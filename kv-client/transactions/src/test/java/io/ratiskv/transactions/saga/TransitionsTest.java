@@ -171,4 +171,29 @@ final class TransitionsTest {
         assertThat(Transitions.mustRepeat(skipped)).isFalse();
         assertThat(Transitions.isDeciding(skipped)).isTrue();
     }
+
+    @Test
+    void an_error_that_begins_like_a_stop_does_not_stop_the_saga() {
+        SagaRecord stuck = Transitions.stuck(atShip, "stopped by the carrier");
+        assertThat(Transitions.isStopped(stuck)).isFalse();
+        assertThat(Transitions.commanded(stuck, Command.STOP, LATE).filter(Transitions::isStopped))
+                .isPresent();
+    }
+
+    @Test
+    void the_text_decides_whether_a_saga_is_stopped_if_an_older_runner_has_written_it() {
+        SagaRecord stuck = Transitions.stuck(atShip, "ship failed");
+        SagaRecord stopped = Transitions.commanded(stuck, Command.STOP, LATE).orElseThrow();
+
+        assertThat(stopped.getLastError()).isEqualTo("stopped by an operator; ship failed");
+        assertThat(Transitions.isStopped(
+                        stopped.toBuilder().clearStopped().clearErrorHash().build()))
+                .isTrue();
+        assertThat(Transitions.isStopped(
+                        stuck.toBuilder().setLastError(stopped.getLastError()).build()))
+                .isTrue();
+        assertThat(Transitions.isStopped(
+                        stopped.toBuilder().setLastError("ship failed").build()))
+                .isFalse();
+    }
 }

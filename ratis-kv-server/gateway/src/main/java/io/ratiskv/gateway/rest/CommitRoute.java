@@ -5,8 +5,8 @@ import io.ratiskv.client.AddResult;
 import io.ratiskv.client.Bytes;
 import io.ratiskv.client.Delete;
 import io.ratiskv.client.DeleteResult;
+import io.ratiskv.client.ErrorDetail;
 import io.ratiskv.client.Fence;
-import io.ratiskv.client.FenceException;
 import io.ratiskv.client.InvalidRequestException;
 import io.ratiskv.client.KeyRange;
 import io.ratiskv.client.Op;
@@ -143,9 +143,9 @@ final class CommitRoute {
     }
 
     private Optional<String> entryOf(RejectedException rejected) {
-        for (int i = 0; rejected instanceof FenceException && i < fences.size(); i++) {
-            if (String.valueOf(rejected.getMessage())
-                    .contains("issued the fencing token " + fences.get(i).token() + ",")) {
+        for (int i = 0; i < fences.size(); i++) {
+            String token = Long.toString(fences.get(i).token());
+            if (rejected.detail().equals(ErrorDetail.of(ErrorDetail.Kind.UNISSUED_FENCE, token))) {
                 return Optional.of("fences[" + i + "]");
             }
         }

@@ -6,6 +6,8 @@ import io.ratiskv.client.Delete;
 import io.ratiskv.client.DeliveryGoneException;
 import io.ratiskv.client.DuplicateKeyException;
 import io.ratiskv.client.DuplicateMessageException;
+import io.ratiskv.client.ErrorDetail;
+import io.ratiskv.client.ErrorDetail.Kind;
 import io.ratiskv.client.FenceException;
 import io.ratiskv.client.KeyNotFoundException;
 import io.ratiskv.client.LeaseNotFoundException;
@@ -26,10 +28,7 @@ import java.util.OptionalInt;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
-/**
- * Finds the operation for which a member has rejected a transaction. Where the exception has no field for it, the
- * message names it; such messages are part of the replicated state, so they never change.
- */
+/** Finds the operation for which a member has rejected a transaction. */
 final class FailedEntries {
     private final List<Op> operations;
 
@@ -39,18 +38,19 @@ final class FailedEntries {
 
     /** Returns the index of an operation that has caused the rejection, or nothing if that is not certain. */
     static OptionalInt indexOf(RejectedException rejected, List<Op> operations) {
-        return new FailedEntries(operations).find(rejected, String.valueOf(rejected.getMessage()));
+        return new FailedEntries(operations).find(rejected, rejected.detail());
     }
 
-    private OptionalInt find(RejectedException rejected, String text) {
+    private OptionalInt find(RejectedException rejected, ErrorDetail detail) {
+        String subject = detail.subject().utf8();
         // Of two operations that exclude each other, the second is the cause.
         if (rejected instanceof DeliveryGoneException) {
-            return matching(op -> op instanceof Settlement one && text.contains("delivery " + one.token() + " was "))
+            return matching(op -> op instanceof Settlement one && subject.equals(Long.toString(one.token())))
                     .max();
         } else if (rejected instanceof DuplicateKeyException duplicate) {
             return matching(op -> writes(op, duplicate.key())).max();
         } else if (rejected instanceof DuplicateMessageException duplicate) {
-            return sendTo(duplicate.queue(), sent -> text.endsWith(" has got message " + sent.messageId() + " before"));
+            return sendTo(duplicate.queue(), sent -> subject.equals(sent.messageId()));
         } else if (rejected instanceof QueueFullException full) {
             return sendTo(full.queue(), any -> true);
         } else if (rejected instanceof QueueNotFoundException missing) {
@@ -59,10 +59,10 @@ final class FailedEntries {
         } else if (rejected instanceof NoBindingException unrouted) {
             return matching(op -> op instanceof Message sent
                             && sent.topic().equals(unrouted.topic())
-                            && (text.endsWith(" has no binding") || text.endsWith(" key '" + sent.routingKey() + "'")))
+                            && (detail.kind() != Kind.UNMATCHED_ROUTING_KEY || subject.equals(sent.routingKey())))
                     .min();
         } else if (rejected instanceof LeaseNotFoundException) {
-            return matching(op -> op instanceof Put put && text.contains("lease " + put.lease() + " does not exist"))
+            return matching(op -> op instanceof Put put && subject.equals(Long.toString(put.lease())))
                     .min();
         } else if (rejected instanceof FenceException fenced) {
             return matching(op -> writes(op, fenced.key())).min();
@@ -75,7 +75,7 @@ final class FailedEntries {
         } else if (rejected instanceof OverflowException overflow) {
             return matching(op -> writes(op, overflow.key())).min();
         } else if (rejected instanceof PermissionDeniedException) {
-            return matching(op -> isDenied(op, text)).min();
+            return matching(op -> isDenied(op, detail)).min();
         }
         return OptionalInt.empty();
     }
@@ -102,17 +102,13 @@ final class FailedEntries {
                 || (op instanceof Delete delete && delete.range().contains(key));
     }
 
-    /** Members quote a name or key unchanged if it is short and printable. */
-    private static boolean isDenied(Op op, String text) {
+    private static boolean isDenied(Op op, ErrorDetail detail) {
         if (op instanceof Message sent) {
-            return text.endsWith(" grants send over '" + sent.queue() + sent.topic() + "'");
-        } else if (op instanceof Put put) {
-            return text.endsWith(" grants write over '" + put.key().utf8() + "'");
-        } else if (op instanceof Add add) {
-            return text.endsWith(" over '" + add.key().utf8() + "'");
+            return detail.equals(ErrorDetail.of(Kind.SEND_DENIED, sent.queue() + sent.topic()));
         }
-        return op instanceof Delete delete
-                && text.endsWith(" grants write over '" + delete.range().start().utf8() + "'");
+        boolean isNeeded =
+                detail.kind() == Kind.WRITE_DENIED || (detail.kind() == Kind.READ_DENIED && op instanceof Add);
+        return isNeeded && writes(op, detail.subject());
     }
 
     private IntStream matching(Predicate<Op> test) {

@@ -1,6 +1,7 @@
 package io.ratiskv.sync.internal.capture;
 
 import io.ratiskv.client.KvClient;
+import io.ratiskv.sync.JobStatus.Remedy;
 import io.ratiskv.sync.internal.JobBlockedException;
 import io.ratiskv.sync.internal.job.PublishedStatus;
 import io.ratiskv.sync.internal.job.SetupChecks;
@@ -57,10 +58,11 @@ final class CaptureTriggers {
             columns.requireKept(plan);
             String resume =
                     obstacle(plan).isPresent() ? "" : "run 'kvctl sync resume FILE " + capture.name() + " --send', or ";
-            throw new JobBlockedException(
-                    "table " + plan.info().name() + " has been replaced or rebuilt, and its triggers"
+            throw new JobBlockedException("table " + plan.info().name()
+                            + " has been replaced or rebuilt, and its triggers"
                             + " are missing. If a restore is in progress, the capture continues once that has created them."
-                            + " Otherwise " + resume + OwnTables.RUN_DDL + ". The capture then repairs its keys");
+                            + " Otherwise " + resume + OwnTables.RUN_DDL + ". The capture then repairs its keys")
+                    .offering(resume.isEmpty() ? Remedy.NONE : Remedy.SEND);
         }
     }
 

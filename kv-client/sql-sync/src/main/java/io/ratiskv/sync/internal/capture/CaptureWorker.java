@@ -7,6 +7,7 @@ import io.ratiskv.client.Message;
 import io.ratiskv.client.Range;
 import io.ratiskv.sync.Differences;
 import io.ratiskv.sync.JobStatus;
+import io.ratiskv.sync.JobStatus.Remedy;
 import io.ratiskv.sync.internal.JobBlockedException;
 import io.ratiskv.sync.internal.job.SetupChecks;
 import io.ratiskv.sync.internal.job.Ticker;
@@ -234,6 +235,7 @@ public final class CaptureWorker implements VerifiableWorker {
         return CreationPolicy.unlessKnown(
                 db,
                 capture.createsTables(),
+                Remedy.SEND,
                 "run 'kvctl sync resume FILE " + capture.name() + " --send', but not during a restore; the capture"
                         + " then replaces the keys under its prefix",
                 JobKeys.receiptKey(capture.name()));
@@ -265,8 +267,9 @@ public final class CaptureWorker implements VerifiableWorker {
                         .isEmpty()
                 && isNew()) {
             throw new JobBlockedException(
-                    "the prefix " + capture.prefix() + " already has keys, which the capture would"
-                            + " overwrite or delete; choose another prefix, or run 'kvctl sync resume' with --send to replace them");
+                            "the prefix " + capture.prefix() + " already has keys, which the capture would"
+                                    + " overwrite or delete; choose another prefix, or run 'kvctl sync resume' with --send to replace them")
+                    .offering(Remedy.SEND);
         }
     }
 

@@ -6,6 +6,7 @@ import io.ratiskv.client.KeyValue;
 import io.ratiskv.client.KvClient;
 import io.ratiskv.client.Put;
 import io.ratiskv.client.Txn;
+import io.ratiskv.sync.JobStatus.Remedy;
 import io.ratiskv.sync.internal.JobBlockedException;
 import io.ratiskv.sync.internal.settings.CaptureSettings;
 import io.ratiskv.sync.internal.sql.Column;
@@ -64,10 +65,11 @@ final class CapturedColumns {
         List<String> lost = lost(plan);
         if (!lost.isEmpty() && capture.columns().isEmpty()) {
             throw new JobBlockedException("table " + plan.info().name() + " no longer has the captured "
-                    + (lost.size() == 1 ? "column " : "columns ") + String.join(", ", lost)
-                    + ", or the user has lost the privilege to read it, and followers would reset it in every row; undo"
-                    + " the change, or prepare the followers' tables and accept it: run 'kvctl sync resume FILE "
-                    + capture.name() + " --send', or list the job's columns");
+                            + (lost.size() == 1 ? "column " : "columns ") + String.join(", ", lost)
+                            + ", or the user has lost the privilege to read it, and followers would reset it in every row; undo"
+                            + " the change, or prepare the followers' tables and accept it: run 'kvctl sync resume FILE "
+                            + capture.name() + " --send', or list the job's columns")
+                    .offering(Remedy.SEND);
         }
     }
 

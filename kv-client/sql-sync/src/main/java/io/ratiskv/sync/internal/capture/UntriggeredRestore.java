@@ -2,6 +2,7 @@ package io.ratiskv.sync.internal.capture;
 
 import io.ratiskv.client.KvClient;
 import io.ratiskv.client.Range;
+import io.ratiskv.sync.JobStatus.Remedy;
 import io.ratiskv.sync.internal.JobBlockedException;
 import io.ratiskv.sync.internal.job.QuietPeriod;
 import io.ratiskv.sync.internal.relay.Holds;
@@ -42,9 +43,10 @@ final class UntriggeredRestore {
         long records = database.transaction(session -> plan.changes().table().count(session, Holds.Filter.ALL));
         if (rows + records < keys && (rows == 0 || !quiet.hasPassed(rows))) {
             throw new JobBlockedException(
-                    "table " + plan.info().name() + " has been replaced, and has fewer rows than its"
-                            + " prefix has keys. If a restore is in progress, the capture continues after it. Otherwise run"
-                            + " 'kvctl sync resume FILE " + job + " --send'. The capture then repairs its keys");
+                            "table " + plan.info().name() + " has been replaced, and has fewer rows than its"
+                                    + " prefix has keys. If a restore is in progress, the capture continues after it. Otherwise run"
+                                    + " 'kvctl sync resume FILE " + job + " --send'. The capture then repairs its keys")
+                    .offering(Remedy.SEND);
         }
     }
 }

@@ -126,9 +126,9 @@ public final class JobMonitor {
             return new Worker.Condition(
                     isTransient ? JobStatus.State.RETRYING : JobStatus.State.BLOCKED, "store: " + e.getMessage());
         }
-        return new Worker.Condition(
-                JobStatus.State.BLOCKED,
-                cause instanceof JobBlockedException ? String.valueOf(cause.getMessage()) : cause.toString());
+        return cause instanceof JobBlockedException blocked
+                ? new Worker.Condition(JobStatus.State.BLOCKED, String.valueOf(cause.getMessage()), blocked.remedy())
+                : new Worker.Condition(JobStatus.State.BLOCKED, cause.toString());
     }
 
     private void warn(Worker.Condition condition, @Nullable Throwable cause) {
@@ -167,7 +167,9 @@ public final class JobMonitor {
                 differences,
                 Instant.now(),
                 worker.notes(),
-                backlog.consistentAt());
+                backlog.consistentAt(),
+                condition.remedy(),
+                worker.losses());
     }
 
     private void run() {

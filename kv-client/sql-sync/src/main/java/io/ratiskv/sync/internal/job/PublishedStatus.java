@@ -12,7 +12,9 @@ import io.ratiskv.client.RangeResult;
 import io.ratiskv.client.Txn;
 import io.ratiskv.sync.Job;
 import io.ratiskv.sync.JobStatus;
+import io.ratiskv.sync.JobStatus.Remedy;
 import io.ratiskv.sync.internal.sql.Json;
+import io.ratiskv.sync.internal.state.FormerReports;
 import io.ratiskv.sync.internal.state.JobKeys;
 import io.ratiskv.sync.internal.state.MessageLoss;
 import io.ratiskv.sync.internal.state.StoreCalls;
@@ -27,6 +29,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /** Stores the status of jobs in the cluster as JSON, where tools can read it without access to the databases. */
 public final class PublishedStatus {
@@ -54,6 +57,8 @@ public final class PublishedStatus {
         fields.put("duplicates", status.duplicates());
         fields.put("reported_ms", status.reported().toEpochMilli());
         fields.put("notes", status.notes());
+        fields.put("remedy", status.remedy().name());
+        fields.put("losses", status.losses());
         status.consistentAt().ifPresent(time -> fields.put("consistent_ms", time.toEpochMilli()));
         StoreCalls.commit(db, Txn.of(Put.of(Bytes.of(JobKeys.statusKey(status.name())), Json.write(fields))));
     }
@@ -74,7 +79,7 @@ public final class PublishedStatus {
         return db.get(JobKeys.statusKey(job))
                 .flatMap(entry -> parse(job, entry.value(), readDifferences(db, job)))
                 .map(status -> status.type() == Job.Type.OUTBOX
-                        ? withNotes(status, MessageLoss.addTo(status.notes(), db, job))
+                        ? withLosses(status, MessageLoss.addTo(status.losses(), db, job))
                         : status);
     }
 
@@ -83,15 +88,16 @@ public final class PublishedStatus {
      */
     public static void acceptLoss(KvClient db, String job) {
         StoreCalls.commit(db, Txn.of(Delete.key(JobKeys.lossKey(job))));
-        read(db, job).filter(status -> status.loss().isPresent()).ifPresent(status -> {
-            List<String> others = status.notes().stream()
-                    .filter(note -> !note.startsWith(MessageLoss.NOTE_PREFIX))
-                    .toList();
-            write(db, withNotes(status, others));
-        });
+        read(db, job)
+                .filter(status -> status.loss().isPresent())
+                .ifPresent(status -> write(db, withLosses(status, List.of())));
     }
 
-    private static JobStatus withNotes(JobStatus status, List<String> notes) {
+    private static JobStatus withLosses(JobStatus status, List<String> losses) {
+        List<String> notes = Stream.concat(status.notes().stream(), losses.stream())
+                .filter(note -> losses.contains(note) || !status.losses().contains(note))
+                .distinct()
+                .toList();
         return new JobStatus(
                 status.name(),
                 status.type(),
@@ -105,7 +111,9 @@ public final class PublishedStatus {
                 status.differences(),
                 status.reported(),
                 notes,
-                status.consistentAt());
+                status.consistentAt(),
+                status.remedy(),
+                losses);
     }
 
     /** Returns whether one of the recent reports lacks the field that release 0.4 has added. */
@@ -175,11 +183,17 @@ public final class PublishedStatus {
             Map<String, Object> fields = Json.parseObject(value);
             Instant reported = Instant.ofEpochMilli(Json.integer(fields.get("reported_ms")));
             boolean isStale = reported.plus(STALE_AFTER).isBefore(Instant.now());
+            JobStatus.State state =
+                    isStale ? JobStatus.State.STOPPED : JobStatus.State.valueOf(Json.string(fields.get("state")));
+            String problem = isStale ? "" : Json.string(fields.get("problem"));
+            List<String> notes = texts(fields.getOrDefault("notes", List.of()));
+            Object remedy = fields.get("remedy");
+            Object losses = fields.get("losses");
             return Optional.of(new JobStatus(
                     job,
                     Job.Type.valueOf(Json.string(fields.get("type"))),
-                    isStale ? JobStatus.State.STOPPED : JobStatus.State.valueOf(Json.string(fields.get("state"))),
-                    isStale ? "" : Json.string(fields.get("problem")),
+                    state,
+                    problem,
                     Json.integer(fields.get("waiting")),
                     Json.integer(fields.get("held")),
                     Duration.ofMillis(Json.integer(fields.get("lag_ms"))),
@@ -187,16 +201,28 @@ public final class PublishedStatus {
                     Json.integer(fields.get("duplicates")),
                     differences,
                     reported,
-                    Json.array(fields.getOrDefault("notes", List.of())).stream()
-                            .map(Json::string)
-                            .toList(),
+                    notes,
                     Optional.ofNullable(fields.get("consistent_ms"))
                             .map(Json::integer)
-                            .map(Instant::ofEpochMilli)));
+                            .map(Instant::ofEpochMilli),
+                    isStale || remedy == null ? FormerReports.remedy(state, problem) : remedy(Json.string(remedy)),
+                    losses == null ? FormerReports.losses(notes) : texts(losses)));
         } catch (IllegalArgumentException e) {
             // Applications of earlier releases may use this prefix for their own keys.
             LOG.log(Level.DEBUG, "{0} is not the status of a job: {1}", JobKeys.statusKey(job), e.getMessage());
             return Optional.empty();
         }
+    }
+
+    private static List<String> texts(Object array) {
+        return Json.array(array).stream().map(Json::string).toList();
+    }
+
+    /** A later release may report a remedy that this one does not know. */
+    private static Remedy remedy(String name) {
+        return Stream.of(Remedy.values())
+                .filter(known -> known.name().equals(name))
+                .findAny()
+                .orElse(Remedy.NONE);
     }
 }

@@ -4,6 +4,7 @@ import io.ratiskv.client.History;
 import io.ratiskv.client.KvClient;
 import io.ratiskv.client.Op;
 import io.ratiskv.client.Range;
+import io.ratiskv.sync.JobStatus.Remedy;
 import io.ratiskv.sync.internal.JobBlockedException;
 import io.ratiskv.sync.internal.state.JobKeys;
 import io.ratiskv.sync.internal.state.StoreCalls;
@@ -46,7 +47,8 @@ public final class RestorePause {
             revision = StoreCalls.revision(db, key);
             if (history(db).acceptance() == History.Acceptance.PAUSED) {
                 throw new JobBlockedException("the cluster was restored and is paused, so " + consequence
-                        + ". Check 'kvctl restore report'; the job continues after 'kvctl restore accept'");
+                                + ". Check 'kvctl restore report'; the job continues after 'kvctl restore accept'")
+                        .offering(Remedy.ACCEPT_RESTORE);
             }
             isRunning = true;
         }

@@ -1,6 +1,7 @@
 package io.ratiskv.sync.internal.job;
 
 import io.ratiskv.sync.JobStatus;
+import io.ratiskv.sync.JobStatus.Remedy;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
@@ -50,10 +51,14 @@ public interface Worker extends AutoCloseable {
     }
 
     /** The state of a job whose steps do not fail. */
-    record Condition(JobStatus.State state, String problem) {
+    record Condition(JobStatus.State state, String problem, Remedy remedy) {
         public static final Condition STARTING = new Condition(JobStatus.State.STARTING, "");
         public static final Condition RUNNING = new Condition(JobStatus.State.RUNNING, "");
         public static final Condition LOADING = new Condition(JobStatus.State.LOADING, "");
+
+        public Condition(JobStatus.State state, String problem) {
+            this(state, problem, Remedy.NONE);
+        }
     }
 
     /** Does a bounded amount of work. After an exception, the caller calls {@link #close} before the next step. */
@@ -63,6 +68,11 @@ public interface Worker extends AutoCloseable {
 
     /** See {@link JobStatus#notes}. */
     default List<String> notes() {
+        return List.of();
+    }
+
+    /** See {@link JobStatus#losses}. */
+    default List<String> losses() {
         return List.of();
     }
 

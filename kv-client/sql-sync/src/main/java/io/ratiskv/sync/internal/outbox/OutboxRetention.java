@@ -11,6 +11,7 @@ import io.ratiskv.client.Put;
 import io.ratiskv.client.Range;
 import io.ratiskv.client.Txn;
 import io.ratiskv.client.TxnResult;
+import io.ratiskv.sync.JobStatus.Remedy;
 import io.ratiskv.sync.internal.JobBlockedException;
 import io.ratiskv.sync.internal.relay.Receipt;
 import io.ratiskv.sync.internal.relay.RelayTable;
@@ -104,7 +105,7 @@ final class OutboxRetention implements RowRetention {
     /** The tables are created when an outbox begins to keep rows, which can be long after its first start. */
     static CreationPolicy creation(KvClient db, OutboxSettings outbox) {
         return CreationPolicy.unlessKnown(
-                db, outbox.createsTables(), Remedies.TAKE_OVER, JobKeys.lineageKey(outbox.name()));
+                db, outbox.createsTables(), Remedy.SEND, Remedies.TAKE_OVER, JobKeys.lineageKey(outbox.name()));
     }
 
     static List<String> ddl(Session session, String job, RelayTable table) throws SQLException {

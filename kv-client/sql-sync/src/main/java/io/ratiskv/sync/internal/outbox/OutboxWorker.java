@@ -8,6 +8,7 @@ import io.ratiskv.client.PermissionDeniedException;
 import io.ratiskv.client.Put;
 import io.ratiskv.client.Range;
 import io.ratiskv.client.Txn;
+import io.ratiskv.sync.JobStatus.Remedy;
 import io.ratiskv.sync.internal.JobBlockedException;
 import io.ratiskv.sync.internal.job.PublishedStatus;
 import io.ratiskv.sync.internal.job.RestorePause;
@@ -58,6 +59,7 @@ public final class OutboxWorker implements Worker {
 
     private volatile Optional<String> lossOfKeptRows = Optional.empty();
     private volatile List<String> storeNotes = List.of();
+    private volatile List<String> storeLosses = List.of();
     private volatile Supplier<List<String>> relayNotes = List::of;
 
     public OutboxWorker(KvClient db, OutboxSettings outbox) {
@@ -163,7 +165,8 @@ public final class OutboxWorker implements Worker {
                     + " kv_relayed_" + job + ", delete the job's row in kv_retention and the key "
                     + JobKeys.lineageKey(job));
         }
-        storeNotes = MessageLoss.addTo(notes, db, job);
+        storeLosses = MessageLoss.addTo(List.of(), db, job);
+        storeNotes = List.copyOf(notes);
         outbox = obstacles.problems().isEmpty() ? defined : defined.withoutRetention();
     }
 
@@ -177,6 +180,7 @@ public final class OutboxWorker implements Worker {
         return CreationPolicy.unlessKnown(
                 db,
                 outbox.createsTables(),
+                Remedy.SEND,
                 Remedies.TAKE_OVER,
                 JobKeys.receiptKey(outbox.name()),
                 JobKeys.tablesKey(outbox.name()));
@@ -191,8 +195,13 @@ public final class OutboxWorker implements Worker {
     }
 
     @Override
+    public List<String> losses() {
+        return Stream.concat(lossOfKeptRows.stream(), storeLosses.stream()).toList();
+    }
+
+    @Override
     public List<String> notes() {
-        return Stream.of(lossOfKeptRows.stream().toList(), storeNotes, relayNotes.get())
+        return Stream.of(lossOfKeptRows.stream().toList(), storeNotes, storeLosses, relayNotes.get())
                 .flatMap(List::stream)
                 .toList();
     }

@@ -8,6 +8,7 @@ import io.ratiskv.client.Op;
 import io.ratiskv.client.Put;
 import io.ratiskv.client.Txn;
 import io.ratiskv.client.TxnResult;
+import io.ratiskv.sync.JobStatus.Remedy;
 import io.ratiskv.sync.internal.JobBlockedException;
 import io.ratiskv.sync.internal.sql.Database;
 import io.ratiskv.sync.internal.sql.Session;
@@ -294,12 +295,13 @@ public final class ReceiptChain {
 
     private void requireOwn(Receipt receipt) {
         if (!receipt.identity().equals(bookmark.identity())) {
-            throw JobBlockedException.nameTaken(otherDatabase(job));
+            throw JobBlockedException.nameTaken(otherDatabase(job)).offering(Remedy.SEND);
         }
         if (!receipt.prefix().equals(prefix)) {
-            throw new JobBlockedException(
-                    "job " + job + " has so far written to the prefix " + receipt.prefix() + "; to let it"
-                            + " replace the keys under " + prefix + " instead, run 'kvctl sync resume' with --send");
+            throw new JobBlockedException("job " + job + " has so far written to the prefix " + receipt.prefix()
+                            + "; to let it" + " replace the keys under " + prefix
+                            + " instead, run 'kvctl sync resume' with --send")
+                    .offering(Remedy.SEND);
         }
     }
 

@@ -2,6 +2,7 @@ package io.ratiskv.sync.internal.relay;
 
 import io.ratiskv.client.KeyValue;
 import io.ratiskv.client.KvClient;
+import io.ratiskv.sync.JobStatus.Remedy;
 import io.ratiskv.sync.internal.JobBlockedException;
 import io.ratiskv.sync.internal.sql.Database;
 import io.ratiskv.sync.internal.sql.Digests;
@@ -47,10 +48,12 @@ final class RestoredRows {
 
     static JobBlockedException inDoubt(String cause, RelayTable table) {
         return new JobBlockedException(cause + ", and the store no longer has the receipts since then, so rows of "
-                + table.name() + " may already have been sent. Once the restore has finished, run 'kvctl sync resume'"
-                + " with --send, which can duplicate messages, or with --discard, which can lose messages. If there"
-                + " was no restore, or a copy of the database has used this cluster, stop any relay of that copy and"
-                + " use --send");
+                        + table.name()
+                        + " may already have been sent. Once the restore has finished, run 'kvctl sync resume'"
+                        + " with --send, which can duplicate messages, or with --discard, which can lose messages. If there"
+                        + " was no restore, or a copy of the database has used this cluster, stop any relay of that copy and"
+                        + " use --send")
+                .offering(Remedy.SEND);
     }
 
     /** Returns a watch for the table as it is now, which suspects no row. */

@@ -18,8 +18,6 @@ import java.util.stream.Stream;
  * @param afterMicros 0 if the period has no known start
  */
 public record MessageLoss(long afterMicros, long untilMicros) {
-    /** Starts each note about a loss, also in the reports of release 0.4. */
-    public static final String NOTE_PREFIX = "messages may be lost: ";
 
     private static final System.Logger LOG = System.getLogger("io.ratiskv.sync");
 
@@ -53,7 +51,7 @@ public record MessageLoss(long afterMicros, long untilMicros) {
     public String describe(String job, String cause) {
         Instant after = Instant.ofEpochMilli(afterMicros / 1000).truncatedTo(ChronoUnit.SECONDS);
         Instant until = Instant.ofEpochSecond(untilMicros / 1_000_000 + 1);
-        return NOTE_PREFIX + cause + ", so those relayed "
+        return FormerReports.LOSS + cause + ", so those relayed "
                 + (afterMicros == 0 ? "before " : "between " + after + " and ") + until
                 + " cannot be sent again. Recreate them from the service's data; 'kvctl sync resume FILE " + job
                 + " --discard' then removes this note";

@@ -9,6 +9,8 @@ import io.ratiskv.client.ConflictException;
 import io.ratiskv.client.DeliveryGoneException;
 import io.ratiskv.client.DuplicateKeyException;
 import io.ratiskv.client.DuplicateMessageException;
+import io.ratiskv.client.ErrorDetail;
+import io.ratiskv.client.ErrorDetail.Kind;
 import io.ratiskv.client.FenceException;
 import io.ratiskv.client.FutureRevisionException;
 import io.ratiskv.client.InvalidArgumentException;
@@ -44,7 +46,6 @@ import io.ratiskv.client.UnavailableException;
 import io.ratiskv.client.UnavailableException.Tried;
 import io.ratiskv.client.WrongClusterException;
 import io.ratiskv.protocol.Error;
-import io.ratiskv.protocol.ErrorCode;
 import io.ratiskv.protocol.QuotaErrors;
 import io.ratiskv.protocol.Request;
 import java.time.Duration;
@@ -82,21 +83,19 @@ public final class Errors {
                     failure.tried(),
                     failure.own());
         }
-        if (error != null && failure.isFinal() && isOfUnknownFields(error) && Requests.needsFormat7(request)) {
+        if (error != null
+                && failure.isFinal()
+                && FormerErrors.isOfUnknownFields(error)
+                && Requests.needsFormat7(request)) {
             String need = Requests.hasWindowedAdd(request)
                     ? "an add with a window needs members of release 0.6 and log format 8"
                     : "an add, a time to live, a required binding or a topic definition needs members of release 0.5"
                             + " and log format 7";
             return new ProtocolMismatchException(
-                    "the write was not applied: " + need + ", and the member responded with " + sentence(error));
+                            "the write was not applied: " + need + ", and the member responded with " + sentence(error))
+                    .initDetail(ErrorDetail.of(Kind.LOG_FORMAT, ""));
         }
         return toException(failure, id);
-    }
-
-    /** Released members have no error code of their own for a write with fields that they do not know. */
-    private static boolean isOfUnknownFields(Error error) {
-        return error.getCode() == ErrorCode.INVALID_ARGUMENT
-                && error.getMessage().contains("has fields that this member does not know");
     }
 
     private static KvException toException(Failure failure, @Nullable RequestId id) {
@@ -141,6 +140,33 @@ public final class Errors {
 
     /** The exception for the member's last error. */
     public static KvException decided(Error error, boolean maybeApplied, @Nullable RequestId id) {
+        return typed(error, maybeApplied, id).initDetail(detail(error));
+    }
+
+    public static ErrorDetail detail(Error error) {
+        if (error.getReason() != Error.Reason.NONE) {
+            return ErrorDetail.of(reason(Kind.NONE, error.getReason().name()), error.getSubject());
+        }
+        return switch (error.getCode()) {
+            case UNSUPPORTED_COMMAND -> ErrorDetail.of(Kind.LOG_FORMAT, "");
+            case PERMISSION_DENIED, UNAUTHENTICATED -> denial(error);
+            default -> FormerErrors.detail(error);
+        };
+    }
+
+    private static ErrorDetail denial(Error error) {
+        Bytes key = Bytes.of(error.getKey().asReadOnlyByteBuffer());
+        return switch (error.getField()) {
+            case "read" -> new ErrorDetail(Kind.READ_DENIED, key);
+            case "write" -> new ErrorDetail(Kind.WRITE_DENIED, key);
+            case "send" -> new ErrorDetail(Kind.SEND_DENIED, key);
+            case "jwt", "jwt-expired" -> ErrorDetail.of(Kind.LOGIN_TOKEN, "");
+            case "certificate" -> ErrorDetail.of(Kind.CLIENT_CERTIFICATE, "");
+            default -> ErrorDetail.NONE;
+        };
+    }
+
+    private static KvException typed(Error error, boolean maybeApplied, @Nullable RequestId id) {
         String message = sentence(error);
         Bytes key = Bytes.of(error.getKey().asReadOnlyByteBuffer());
         Outcome outcome = maybeApplied ? Outcome.UNKNOWN : Outcome.NOT_APPLIED;

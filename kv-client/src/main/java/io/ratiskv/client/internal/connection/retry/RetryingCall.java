@@ -1,5 +1,6 @@
 package io.ratiskv.client.internal.connection.retry;
 
+import io.ratiskv.client.ErrorDetail;
 import io.ratiskv.client.KvException;
 import io.ratiskv.client.UnavailableException.Tried;
 import io.ratiskv.client.internal.connection.codec.DecodedRange;
@@ -111,8 +112,8 @@ public final class RetryingCall {
     public List<Tried> tried() {
         TriedMembers all = tried.copy();
         network.members().failures().forEachLast(route, all::failedIfUnknown);
-        open.forEach(attempt ->
-                all.failedIfUnknown(attempt.endpoint(), "sent " + attempt.ageMillis() + " ms ago, no response yet"));
+        open.forEach(attempt -> all.failedIfUnknown(
+                new Tried(attempt.endpoint().toString(), "sent " + attempt.ageMillis() + " ms ago, no response yet")));
         network.members().failures().forEachOfTunnels(all::explain);
         return all.all();
     }
@@ -368,7 +369,7 @@ public final class RetryingCall {
         } else if (attempt.isMemberSilent()) {
             network.members().leader().lost(attempt.endpoint());
         }
-        tried.failed(attempt.endpoint(), "no response within " + attempt.ageMillis() + " ms");
+        tried.failed(attempt.endpoint(), "no response within " + attempt.ageMillis() + " ms", ErrorDetail.NONE);
     }
 
     private void failFinally(@Nullable Error error, @Nullable KvException own) {
@@ -496,7 +497,7 @@ public final class RetryingCall {
     void refused(Attempt attempt, Error error) {
         open.remove(attempt);
         ErrorKind kind = ErrorKind.of(error.getCode());
-        tried.failed(attempt.endpoint(), Errors.sentence(error));
+        tried.failed(attempt.endpoint(), Errors.sentence(error), ErrorDetail.NONE);
         lastError = error;
         if (kind == ErrorKind.REFUSED && !maybeApplied && isRepeatedAtSameMember(attempt)) {
             return; // Failing now would leave the outcome unknown; the response to the repetition settles it.
@@ -592,7 +593,7 @@ public final class RetryingCall {
             return;
         }
         maybeApplied |= sent;
-        tried.failed(attempt.endpoint(), reason);
+        tried.failed(attempt.endpoint(), reason, attempt.connection().failure());
         if (current == attempt) {
             current = null;
             if (route.only() != null && attempt.connection().wasWelcomed() && !askedAfterLoss) {

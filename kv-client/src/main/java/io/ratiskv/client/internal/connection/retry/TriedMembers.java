@@ -1,5 +1,6 @@
 package io.ratiskv.client.internal.connection.retry;
 
+import io.ratiskv.client.ErrorDetail;
 import io.ratiskv.client.UnavailableException.Tried;
 import io.ratiskv.client.internal.connection.transport.Endpoint;
 import java.util.LinkedHashMap;
@@ -15,19 +16,20 @@ final class TriedMembers {
     private final Map<String, Tried> failures = new LinkedHashMap<>();
 
     /** Records a failure, replacing the member's previous one. */
-    void failed(Endpoint endpoint, String failure) {
-        failures.put(endpoint.toString(), new Tried(endpoint.toString(), failure));
+    void failed(Endpoint endpoint, String failure, ErrorDetail detail) {
+        failures.put(endpoint.toString(), new Tried(endpoint.toString(), failure, detail));
     }
 
     /** Like {@link #failed}, unless the member already has a failure. */
-    void failedIfUnknown(Endpoint endpoint, String failure) {
-        failures.putIfAbsent(endpoint.toString(), new Tried(endpoint.toString(), failure));
+    void failedIfUnknown(Tried tried) {
+        failures.putIfAbsent(tried.endpoint(), tried);
     }
 
     /** Adds to the member's failure, if it has one. */
     void explain(Endpoint endpoint, String detail) {
         failures.computeIfPresent(
-                endpoint.toString(), (name, known) -> new Tried(name, known.failure() + ", and " + detail));
+                endpoint.toString(),
+                (name, known) -> new Tried(name, known.failure() + ", and " + detail, known.detail()));
     }
 
     TriedMembers copy() {

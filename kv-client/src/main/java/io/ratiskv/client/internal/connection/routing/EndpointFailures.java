@@ -1,12 +1,14 @@
 package io.ratiskv.client.internal.connection.routing;
 
 import io.ratiskv.client.KvException;
+import io.ratiskv.client.UnavailableException.Tried;
 import io.ratiskv.client.WrongClusterException;
 import io.ratiskv.client.internal.connection.routing.Remote.State;
 import io.ratiskv.client.internal.connection.transport.Endpoint;
 import io.ratiskv.client.internal.support.Refusals;
 import java.util.List;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Explains why the endpoints do not serve a call, and whether a retry may help. Thread: network. */
@@ -72,11 +74,11 @@ public final class EndpointFailures {
     }
 
     /** Reports the last failure of each permitted endpoint that has not responded since. */
-    public void forEachLast(Route route, BiConsumer<Endpoint, String> action) {
+    public void forEachLast(Route route, Consumer<Tried> action) {
         for (Remote remote : permitted(route)) {
             String failure = remote.failure();
             if (failure != null) {
-                action.accept(remote.endpoint, failure);
+                action.accept(new Tried(remote.endpoint.toString(), failure, remote.detail()));
             }
         }
     }

@@ -1,5 +1,6 @@
 package io.ratiskv.client.internal.connection.routing;
 
+import io.ratiskv.client.ErrorDetail;
 import io.ratiskv.client.KvException;
 import io.ratiskv.client.internal.connection.transport.Connection;
 import io.ratiskv.client.internal.connection.transport.Endpoint;
@@ -50,6 +51,7 @@ final class Remote {
     private @Nullable KvException fatal;
     private @Nullable KvException wrongHistory;
     private String lastFailure = "";
+    private ErrorDetail detail = ErrorDetail.NONE;
     private long failedNanos;
 
     Remote(Endpoint endpoint, Source source, Detour detour, Supplier<Connection> dial) {
@@ -106,6 +108,7 @@ final class Remote {
         coolUntilNanos = System.nanoTime();
         lastFailure = "";
         fatal = null;
+        detail = ErrorDetail.NONE;
         detour.established(welcomed);
     }
 
@@ -118,6 +121,7 @@ final class Remote {
         connection = null;
         fatal = permanent;
         lastFailure = reason;
+        detail = closed.failure();
         failedNanos = System.nanoTime();
         if (!closed.wasWelcomed() || closed.isSuspect() || closed.refusal() != null) {
             coolUntilNanos = failedNanos + COOL_DOWN.delay(failures++).toNanos();
@@ -143,6 +147,10 @@ final class Remote {
     @Nullable
     String refusal() {
         return connection == null ? null : connection.refusal();
+    }
+
+    ErrorDetail detail() {
+        return detail;
     }
 
     /** Describes the last failure; null if the member has responded since and is not refused. */

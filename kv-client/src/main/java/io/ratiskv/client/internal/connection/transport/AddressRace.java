@@ -7,6 +7,7 @@ import io.netty.channel.ChannelException;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.ScheduledFuture;
+import io.ratiskv.client.ErrorDetail;
 import io.ratiskv.client.KvException;
 import io.ratiskv.client.PermissionDeniedException;
 import io.ratiskv.client.ProtocolMismatchException;
@@ -36,6 +37,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Thread: network.
  */
 public final class AddressRace implements Greeting.Observer {
+    static final ErrorDetail NOT_LISTENING = ErrorDetail.of(ErrorDetail.Kind.NOT_LISTENING, "");
 
     /** The delay that RFC 8305 recommends. */
     public static final Duration HEAD_START = Duration.ofMillis(250);
@@ -50,6 +52,7 @@ public final class AddressRace implements Greeting.Observer {
     private final Map<InetSocketAddress, String> failures = new LinkedHashMap<>();
     private @Nullable KvException fatal;
     private boolean mayGoBetter;
+    private ErrorDetail detail = NOT_LISTENING;
     private @Nullable ScheduledFuture<?> headStart;
 
     /** @param open starts connecting to a greeting's address */
@@ -115,7 +118,8 @@ public final class AddressRace implements Greeting.Observer {
         return switch (error.getCode()) {
             case WRONG_CLUSTER -> new WrongClusterException(message);
             case UNSUPPORTED_VERSION, MALFORMED_FRAME -> new ProtocolMismatchException(message);
-            case UNAUTHENTICATED, PERMISSION_DENIED -> new PermissionDeniedException(message, null);
+            case UNAUTHENTICATED, PERMISSION_DENIED ->
+                new PermissionDeniedException(message, null).initDetail(Errors.detail(error));
             default -> null;
         };
     }
@@ -129,11 +133,16 @@ public final class AddressRace implements Greeting.Observer {
         channel.close();
         failures.put(greeting.address(), reason);
         fatal = permanentError;
+        if (permanentError != null) {
+            detail = permanentError.detail();
+        } else if (!greeting.isRefused() && detail.equals(NOT_LISTENING)) {
+            detail = ErrorDetail.NONE;
+        }
         mayGoBetter |= permanentError == null;
         if (!left.isEmpty()) {
             next();
         } else if (running.isEmpty()) {
-            connection.close(failures(), mayGoBetter ? null : fatal);
+            connection.notMade(failures(), detail, mayGoBetter ? null : fatal);
         }
     }
 

@@ -3,6 +3,7 @@ package io.ratiskv.client.internal.connection.transport;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.codec.DecoderException;
+import io.ratiskv.client.ErrorDetail;
 import io.ratiskv.client.KvException;
 import io.ratiskv.client.internal.connection.codec.DecodedRange;
 import io.ratiskv.client.internal.support.Overtaking;
@@ -105,6 +106,7 @@ public final class Connection extends ChannelInboundHandlerAdapter {
     private boolean cancelsReads;
     private boolean opensTunnels;
     private Progress progress = Progress.NONE;
+    private ErrorDetail failure = ErrorDetail.NONE;
     private boolean metOverload;
     private boolean loggingIn;
     private boolean closed;
@@ -155,6 +157,16 @@ public final class Connection extends ChannelInboundHandlerAdapter {
         if (reached.compareTo(progress) > 0) {
             progress = reached;
         }
+    }
+
+    /** Returns why the connection could not be made, as far as programs can distinguish that. */
+    public ErrorDetail failure() {
+        return failure;
+    }
+
+    void notMade(String reason, ErrorDetail detail, @Nullable KvException fatal) {
+        failure = detail;
+        close(reason, fatal);
     }
 
     /** Records that a member has rejected the greeting with this error. */

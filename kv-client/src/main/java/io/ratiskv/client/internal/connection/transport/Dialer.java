@@ -8,6 +8,7 @@ import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
+import io.netty.channel.ConnectTimeoutException;
 import io.netty.channel.EventLoop;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
@@ -125,7 +126,8 @@ public final class Dialer {
                     Collections.shuffle(all);
                     runUnlessClosed(loop, () -> connect(connection, all));
                 } catch (UnknownHostException e) {
-                    runUnlessClosed(loop, () -> connection.close("no such host: " + host, null));
+                    runUnlessClosed(
+                            loop, () -> connection.notMade("no such host: " + host, AddressRace.NOT_LISTENING, null));
                 }
             });
         } catch (RejectedExecutionException e) {
@@ -174,8 +176,10 @@ public final class Dialer {
             if (made.isSuccess()) {
                 connection.progressed(Connection.Progress.ACCEPTED);
             } else {
+                boolean isRefused = !(made.cause() instanceof ConnectTimeoutException);
                 // A channel that could not even be opened reports that immediately, and on another thread.
-                runUnlessClosed(loop, () -> greeting.notConnected("cannot connect: " + reasonOf(made.cause())));
+                runUnlessClosed(
+                        loop, () -> greeting.notConnected("cannot connect: " + reasonOf(made.cause()), isRefused));
             }
         });
         return connected.channel();

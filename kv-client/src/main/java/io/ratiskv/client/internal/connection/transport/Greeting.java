@@ -33,6 +33,7 @@ public final class Greeting extends ChannelInboundHandlerAdapter {
     private final InetSocketAddress address;
     private final Hello hello;
     private final Observer observer;
+    private boolean isRefused;
 
     /** @param address one of the addresses of the member's host */
     Greeting(Endpoint member, InetSocketAddress address, Hello hello, Observer observer) {
@@ -60,7 +61,12 @@ public final class Greeting extends ChannelInboundHandlerAdapter {
         return address;
     }
 
-    void notConnected(String reason) {
+    boolean isRefused() {
+        return isRefused;
+    }
+
+    void notConnected(String reason, boolean isRefused) {
+        this.isRefused = isRefused;
         observer.failed(this, reason, null);
     }
 

@@ -72,7 +72,7 @@ final class PasswordLogin extends ChannelInboundHandlerAdapter {
                 prove(context, scram, scram.challenge(response.getLogin().getScram()));
             }
         } catch (ScramException | SSLPeerUnverifiedException e) {
-            refuse(context, String.valueOf(e.getMessage()));
+            refuse(context, "credentials", String.valueOf(e.getMessage()));
         }
     }
 
@@ -91,7 +91,8 @@ final class PasswordLogin extends ChannelInboundHandlerAdapter {
                 } catch (RuntimeException e) {
                     // Thrown by the application's supplier, or because its password is invalid.
                     runUnlessClosed(
-                            context.executor(), () -> refuse(context, "no password to log in with: " + e.getMessage()));
+                            context.executor(),
+                            () -> refuse(context, "credentials", "no password to log in with: " + e.getMessage()));
                     return;
                 }
                 runUnlessClosed(context.executor(), () -> {
@@ -111,9 +112,12 @@ final class PasswordLogin extends ChannelInboundHandlerAdapter {
         new FrameWriter(context).write(Outgoing.of(Connection.HELLO_ID, request));
     }
 
-    static void refuse(ChannelHandlerContext context, String reason) {
+    static void refuse(ChannelHandlerContext context, String field, String reason) {
         context.fireChannelRead(Response.newBuilder()
-                .setError(Error.newBuilder().setCode(ErrorCode.UNAUTHENTICATED).setMessage(reason))
+                .setError(Error.newBuilder()
+                        .setCode(ErrorCode.UNAUTHENTICATED)
+                        .setField(field)
+                        .setMessage(reason))
                 .build());
     }
 }

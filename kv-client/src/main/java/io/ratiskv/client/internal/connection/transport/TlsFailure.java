@@ -1,6 +1,7 @@
 package io.ratiskv.client.internal.connection.transport;
 
 import io.netty.handler.ssl.NotSslRecordException;
+import io.ratiskv.client.ErrorDetail;
 import io.ratiskv.client.KvException;
 import io.ratiskv.client.PermissionDeniedException;
 import io.ratiskv.client.TlsException;
@@ -23,7 +24,9 @@ import org.jspecify.annotations.Nullable;
  */
 record TlsFailure(String reason, Kind kind) {
     enum Kind {
-        /** The member's certificate is not acceptable, or the member has no TLS. */
+        /** The member's certificate is not acceptable. */
+        CERTIFICATE,
+        /** The member has no TLS. */
         MEMBER,
         /** The member does not accept this client. */
         CLIENT,
@@ -60,7 +63,7 @@ record TlsFailure(String reason, Kind kind) {
         }
         CertificateException certificate = find(cause, CertificateException.class);
         return certificate != null
-                ? new TlsFailure(wrong(certificate), Kind.MEMBER)
+                ? new TlsFailure(wrong(certificate), Kind.CERTIFICATE)
                 : new TlsFailure("TLS failed: " + cause.getMessage(), Kind.PASSING);
     }
 
@@ -125,6 +128,8 @@ record TlsFailure(String reason, Kind kind) {
     KvException toException(Endpoint member) {
         String message = member + " " + reason;
         return switch (kind) {
+            case CERTIFICATE ->
+                new TlsException(message).initDetail(ErrorDetail.of(ErrorDetail.Kind.MEMBER_CERTIFICATE, reason));
             case MEMBER, ENDED -> new TlsException(message);
             case CLIENT -> new PermissionDeniedException(message, null);
             case PASSING -> null;

@@ -60,7 +60,7 @@ final class TokenLogin extends ChannelInboundHandlerAdapter implements Exchange 
                 context.pipeline().remove(this);
                 context.fireChannelRead(welcome);
             } else {
-                PasswordLogin.refuse(context, "the token names another user than this client's first token");
+                PasswordLogin.refuse(context, "jwt", "the token names another user than this client's first token");
             }
         } else if (reused && REFUSALS.contains(response.getError().getCode())) {
             // The refusal is not permanent, because the supplier may have a better token.
@@ -80,13 +80,13 @@ final class TokenLogin extends ChannelInboundHandlerAdapter implements Exchange 
         };
         String known = tokens.reusable();
         if (!supported) {
-            PasswordLogin.refuse(context, "a login with a token needs a member of release 0.6 or later");
+            PasswordLogin.refuse(context, "login", "a login with a token needs a member of release 0.6 or later");
         } else if (known != null) {
             reused = true;
             send.accept(known);
         } else {
             connection.loggingIn(true);
-            fetch(send, problem -> PasswordLogin.refuse(context, "no token to log in with: " + problem));
+            fetch(send, problem -> PasswordLogin.refuse(context, "jwt", "no token to log in with: " + problem));
         }
     }
 

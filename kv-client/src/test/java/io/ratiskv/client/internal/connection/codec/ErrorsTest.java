@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.TextFormat;
 import io.ratiskv.client.BackupException;
+import io.ratiskv.client.ErrorDetail;
+import io.ratiskv.client.ErrorDetail.Kind;
 import io.ratiskv.client.KvException;
 import io.ratiskv.client.MembershipException;
 import io.ratiskv.client.ProtocolMismatchException;
@@ -60,5 +62,56 @@ class ErrorsTest {
 
     private static KvException refused(ErrorCode code, String reason) {
         return Errors.decided(Error.newBuilder().setCode(code).setField(reason).build(), false, null);
+    }
+
+    private static ErrorDetail detail(ErrorCode code, String field, String text) {
+        return Errors.decided(
+                        Error.newBuilder()
+                                .setCode(code)
+                                .setField(field)
+                                .setMessage(text)
+                                .build(),
+                        false,
+                        null)
+                .detail();
+    }
+
+    @Test
+    void the_texts_of_older_members_are_translated_even_if_a_name_contains_their_phrases() {
+        assertThat(detail(ErrorCode.LEASE_NOT_FOUND, "", "lease 7 does not exist, or has ended"))
+                .isEqualTo(ErrorDetail.of(Kind.MISSING_LEASE, "7"));
+        assertThat(detail(ErrorCode.DELIVERY_GONE, "", "delivery -8 was taken back, or is settled"))
+                .isEqualTo(ErrorDetail.of(Kind.GONE_DELIVERY, "-8"));
+        String fence = "nothing was changed: no lock of this cluster has issued the fencing token 9, which is greater";
+        assertThat(detail(ErrorCode.FENCE_REQUIRED, "", fence)).isEqualTo(ErrorDetail.of(Kind.UNISSUED_FENCE, "9"));
+        assertThat(detail(ErrorCode.DUPLICATE_MESSAGE, "q", "queue q has got message a has got message b before"))
+                .isEqualTo(ErrorDetail.of(Kind.KNOWN_MESSAGE_ID, "a has got message b"));
+        String unrouted = "topic t has no binding that matches the routing key 'a key 'b'";
+        assertThat(detail(ErrorCode.QUEUE_NOT_FOUND, "t", unrouted))
+                .isEqualTo(ErrorDetail.of(Kind.UNMATCHED_ROUTING_KEY, "a key 'b"));
+        assertThat(detail(ErrorCode.QUEUE_FULL, "q", "queue q is full: it holds at most 5 bytes of messages"))
+                .isEqualTo(ErrorDetail.of(Kind.QUEUE_BYTES, ""));
+        assertThat(detail(ErrorCode.QUEUE_FULL, "5 bytes", "queue 5 bytes is full: it holds at most 5 messages"))
+                .isEqualTo(ErrorDetail.NONE);
+        String dead = "queue q accepts no messages, because its dead-letter queue d has reached its limit of 5 bytes";
+        assertThat(detail(ErrorCode.QUEUE_FULL, "q", dead)).isEqualTo(ErrorDetail.NONE);
+    }
+
+    @Test
+    void the_fields_of_an_error_take_precedence_over_its_text() {
+        for (Error.Reason reason : Error.Reason.values()) {
+            if (reason != Error.Reason.NONE && reason != Error.Reason.UNRECOGNIZED) {
+                Error error = Error.newBuilder()
+                        .setCode(ErrorCode.LEASE_NOT_FOUND)
+                        .setMessage("lease 7 does not exist")
+                        .setReason(reason)
+                        .setSubject("8")
+                        .build();
+                assertThat(Errors.detail(error)).isEqualTo(ErrorDetail.of(Kind.valueOf(reason.name()), "8"));
+            }
+        }
+        assertThat(detail(ErrorCode.PERMISSION_DENIED, "read", "over 'certificate was revoked'")
+                        .kind())
+                .isEqualTo(Kind.READ_DENIED);
     }
 }

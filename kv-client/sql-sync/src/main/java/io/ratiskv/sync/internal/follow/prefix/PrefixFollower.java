@@ -7,11 +7,12 @@ import io.ratiskv.client.Put;
 import io.ratiskv.client.Range;
 import io.ratiskv.client.Txn;
 import io.ratiskv.sync.Differences;
-import io.ratiskv.sync.JobStatus;
+import io.ratiskv.sync.JobStatus.Remedy;
 import io.ratiskv.sync.internal.JobBlockedException;
 import io.ratiskv.sync.internal.capture.SourceLookup;
 import io.ratiskv.sync.internal.follow.FieldMapping;
 import io.ratiskv.sync.internal.follow.Strictness;
+import io.ratiskv.sync.internal.job.JobMonitor;
 import io.ratiskv.sync.internal.job.QuietPeriod;
 import io.ratiskv.sync.internal.job.RestorePause;
 import io.ratiskv.sync.internal.job.SetupChecks;
@@ -81,7 +82,7 @@ public final class PrefixFollower implements VerifiableWorker {
     private @Nullable FollowerLoad load;
 
     /** Why the latest attempt to write the table has failed, if a value did not fit; otherwise empty. */
-    private volatile String misfit = "";
+    private volatile @Nullable Condition misfit;
 
     private volatile int waiting;
     private volatile boolean isLoading;
@@ -126,12 +127,12 @@ public final class PrefixFollower implements VerifiableWorker {
                 }
                 load = null;
                 // A blocked follower would otherwise retry forever the revision with the value that does not fit.
-                long required = misfit.isEmpty() ? 0 : StoreCalls.revision(db, follow.prefix());
+                long required = misfit == null ? 0 : StoreCalls.revision(db, follow.prefix());
                 pending = new PendingChanges(db, follow.name(), follow.prefix(), state.revision(), required);
             }
             followChanges(current, pending);
         } catch (JobBlockedException e) {
-            misfit = String.valueOf(e.getMessage());
+            misfit = JobMonitor.conditionOf(e);
             throw e;
         } catch (SQLException e) {
             throw current.target().rows().explain(e, () -> target().rows());
@@ -194,7 +195,7 @@ public final class PrefixFollower implements VerifiableWorker {
 
     private CreationPolicy creation() {
         return CreationPolicy.unlessKnown(
-                db, follow.createsTables(), repairRemedy(), JobKeys.followerKey(follow.name()));
+                db, follow.createsTables(), Remedy.REPAIR, repairRemedy(), JobKeys.followerKey(follow.name()));
     }
 
     private String repairRemedy() {
@@ -236,8 +237,9 @@ public final class PrefixFollower implements VerifiableWorker {
         String reason;
         if (anchor.isPresent() && !anchor.equals(bookmark.map(Bookmark::identity))) {
             throw JobBlockedException.nameTaken("the name " + follow.name()
-                    + " belongs to a follower in another database; choose another name, or if"
-                    + " this database replaces that one" + remedy);
+                            + " belongs to a follower in another database; choose another name, or if"
+                            + " this database replaces that one" + remedy)
+                    .offering(Remedy.REPAIR);
         } else if (found.isEmpty() && (anchor.isPresent() || found.definition().isEmpty())) {
             return;
         } else if (!found.definition().startsWith(target.prefixDigest())) {
@@ -249,7 +251,7 @@ public final class PrefixFollower implements VerifiableWorker {
         } else {
             return;
         }
-        throw new JobBlockedException(reason + remedy);
+        throw new JobBlockedException(reason + remedy).offering(Remedy.REPAIR);
     }
 
     private TargetTable target() throws SQLException {
@@ -298,7 +300,7 @@ public final class PrefixFollower implements VerifiableWorker {
             stopWatching();
             return;
         }
-        misfit = "";
+        misfit = null;
         if (isDrained) {
             upToDateNanos = System.nanoTime();
         }
@@ -358,7 +360,7 @@ public final class PrefixFollower implements VerifiableWorker {
             startLoad(current, 0);
         } else if (hasSourceChanged(current)) {
             close();
-        } else if (misfit.isEmpty()) {
+        } else if (misfit == null) {
             isSourceSettled |= unwritten.isEmpty() && current.target().source().writer() != SourceLookup.Writer.CAPTURE;
             loadChunk(current, state);
         } else {
@@ -366,7 +368,7 @@ public final class PrefixFollower implements VerifiableWorker {
             // and backs off, if the value still does not fit.
             startLoad(current, state.revision());
             finishLoad(current, compared -> {});
-            misfit = "";
+            misfit = null;
         }
     }
 
@@ -431,9 +433,9 @@ public final class PrefixFollower implements VerifiableWorker {
 
     @Override
     public Condition condition() {
-        String problem = misfit;
-        if (!problem.isEmpty()) {
-            return new Condition(JobStatus.State.BLOCKED, problem);
+        Condition blocked = misfit;
+        if (blocked != null) {
+            return blocked;
         }
         return isLoading ? Condition.LOADING : Condition.RUNNING;
     }

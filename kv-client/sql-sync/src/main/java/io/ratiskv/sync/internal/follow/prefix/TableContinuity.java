@@ -4,6 +4,7 @@ import io.ratiskv.client.Bytes;
 import io.ratiskv.client.CompactedException;
 import io.ratiskv.client.KvClient;
 import io.ratiskv.client.Range;
+import io.ratiskv.sync.JobStatus.Remedy;
 import io.ratiskv.sync.internal.JobBlockedException;
 import io.ratiskv.sync.internal.follow.Incarnations;
 import io.ratiskv.sync.internal.job.QuietPeriod;
@@ -151,8 +152,9 @@ final class TableContinuity {
                 && hadKeys(target, Math.abs(found.state().revision()))) {
             quiet.reset();
             throw new JobBlockedException("the bookmark of follower " + job + " has been restored, but table " + table
-                    + " is empty; the follower continues when the restore has loaded it. If there is nothing to load, "
-                    + remedy);
+                            + " is empty; the follower continues when the restore has loaded it. If there is nothing to load, "
+                            + remedy)
+                    .offering(Remedy.REPAIR);
         }
         if (isEmpty && database.transaction(session -> session.dialect().hasUncommittedRows(session, table))) {
             quiet.interrupt();
@@ -162,8 +164,10 @@ final class TableContinuity {
         }
         if (quiet.isOverdue()) {
             throw new JobBlockedException("table " + table
-                    + " has been replaced or emptied, and another program is still"
-                    + " writing it; the follower continues when that has ended. If it is not a restore, " + remedy);
+                            + " has been replaced or emptied, and another program is still"
+                            + " writing it; the follower continues when that has ended. If it is not a restore, "
+                            + remedy)
+                    .offering(Remedy.REPAIR);
         }
         return Verdict.CHANGING;
     }

@@ -1,6 +1,7 @@
 package io.ratiskv.sync.internal.follow.queue;
 
 import io.ratiskv.client.KvClient;
+import io.ratiskv.sync.JobStatus.Remedy;
 import io.ratiskv.sync.internal.JobBlockedException;
 import io.ratiskv.sync.internal.follow.Incarnations;
 import io.ratiskv.sync.internal.job.QuietPeriod;
@@ -102,9 +103,10 @@ public final class InboxContinuity {
             if (!isRebuilt(inbox, found.own())) {
                 quiet.reset();
                 throw new JobBlockedException("table " + inbox.name() + " has been replaced, but table " + table
-                        + " has not since. If a restore is in progress, the follower continues when that has replaced"
-                        + " it. Otherwise, also if the restore has loaded that table first, "
-                        + InsertedMessages.remedy(job));
+                                + " has not since. If a restore is in progress, the follower continues when that has replaced"
+                                + " it. Otherwise, also if the restore has loaded that table first, "
+                                + InsertedMessages.remedy(job))
+                        .offering(Remedy.DISCARD);
             }
             if (!rebuild.hasPassed(found)) {
                 return false;

@@ -8,6 +8,7 @@ import io.ratiskv.client.Put;
 import io.ratiskv.client.Range;
 import io.ratiskv.client.Transaction;
 import io.ratiskv.client.Txn;
+import io.ratiskv.sync.JobStatus.Remedy;
 import io.ratiskv.sync.internal.JobBlockedException;
 import io.ratiskv.sync.internal.sql.Database;
 import io.ratiskv.sync.internal.sql.Session;
@@ -74,17 +75,18 @@ final class InsertedMessages {
         for (Witness witness : witnesses) {
             if (!inbox.has(session, witness.row())) {
                 throw new JobBlockedException(
-                        "the database has lost rows whose messages were acknowledged, as in a restore"
-                                + " or a failover: table " + inbox.name() + " lacks a row that it had at "
-                                + witness.written()
-                                + (witness.isOlderThan(InboxTable.RETENTION)
-                                        ? " (if the follower was stopped since then, the cleanup of the inbox"
-                                                + " can be the only cause; likewise if the store was restored to that"
-                                                + " time, but its waiting messages may then be inserted a second time)"
-                                        : "")
-                                + ". The queue no longer has these messages. To continue, " + remedy(job)
-                                + ". Once no message"
-                                + " is waiting, senders can repeat those whose rows are missing; any other would be inserted twice");
+                                "the database has lost rows whose messages were acknowledged, as in a restore"
+                                        + " or a failover: table " + inbox.name() + " lacks a row that it had at "
+                                        + witness.written()
+                                        + (witness.isOlderThan(InboxTable.RETENTION)
+                                                ? " (if the follower was stopped since then, the cleanup of the inbox"
+                                                        + " can be the only cause; likewise if the store was restored to that"
+                                                        + " time, but its waiting messages may then be inserted a second time)"
+                                                : "")
+                                        + ". The queue no longer has these messages. To continue, " + remedy(job)
+                                        + ". Once no message"
+                                        + " is waiting, senders can repeat those whose rows are missing; any other would be inserted twice")
+                        .offering(Remedy.DISCARD);
             }
         }
     }

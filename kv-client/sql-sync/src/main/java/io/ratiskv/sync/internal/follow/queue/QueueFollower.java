@@ -12,6 +12,7 @@ import io.ratiskv.client.ReceivedMessage;
 import io.ratiskv.client.RetryLaterException;
 import io.ratiskv.client.Transaction;
 import io.ratiskv.client.recipes.JdbcInbox;
+import io.ratiskv.sync.JobStatus.Remedy;
 import io.ratiskv.sync.internal.follow.FieldMapping;
 import io.ratiskv.sync.internal.follow.Strictness;
 import io.ratiskv.sync.internal.job.JobMonitor;
@@ -147,7 +148,7 @@ public final class QueueFollower implements Worker {
 
     private CreationPolicy creation() {
         return CreationPolicy.unlessKnown(
-                db, follow.createsTables(), OwnTables.RUN_DDL, JobKeys.inboxKey(follow.name()));
+                db, follow.createsTables(), Remedy.NONE, OwnTables.RUN_DDL, JobKeys.inboxKey(follow.name()));
     }
 
     /**

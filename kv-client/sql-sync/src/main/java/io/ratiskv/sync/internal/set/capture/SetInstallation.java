@@ -10,6 +10,7 @@ import io.ratiskv.client.KvClient;
 import io.ratiskv.client.Op;
 import io.ratiskv.client.Put;
 import io.ratiskv.client.Range;
+import io.ratiskv.sync.JobStatus.Remedy;
 import io.ratiskv.sync.Position;
 import io.ratiskv.sync.internal.JobBlockedException;
 import io.ratiskv.sync.internal.job.Ticker;
@@ -115,7 +116,8 @@ final class SetInstallation {
         }
         CreationPolicy creation = isAccepting
                 ? CreationPolicy.of(set.createsTables())
-                : CreationPolicy.unlessKnown(db, set.createsTables(), resume(), JobKeys.receiptKey(set.name()));
+                : CreationPolicy.unlessKnown(
+                        db, set.createsTables(), Remedy.SEND, resume(), JobKeys.receiptKey(set.name()));
         // In this order, a column that another process has just published does not seem to be gone.
         Map<String, SourceTable> published = SourceTable.readAll(db, keys, 0);
         Map<String, SourceTable> known = new TreeMap<>(published);
@@ -259,7 +261,8 @@ final class SetInstallation {
                         .isEmpty()
                 && isNew()) {
             throw new JobBlockedException("the prefix " + set.prefix() + " already has keys, which the capture would"
-                    + " overwrite or delete; choose another prefix, or " + resume());
+                            + " overwrite or delete; choose another prefix, or " + resume())
+                    .offering(Remedy.SEND);
         }
     }
 
@@ -278,8 +281,9 @@ final class SetInstallation {
             // A dump of PostgreSQL adds the keys after the rows, which new rows could duplicate.
             if (info.key().isEmpty()) {
                 throw new JobBlockedException(
-                        "table " + own + " has no primary key. If a restore is in progress, the capture"
-                                + " continues after it; otherwise drop the table, and " + resume());
+                                "table " + own + " has no primary key. If a restore is in progress, the capture"
+                                        + " continues after it; otherwise drop the table, and " + resume())
+                        .offering(Remedy.SEND);
             }
             if (own.equals(changes) && info.column("tag").isEmpty()) {
                 throw JobBlockedException.nameTaken(

@@ -1,5 +1,6 @@
 package io.ratiskv.sync.internal.set.copy;
 
+import io.ratiskv.sync.JobStatus.Remedy;
 import io.ratiskv.sync.internal.JobBlockedException;
 import io.ratiskv.sync.internal.row.FieldNames;
 import io.ratiskv.sync.internal.row.FieldNotes;
@@ -190,6 +191,9 @@ public record CopyPlan(
                         !targets(follow, List.of(name), free, new ArrayList<>()).isEmpty())
                 .forEach(name -> lost.addTable(name, false));
         lost.problem().ifPresent(problems::add);
+        if (lost.problem().isPresent() || used.stream().anyMatch(omission -> omission.cause() == Omission.Cause.GONE)) {
+            throw new JobBlockedException(problems).offering(Remedy.SEND);
+        }
         JobBlockedException.throwIfAny(problems);
         lost.note().ifPresent(note -> notes.add(0, note));
         return new CopyPlan(

@@ -5,6 +5,7 @@ import io.ratiskv.client.KeyValue;
 import io.ratiskv.client.KvClient;
 import io.ratiskv.client.Put;
 import io.ratiskv.client.Txn;
+import io.ratiskv.sync.JobStatus.Remedy;
 import io.ratiskv.sync.internal.JobBlockedException;
 import io.ratiskv.sync.internal.set.Marker;
 import io.ratiskv.sync.internal.set.SetKeys;
@@ -37,7 +38,7 @@ record CopyOwnership(KvClient db, Database database, FollowSetSettings follow, S
         String anchor = JobKeys.followerKey(follow.name());
         CreationPolicy creation = takesOver
                 ? CreationPolicy.of(follow.createsTables())
-                : CreationPolicy.unlessKnown(db, follow.createsTables(), repairRemedy(), anchor);
+                : CreationPolicy.unlessKnown(db, follow.createsTables(), Remedy.REPAIR, repairRemedy(), anchor);
         requireUnusedName();
         CopyState copy = database.autoCommit(session -> CopyState.of(session, follow));
         CopyState.Row row = copy.open(database, creation);
@@ -60,8 +61,9 @@ record CopyOwnership(KvClient db, Database database, FollowSetSettings follow, S
         Optional<String> anchor = db.get(JobKeys.followerKey(follow.name())).map(KeyValue::valueText);
         if (anchor.isPresent() && !anchor.equals(row.map(CopyState.Row::identity))) {
             throw JobBlockedException.nameTaken(
-                    "the name " + follow.name() + " belongs to another follower; choose another"
-                            + " name, or if this database replaces that one, " + repairRemedy());
+                            "the name " + follow.name() + " belongs to another follower; choose another"
+                                    + " name, or if this database replaces that one, " + repairRemedy())
+                    .offering(Remedy.REPAIR);
         }
     }
 
@@ -76,9 +78,10 @@ record CopyOwnership(KvClient db, Database database, FollowSetSettings follow, S
         }
         if (!row.source().isEmpty() && !row.source().equals(marker.position().source())) {
             throw new JobBlockedException(
-                    "the tables are a copy of " + row.source() + ", but this cluster's set comes from "
-                            + marker.position().source() + ", which is another database; if that is intended, "
-                            + repairRemedy());
+                            "the tables are a copy of " + row.source() + ", but this cluster's set comes from "
+                                    + marker.position().source() + ", which is another database; if that is intended, "
+                                    + repairRemedy())
+                    .offering(Remedy.REPAIR);
         }
     }
 
@@ -257,11 +260,14 @@ record CopyOwnership(KvClient db, Database database, FollowSetSettings follow, S
                     .map(table -> " --take-over " + table.source().name())
                     .collect(Collectors.joining());
             throw new JobBlockedException((foreign.size() == 1 ? "table " : "each of the tables ")
-                    + foreign.stream().map(table -> table.name().toString()).collect(Collectors.joining(", "))
-                    + " has rows that follower " + follow.name()
-                    + " has not written, and is left as it is. If it is the application's own table,"
-                    + " exclude it; otherwise run 'kvctl sync repair FILE " + follow.name() + options
-                    + "', which replaces its rows");
+                            + foreign.stream()
+                                    .map(table -> table.name().toString())
+                                    .collect(Collectors.joining(", "))
+                            + " has rows that follower " + follow.name()
+                            + " has not written, and is left as it is. If it is the application's own table,"
+                            + " exclude it; otherwise run 'kvctl sync repair FILE " + follow.name() + options
+                            + "', which replaces its rows")
+                    .offering(options.isEmpty() ? Remedy.REPAIR : Remedy.TAKE_OVER);
         }
     }
 

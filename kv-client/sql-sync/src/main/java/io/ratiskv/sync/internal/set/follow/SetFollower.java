@@ -81,7 +81,7 @@ public final class SetFollower implements VerifiableWorker {
             implements State {}
 
     /** The latest attempt has failed. The state lasts during the next attempt, until that has succeeded. */
-    private record Blocked(String problem) implements State {}
+    private record Blocked(Condition condition) implements State {}
 
     private final KvClient db;
     private final FollowSetSettings follow;
@@ -183,7 +183,7 @@ public final class SetFollower implements VerifiableWorker {
         Condition condition = JobMonitor.conditionOf(cause);
         CopyState copy = opened;
         if (condition.state() == JobStatus.State.BLOCKED && copy != null) {
-            enter(new Blocked(condition.problem()));
+            enter(new Blocked(condition));
             try {
                 database.update(session ->
                         copy.report(session, "follower " + follow.name() + " is blocked: " + condition.problem()));
@@ -419,7 +419,7 @@ public final class SetFollower implements VerifiableWorker {
     public Condition condition() {
         State current = state;
         if (current instanceof Blocked blocked) {
-            return new Condition(JobStatus.State.BLOCKED, blocked.problem());
+            return blocked.condition();
         }
         return current instanceof Loading || (current instanceof AwaitingTables awaiting && awaiting.isFirstLoad())
                 ? Condition.LOADING

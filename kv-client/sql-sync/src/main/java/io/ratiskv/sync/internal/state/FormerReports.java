@@ -1,0 +1,32 @@
+package io.ratiskv.sync.internal.state;
+
+import io.ratiskv.sync.JobStatus;
+import io.ratiskv.sync.JobStatus.Remedy;
+import java.util.List;
+
+/** Translates the reports of releases up to 0.5, which state remedies and losses only in their texts. */
+public final class FormerReports {
+    /** Starts each note about a loss. Those releases need it in newer reports too. */
+    static final String LOSS = "messages may be lost: ";
+
+    private FormerReports() {}
+
+    public static List<String> losses(List<String> notes) {
+        return notes.stream().filter(note -> note.startsWith(LOSS)).toList();
+    }
+
+    public static Remedy remedy(JobStatus.State state, String problem) {
+        if (state != JobStatus.State.BLOCKED || problem.startsWith("database: ") || problem.startsWith("store: ")) {
+            return Remedy.NONE;
+        } else if (problem.startsWith("the cluster was restored and is paused")) {
+            return Remedy.ACCEPT_RESTORE;
+        } else if (problem.contains(" --discard', but not during a restore")) {
+            return Remedy.DISCARD;
+        } else if (problem.contains("'kvctl sync resume")) {
+            return Remedy.SEND;
+        } else if (problem.matches("(?s).*'kvctl sync repair FILE \\S+ --take-over .*")) {
+            return Remedy.TAKE_OVER;
+        }
+        return problem.contains("'kvctl sync repair") ? Remedy.REPAIR : Remedy.NONE;
+    }
+}
