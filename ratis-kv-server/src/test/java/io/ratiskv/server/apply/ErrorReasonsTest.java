@@ -21,7 +21,7 @@ class ErrorReasonsTest extends QueueScenario {
     private List<Error> errors() {
         return answers(
                         revoke(7),
-                        commit(settle(8, SettleRequest.Kind.ACK, "")),
+                        commit(settle(8, SettleRequest.Kind.RETRY, "")),
                         commit(send(to("q").setMessageId("m"))),
                         commit(send(to("q").setBody(ByteString.copyFrom(new byte[2_000])))))
                 .stream()
