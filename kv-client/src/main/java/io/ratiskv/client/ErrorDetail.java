@@ -39,7 +39,7 @@ public record ErrorDetail(Kind kind, Bytes subject) {
         CLIENT_CERTIFICATE,
         /** The client refuses the member's certificate. The subject explains why, for human readers. */
         MEMBER_CERTIFICATE,
-        /** The host is unknown, or all connections to it have failed without a timeout. */
+        /** The host is unknown, or all connections to it have failed before the client's timeout. */
         NOT_LISTENING,
         /** The request needs a newer log format. */
         LOG_FORMAT

@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  * size is bounded by the prefetch. Thread-safe; does no I/O.
  */
 final class PublicationTracker {
-    /** The prefix of the failure reason of a message that RabbitMQ rejects because of its content. */
+    /** Marks a message whose content RabbitMQ rejects. This is a stored format: a queue keeps only a failure's text. */
     private static final String REFUSED = "RabbitMQ cannot take it: ";
 
     private static final Duration RETRY_FIRST = Duration.ofMillis(100);

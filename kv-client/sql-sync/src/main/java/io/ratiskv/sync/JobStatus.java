@@ -169,7 +169,7 @@ public record JobStatus(
     /** The decision of an operator that lets a blocked job continue. The problem states when it is appropriate. */
     public enum Remedy {
         NONE,
-        /** {@link TableSync#resume} with {@link RowsInDoubt#SEND}; for a follower, that of its capture. */
+        /** {@link RowsInDoubt#SEND}, for this job or a follower's capture. The problem may also offer to discard. */
         SEND,
         /** {@link TableSync#resume} with {@link RowsInDoubt#DISCARD}, which accepts lost rows. */
         DISCARD,

@@ -11,6 +11,7 @@ import io.ratiskv.server.consensus.Leadership.Peer;
 import io.ratiskv.server.consensus.LogStatus;
 import io.ratiskv.server.consensus.LogTimeBound;
 import io.ratiskv.server.fakes.FakeLog;
+import io.ratiskv.server.membership.AddressProbe;
 import io.ratiskv.server.runtime.AlarmClock;
 import io.ratiskv.server.transport.FrontEndLimits;
 import io.ratiskv.server.transport.NetLoops;
@@ -146,7 +147,8 @@ class MemberConnectionsTest {
                 null);
         try (TestMember member = member("n1", 0)) {
             assertThatThrownBy(() -> others.termOf(peer("n1", member)).get(TIMEOUT_SECONDS, TimeUnit.SECONDS))
-                    .hasMessageContaining("WRONG_CLUSTER");
+                    .hasMessageContaining("WRONG_CLUSTER")
+                    .hasRootCauseInstanceOf(AddressProbe.WrongCluster.class);
         } finally {
             others.close();
         }

@@ -1,6 +1,7 @@
 package io.ratiskv.client.internal.lease;
 
 import io.ratiskv.client.ClientClosedException;
+import io.ratiskv.client.ErrorDetail;
 import io.ratiskv.client.GrantResult;
 import io.ratiskv.client.InvalidArgumentException;
 import io.ratiskv.client.KvException;
@@ -160,7 +161,8 @@ public final class ClientLeases implements Leases {
     public static Duration found(long id, List<Duration> ttls) {
         Duration ttl = ttls.get(0);
         if (ttl.isZero()) {
-            throw new LeaseNotFoundException("there is no lease " + id, null);
+            throw new LeaseNotFoundException("there is no lease " + id, null)
+                    .initDetail(ErrorDetail.of(ErrorDetail.Kind.MISSING_LEASE, Long.toString(id)));
         }
         return ttl;
     }

@@ -95,7 +95,7 @@ public final class MemberPoller {
         List<MemberView> views = MemberView.ask(db, endpoints, ANSWER_TIME);
         if (views.stream().allMatch(view -> view.status().isEmpty())) {
             views.stream().filter(MemberView::isDenied).findFirst().ifPresent(refusing -> {
-                throw new PermissionDeniedException(refusing.problem(), null);
+                throw new PermissionDeniedException(refusing.problem(), null).initDetail(refusing.detail());
             });
         }
         long nowNanos = System.nanoTime();

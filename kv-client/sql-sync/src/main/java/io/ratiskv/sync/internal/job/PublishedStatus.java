@@ -187,7 +187,7 @@ public final class PublishedStatus {
                     isStale ? JobStatus.State.STOPPED : JobStatus.State.valueOf(Json.string(fields.get("state")));
             String problem = isStale ? "" : Json.string(fields.get("problem"));
             List<String> notes = texts(fields.getOrDefault("notes", List.of()));
-            Object remedy = fields.get("remedy");
+
             Object losses = fields.get("losses");
             return Optional.of(new JobStatus(
                     job,
@@ -205,7 +205,7 @@ public final class PublishedStatus {
                     Optional.ofNullable(fields.get("consistent_ms"))
                             .map(Json::integer)
                             .map(Instant::ofEpochMilli),
-                    isStale || remedy == null ? FormerReports.remedy(state, problem) : remedy(Json.string(remedy)),
+                    isStale ? Remedy.NONE : FormerReports.remedy(fields.get("remedy"), state, problem),
                     losses == null ? FormerReports.losses(notes) : texts(losses)));
         } catch (IllegalArgumentException e) {
             // Applications of earlier releases may use this prefix for their own keys.
@@ -216,13 +216,5 @@ public final class PublishedStatus {
 
     private static List<String> texts(Object array) {
         return Json.array(array).stream().map(Json::string).toList();
-    }
-
-    /** A later release may report a remedy that this one does not know. */
-    private static Remedy remedy(String name) {
-        return Stream.of(Remedy.values())
-                .filter(known -> known.name().equals(name))
-                .findAny()
-                .orElse(Remedy.NONE);
     }
 }

@@ -1,6 +1,9 @@
 package io.ratiskv.sync.internal.set;
 
+import io.ratiskv.sync.JobStatus;
+import io.ratiskv.sync.JobStatus.Remedy;
 import io.ratiskv.sync.internal.sql.Json;
+import io.ratiskv.sync.internal.state.FormerReports;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -12,7 +15,7 @@ import java.util.TreeMap;
  * @param columns empty for the whole table
  * @param reason a sentence that names the table, with the remedy unless the omission is {@link Cause#PENDING}
  */
-public record Omission(String table, List<String> columns, Cause cause, String reason) {
+public record Omission(String table, List<String> columns, Cause cause, String reason, Remedy remedy) {
     /** A marker is one value in the store, and can have an omission for each table. */
     private static final int REASON_CHARACTERS_MAX = 700;
 
@@ -33,11 +36,11 @@ public record Omission(String table, List<String> columns, Cause cause, String r
     }
 
     public static Omission pending(String table, String state) {
-        return new Omission(table, List.of(), Cause.PENDING, "table " + table + " " + state);
+        return new Omission(table, List.of(), Cause.PENDING, "table " + table + " " + state, Remedy.NONE);
     }
 
     public static Omission blocked(String table, String reason) {
-        return new Omission(table, List.of(), Cause.BLOCKED, reason);
+        return new Omission(table, List.of(), Cause.BLOCKED, reason, Remedy.NONE);
     }
 
     public static Omission gone(String set, String table) {
@@ -48,7 +51,8 @@ public record Omission(String table, List<String> columns, Cause cause, String r
                 "the captured table " + table + " no longer exists, or the user cannot see it. If a restore is in"
                         + " progress, its followers continue after it. Otherwise drop or rename it in their targets too, or"
                         + " run 'kvctl sync resume FILE " + set
-                        + " --send', which deletes its keys, and freezes it in the copies of that file");
+                        + " --send', which deletes its keys, and freezes it in the copies of that file",
+                Remedy.SEND);
     }
 
     public boolean needsOperator() {
@@ -63,7 +67,17 @@ public record Omission(String table, List<String> columns, Cause cause, String r
     Object encode() {
         return isTableGone()
                 ? table
-                : new TreeMap<>(Map.of("table", table, "columns", columns, "cause", cause.name(), "reason", reason));
+                : new TreeMap<>(Map.of(
+                        "table",
+                        table,
+                        "columns",
+                        columns,
+                        "cause",
+                        cause.name(),
+                        "reason",
+                        reason,
+                        "remedy",
+                        remedy.name()));
     }
 
     static Omission decode(String set, Object json) {
@@ -71,10 +85,12 @@ public record Omission(String table, List<String> columns, Cause cause, String r
             return gone(set, table);
         }
         Map<String, Object> fields = Json.object(json);
+        String reason = Json.string(fields.get("reason"));
         return new Omission(
                 Json.string(fields.get("table")),
                 Json.array(fields.get("columns")).stream().map(Json::string).toList(),
                 Cause.valueOf(Json.string(fields.get("cause"))),
-                Json.string(fields.get("reason")));
+                reason,
+                FormerReports.remedy(fields.get("remedy"), JobStatus.State.BLOCKED, reason));
     }
 }

@@ -3,6 +3,8 @@ package io.ratiskv.sync.internal.state;
 import io.ratiskv.sync.JobStatus;
 import io.ratiskv.sync.JobStatus.Remedy;
 import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Translates the reports of releases up to 0.5, which state remedies and losses only in their texts. */
 public final class FormerReports {
@@ -13,6 +15,16 @@ public final class FormerReports {
 
     public static List<String> losses(List<String> notes) {
         return notes.stream().filter(note -> note.startsWith(LOSS)).toList();
+    }
+
+    /** Reads a stored remedy, which a later release may have added. Without one, the text decides. */
+    public static Remedy remedy(@Nullable Object stored, JobStatus.State state, String problem) {
+        return stored == null
+                ? remedy(state, problem)
+                : Stream.of(Remedy.values())
+                        .filter(known -> known.name().equals(stored))
+                        .findAny()
+                        .orElse(Remedy.NONE);
     }
 
     public static Remedy remedy(JobStatus.State state, String problem) {

@@ -81,7 +81,7 @@ public final class PrefixFollower implements VerifiableWorker {
     /** Survives errors, so that the load of a large table does not start again after each of them. */
     private @Nullable FollowerLoad load;
 
-    /** Why the latest attempt to write the table has failed, if a value did not fit; otherwise empty. */
+    /** Why the latest attempt to write the table has failed, if a value did not fit; otherwise null. */
     private volatile @Nullable Condition misfit;
 
     private volatile int waiting;

@@ -220,17 +220,16 @@ final class SetInstallation {
         List<Omission> omissions = new ArrayList<>(plan.omissions().values());
         described.values().stream()
                 .filter(table -> !table.lost().isEmpty())
-                .forEach(
-                        table -> omissions.add(
-                                new Omission(
-                                        table.name(),
-                                        table.lost(),
-                                        Omission.Cause.GONE,
-                                        "table " + table.name() + " no longer has the captured columns " + table.lost()
-                                                + ", or the user may not read them. Drop or rename them in the followers' targets too, or "
-                                                + resume()
-                                                + ", which freezes them in the copies of that file."
-                                                + " Before that, make those columns of the targets allow NULL or give them a default")));
+                .forEach(table -> omissions.add(new Omission(
+                        table.name(),
+                        table.lost(),
+                        Omission.Cause.GONE,
+                        "table " + table.name() + " no longer has the captured columns " + table.lost()
+                                + ", or the user may not read them. Drop or rename them in the followers' targets too, or "
+                                + resume()
+                                + ", which freezes them in the copies of that file."
+                                + " Before that, make those columns of the targets allow NULL or give them a default",
+                        Remedy.SEND)));
         return omissions;
     }
 
@@ -316,11 +315,14 @@ final class SetInstallation {
                             .map(trigger -> plan.installed().get(trigger.name()))
                             .allMatch(found -> found == null || found.table().isEmpty())
                     && !before.created().equals(table.definition().incarnation().created())) {
-                omissions.add(Omission.blocked(
+                omissions.add(new Omission(
                         name,
+                        List.of(),
+                        Omission.Cause.BLOCKED,
                         "table " + table.info().name() + " has been replaced or rebuilt, and its triggers are"
                                 + " missing. If a restore is in progress, the capture continues once that has created"
-                                + " them. Otherwise " + resume() + ", or " + OwnTables.RUN_DDL));
+                                + " them. Otherwise " + resume() + ", or " + OwnTables.RUN_DDL,
+                        Remedy.SEND));
             }
         });
         return omissions;

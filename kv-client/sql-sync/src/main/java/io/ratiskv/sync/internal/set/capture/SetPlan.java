@@ -186,7 +186,8 @@ record SetPlan(
                                         List.of(),
                                         omission.cause(),
                                         "cascades into table " + table.name() + " are not recorded: "
-                                                + omission.reason())));
+                                                + omission.reason(),
+                                        omission.remedy())));
             }
         }
         return new SetPlan(dialect, changes, positions, tables, all, version, triggers, installed, notes);

@@ -7,6 +7,7 @@ import io.ratiskv.client.Delete;
 import io.ratiskv.client.KvClient;
 import io.ratiskv.client.Op;
 import io.ratiskv.client.Put;
+import io.ratiskv.sync.JobStatus.Remedy;
 import io.ratiskv.sync.Position;
 import io.ratiskv.sync.internal.job.Ticker;
 import io.ratiskv.sync.internal.relay.ReceiptChain;
@@ -409,7 +410,8 @@ final class SetRelay {
                                         table,
                                         columns,
                                         Omission.Cause.PENDING,
-                                        "the columns " + columns + " of table " + table + " are being loaded"));
+                                        "the columns " + columns + " of table " + table + " are being loaded",
+                                        Remedy.NONE));
             });
             return found;
         }

@@ -191,7 +191,8 @@ public record CopyPlan(
                         !targets(follow, List.of(name), free, new ArrayList<>()).isEmpty())
                 .forEach(name -> lost.addTable(name, false));
         lost.problem().ifPresent(problems::add);
-        if (lost.problem().isPresent() || used.stream().anyMatch(omission -> omission.cause() == Omission.Cause.GONE)) {
+        if (lost.problem().isPresent()
+                || used.stream().anyMatch(one -> one.needsOperator() && one.remedy() == Remedy.SEND)) {
             throw new JobBlockedException(problems).offering(Remedy.SEND);
         }
         JobBlockedException.throwIfAny(problems);
