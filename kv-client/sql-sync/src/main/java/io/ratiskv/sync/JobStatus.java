@@ -49,7 +49,7 @@ public record JobStatus(
         losses = List.copyOf(losses);
     }
 
-    /** Creates a status whose remedy and losses follow from the texts of release 0.5. */
+    /** Creates a status without a remedy, whose losses are the notes that release 0.5 took for one. */
     public JobStatus(
             String name,
             Job.Type type,
@@ -78,8 +78,10 @@ public record JobStatus(
                 reported,
                 notes,
                 consistentAt,
-                FormerReports.remedy(state, problem),
-                FormerReports.losses(notes));
+                Remedy.NONE,
+                notes.stream()
+                        .filter(note -> note.startsWith(FormerReports.LOSS))
+                        .toList());
     }
 
     /** Creates the status of a job that is not a set's. */

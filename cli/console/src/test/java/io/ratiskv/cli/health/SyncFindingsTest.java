@@ -97,6 +97,12 @@ final class SyncFindingsTest {
         assertThat(adviceWith("REPAIR", "table a--take-over has rows")).contains("'kvctl sync repair FILE job'");
     }
 
+    @Test
+    void the_pause_of_a_relay_of_an_earlier_release_is_recognized() {
+        report(db, "job", OUTBOX, State.BLOCKED, "the cluster was restored and is paused, so it sends nothing", LATE);
+        assertThat(TableSync.reported(db)).map(JobStatus::remedy).containsExactly(JobStatus.Remedy.ACCEPT_RESTORE);
+    }
+
     private String adviceWith(String remedy, String problem) {
         report(db, "job", FOLLOW, State.BLOCKED, problem, LATE);
         String json = db.get("sync/job/status").orElseThrow().valueText();

@@ -4,15 +4,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ratiskv.sync.Job;
 import io.ratiskv.sync.JobStatus;
+import io.ratiskv.sync.JobStatus.Remedy;
 import io.ratiskv.sync.JobStatus.State;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 
 final class RestoreEffectsTest {
     private static Optional<String> doubt(State state, String problem, boolean keepsRelayed) {
+        return doubt(state, problem, Remedy.NONE, keepsRelayed);
+    }
+
+    private static Optional<String> doubt(State state, String problem, Remedy remedy, boolean keepsRelayed) {
         JobStatus job = new JobStatus(
                 "events",
                 Job.Type.OUTBOX,
@@ -24,7 +30,11 @@ final class RestoreEffectsTest {
                 0,
                 0,
                 OptionalLong.empty(),
-                Instant.EPOCH);
+                Instant.EPOCH,
+                List.of(),
+                Optional.empty(),
+                remedy,
+                List.of());
         return RestoreEffects.doubt(job, keepsRelayed);
     }
 
@@ -34,7 +44,6 @@ final class RestoreEffectsTest {
         assertThat(doubt(State.BLOCKED, "database: denied", true)).contains("its relay is blocked (database: denied)");
         assertThat(doubt(State.RUNNING, "", false)).isPresent();
         assertThat(doubt(State.RUNNING, "", true)).isEmpty();
-        assertThat(doubt(State.BLOCKED, "the cluster was restored and is paused, so the outbox sends nothing", false))
-                .isEmpty();
+        assertThat(doubt(State.BLOCKED, "paused", Remedy.ACCEPT_RESTORE, false)).isEmpty();
     }
 }

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /** Translates the reports of releases up to 0.5, which state remedies and losses only in their texts. */
 public final class FormerReports {
     /** Starts each note about a loss. Those releases need it in newer reports too. */
-    static final String LOSS = "messages may be lost: ";
+    public static final String LOSS = "messages may be lost: ";
 
     private FormerReports() {}
 
@@ -27,7 +27,7 @@ public final class FormerReports {
                         .orElse(Remedy.NONE);
     }
 
-    public static Remedy remedy(JobStatus.State state, String problem) {
+    private static Remedy remedy(JobStatus.State state, String problem) {
         if (state != JobStatus.State.BLOCKED || problem.startsWith("database: ") || problem.startsWith("store: ")) {
             return Remedy.NONE;
         } else if (problem.startsWith("the cluster was restored and is paused")) {
