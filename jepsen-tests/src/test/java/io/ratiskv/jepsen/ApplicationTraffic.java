@@ -37,6 +37,7 @@ final class ApplicationTraffic implements AutoCloseable {
 
     private final LocalCluster cluster;
     private final Duration deadline;
+    private final int inFlightMax;
     private final List<KvClient> clients = new ArrayList<>();
     private final NumberedEvents events = new NumberedEvents();
     private final FencedLock lock;
@@ -50,6 +51,8 @@ final class ApplicationTraffic implements AutoCloseable {
     ApplicationTraffic(LocalCluster cluster, double perSecond, Duration deadline) throws InterruptedException {
         this.cluster = cluster;
         this.deadline = deadline;
+        // Only the deadline limits a stall, so the client must hold all calls that begin during one.
+        inFlightMax = Math.max(1_024, (int) (perSecond * (deadline.toSeconds() + 1)));
         try (KvClient operator = Clients.open(cluster.endpoints(), "setup")) {
             operator.admin().protect(KeyRange.prefix("fenced/"));
         }
@@ -73,6 +76,7 @@ final class ApplicationTraffic implements AutoCloseable {
                 .endpoints(cluster.endpoints().split(","))
                 .name(name)
                 .deadline(deadline)
+                .inFlightMax(inFlightMax)
                 .build();
         clients.add(client);
         return client;

@@ -70,6 +70,8 @@ class UpgradeIT {
                 .orElseThrow(() ->
                         new AssertionError("-Dold.build must name the previous release; ./check faults builds it"));
         spec.productionJvm("512m").setting("raft.log-segment-bytes", "8MiB").setting("raft.log-preserved-entries", "0");
+        // No process lives long enough to repay the work of the optimizing compiler.
+        spec.jvm("-XX:TieredStopAtLevel=1");
         try (LocalCluster cluster = LocalCluster.prepare(spec)) {
             for (Member member : cluster.members()) {
                 ServerCommand own = member.command();
