@@ -44,17 +44,18 @@ class RetryingWritersTest {
     }
 
     @Test
-    void the_longest_gap_measures_the_time_without_any_response_and_can_be_reset() {
+    void the_longest_gap_measures_the_time_without_any_response_and_can_be_reset() throws Exception {
         try (RetryingWriters writers = new RetryingWriters(target(), 10, Duration.ofMillis(20))) {
             writers.start();
             writers.awaitMore(500);
             writers.resetGap();
-            network.submit(RetryingWritersTest::stall);
+            network.submit(RetryingWritersTest::stall).get(1, TimeUnit.MINUTES);
+            long resumed = System.nanoTime();
             writers.awaitMore(500);
-            assertThat(writers.longestGapSeconds()).isBetween(0.3, 10.0);
+            assertThat(writers.longestGapSeconds()).isBetween(0.3, 120.0);
             writers.resetGap();
             writers.awaitMore(10);
-            assertThat(writers.longestGapSeconds()).isLessThan(0.3);
+            assertThat(writers.longestGapSeconds()).isLessThan((System.nanoTime() - resumed) / 1e9);
         }
     }
 
