@@ -33,15 +33,13 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.HashSet;
+import java.time.Instant;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -139,11 +137,8 @@ class TunnelIT {
                                     moveLeader(admin, cluster);
                                 }
                                 pod.put("ann/1", "with a token");
-                                // The relay verifies the token that opens a tunnel, but does not see the renewals in
-                                // it.
-                                Set<String> renewals = tokenExpiries(cluster.awaitLeader(TIMEOUT));
-                                renewals.removeAll(tokenExpiries(relay));
-                                assertThat(renewals).hasSizeGreaterThan(1);
+                                assertThat(renewalsInTunnels(cluster.awaitLeader(TIMEOUT)))
+                                        .isGreaterThan(2);
                             });
                 }
 
@@ -158,12 +153,20 @@ class TunnelIT {
         }
     }
 
-    private static Set<String> tokenExpiries(Member member) throws IOException {
-        return Pattern.compile("\"subject\":\"pod\",\"not_after\":\"[^\"]+")
-                .matcher(Files.readString(member.dataDirectory().resolve("audit/audit.jsonl")))
-                .results()
-                .map(MatchResult::group)
-                .collect(Collectors.toCollection(HashSet::new));
+    /** Counts the tokens that arrived before their predecessor expired. A tunnel would be reopened only afterwards. */
+    private static int renewalsInTunnels(Member member) throws IOException {
+        Matcher login = Pattern.compile("\"time\":\"([^\"]+)\".*\"via\":.*\"subject\":\"pod\",\"not_after\":\"([^\"]+)")
+                .matcher(Files.readString(member.dataDirectory().resolve("audit/audit.jsonl")));
+        int renewals = 0;
+        Instant previous = Instant.MIN;
+        while (login.find()) {
+            Instant expiry = Instant.parse(login.group(2));
+            if (expiry.isAfter(previous)) {
+                renewals += Instant.parse(login.group(1)).isBefore(previous) ? 1 : 0;
+                previous = expiry;
+            }
+        }
+        return renewals;
     }
 
     private static KvClientBuilder clientOf(int port) {
