@@ -61,6 +61,7 @@
             <activation><property><name>quick</name><value>!true</value></property></activation>
             <dependencies>
                 <dependency><groupId>io.ratiskv</groupId><artifactId>kv-test-fixtures</artifactId><scope>test</scope></dependency>
+                <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId><scope>test</scope></dependency>
                 <!-- For its processes and checkers. It also builds cli/target first, from which bin/kvctl runs. -->
                 <dependency><groupId>io.ratiskv</groupId><artifactId>jepsen-tests</artifactId><version>${project.version}</version><scope>test</scope><exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions></dependency>
             </dependencies>
