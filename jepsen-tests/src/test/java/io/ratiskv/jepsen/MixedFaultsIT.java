@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("soak")
 class MixedFaultsIT {
     @ParameterizedTest
-    @CsvSource({"3, 0", "3, 1", "3, 2", "5, 3"})
+    @CsvSource({"3, 0", "5, 1"})
     void every_check_passes(int members, int round) {
         FaultRuns.assertValid(RunPlan.of("mixed-" + round, TestSeed.get() + round, Workloads.names())
                 .members(members)

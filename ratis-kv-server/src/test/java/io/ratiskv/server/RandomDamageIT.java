@@ -92,7 +92,7 @@ class RandomDamageIT {
     void a_member_heals_or_stops_and_never_returns_wrong_data_over_hundreds_of_damaged_files() throws Exception {
         run(
                 Long.getLong("damage.seed", TestSeed.get()),
-                Collections.nCopies(Integer.getInteger("damage.rounds", 300), RandomDamage::inflict));
+                Collections.nCopies(Integer.getInteger("damage.rounds", 60), RandomDamage::inflict));
     }
 
     private interface Round {

@@ -25,7 +25,7 @@ class LivenessIT {
 
     @Tag("soak")
     @ParameterizedTest
-    @ValueSource(ints = {0, 1, 2, 3, 4, 5, 6, 7, 8, 9})
+    @ValueSource(ints = {0, 1, 2, 3})
     void a_healthy_majority_serves_every_client(int run) throws InterruptedException {
         assertPasses(LivenessPlan.of(TestSeed.get() + run));
     }

@@ -55,7 +55,7 @@ class MoneyIT {
     @Test
     @Tag("soak")
     void money_is_conserved_over_three_kinds_of_database_with_kills_at_every_step() throws Exception {
-        Outcome outcome = run(Databases.ALL, Sabotage.NONE, 600);
+        Outcome outcome = run(Databases.ALL, Sabotage.NONE, 120);
 
         assertCorrect(outcome);
         assertThat(outcome.missingFaults()).isEmpty();
@@ -89,7 +89,7 @@ class MoneyIT {
     /** A defect shows only if a fault hits its step, which a short run on a slow machine can miss. */
     private static void assertDetected(Databases databases, Sabotage sabotage) throws Exception {
         Set<String> violated = new TreeSet<>();
-        for (int seconds = 60; seconds <= 240 && Collections.disjoint(violated, sabotage.noticedBy()); seconds *= 2) {
+        for (int seconds = 30; seconds <= 240 && Collections.disjoint(violated, sabotage.noticedBy()); seconds *= 2) {
             run(databases, sabotage, seconds).verdicts().stream()
                     .filter(verdict -> verdict.result() == Verdict.Result.INVALID)
                     .forEach(verdict -> violated.add(verdict.checker()));

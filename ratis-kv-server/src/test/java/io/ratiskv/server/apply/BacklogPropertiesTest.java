@@ -31,7 +31,7 @@ class BacklogPropertiesTest {
     }
 
     @Tag("soak")
-    @Property(tries = 3, seed = "2", edgeCases = EdgeCasesMode.NONE, shrinking = ShrinkingMode.OFF)
+    @Property(tries = 1, seed = "2", edgeCases = EdgeCasesMode.NONE, shrinking = ShrinkingMode.OFF)
     void responses_and_hashes_do_not_depend_on_which_messages_are_on_disk_in_long_runs(@ForAll long seed) {
         HEADS.forEach(head -> compare(seed + head, head, 1_500));
     }

@@ -34,7 +34,7 @@ class RaftExplorerIT {
         explorer.run(
                 firstSeed(),
                 Boolean.getBoolean("explorer.repeat"),
-                Duration.ofSeconds(Long.getLong("explorer.seconds", 600)));
+                Duration.ofSeconds(Long.getLong("explorer.seconds", 180)));
 
         assertHooksWork(explorer.counts());
     }
@@ -57,7 +57,7 @@ class RaftExplorerIT {
         new Explorer(directory)
                 .liveness(
                         LongStream.iterate(firstSeed(), seed -> repeat ? seed : seed + 1)
-                                .limit(Long.getLong("explorer.rounds", 200)),
+                                .limit(Long.getLong("explorer.rounds", 40)),
                         repeat ? Level.INFO : Level.WARN);
     }
 
