@@ -87,7 +87,9 @@ small_release() {
         antiAffinity: preferred
         rollOut: {minReadySeconds: 5}
         networkPolicy: {archiveEgress: [{}]}
-        gateway: {cpu: 50m}
+        # These pods live for minutes, and the optimizing compiler would double the CPU time that they need.
+        extraEnv: &frugal [{name: JAVA_TOOL_OPTIONS, value: '-XX:TieredStopAtLevel=1'}]
+        gateway: {cpu: 50m, extraEnv: *frugal}
         backup: {schedule: '0 0 29 2 *', keep: 2, size: 2Gi}"
 }
 
