@@ -33,6 +33,7 @@ class InterruptedFillIT {
     private static final long STORE_BYTES = Long.getLong("fill.mib", 64) * MIB;
     private static final int VALUE_BYTES = 32 * 1024;
     private static final long LINK_BYTES_PER_SECOND = 6 * MIB;
+    private static final long SLOW_LINK_BYTES_PER_SECOND = 400 * 1024;
     private static final int WRITES_PER_SECOND = 10;
 
     private final Scenario scenario = new Scenario();
@@ -164,6 +165,31 @@ class InterruptedFillIT {
         client.admin().change(MembershipChange.moveLeader(first.id()));
 
         assertCatchesUp();
+    }
+
+    /** At this rate, a table of 16 MiB takes longer than Ratis waits for the response to a chunk. */
+    @Test
+    void a_snapshot_transfer_over_a_slow_link_does_not_start_again() throws IOException {
+        start(Scenario.spec("slow-fill")
+                .setting("raft.log-preserved-entries", "0")
+                .setting("storage.write-buffer-bytes", "64MiB"));
+        filled.kill();
+        long stored = 20 * MIB;
+        load("key/", stored);
+        snapshotAndThrottle();
+        link.throttled(SLOW_LINK_BYTES_PER_SECOND);
+        long sentMax = stored * 12 / 10;
+
+        filled.start();
+        await("the snapshot to be installed")
+                .atMost(TIMEOUT)
+                .failFast("the leader sends tables again", () -> link.bytes() > sentMax)
+                .until(() -> filled.status()
+                        .filter(status -> status.getSnapshotIndex() > 0)
+                        .isPresent());
+
+        cluster.awaitSameState(TIMEOUT);
+        assertThat(link.bytes()).isBetween(stored, sentMax);
     }
 
     private void assertCatchesUp() {

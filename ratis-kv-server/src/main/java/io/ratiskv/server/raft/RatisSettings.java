@@ -128,7 +128,9 @@ final class RatisSettings {
         RaftServerConfigKeys.Log.setPurgePreservationLogNum(p, 0);
         RaftServerConfigKeys.Log.setPurgeGap(p, 1);
         RaftServerConfigKeys.Log.Appender.setInstallSnapshotEnabled(p, true);
-        RaftServerConfigKeys.Log.Appender.setSnapshotChunkSizeMax(p, SizeInBytes.valueOf("2MB"));
+        // Ratis keeps eight chunks in flight, and abandons the transfer unless each is acknowledged within 24 s. This
+        // size therefore sets the lowest rate at which a large table ever arrives: about 170 KiB/s.
+        RaftServerConfigKeys.Log.Appender.setSnapshotChunkSizeMax(p, SizeInBytes.valueOf("512KB"));
     }
 
     private static void transport(RaftProperties p) {
