@@ -16,7 +16,7 @@ import picocli.CommandLine.Spec;
         name = "matrix",
         description = {
             "Disables one mechanism at a time and checks that the runs detect it.",
-            "Each mutant gets runs of 10, 20 and 30 s. The same runs are then repeated on unmodified members and must pass."
+            "Each mutant gets up to six runs of 10 to 90 s. The same runs are then repeated on unmodified members and must pass."
         })
 final class MatrixCommand implements Callable<Integer> {
     @Spec

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.LongStream;
 
 /**
  * Runs each mutant until a checker catches it or its time budget is spent. It also runs the same plans without
@@ -22,8 +23,12 @@ import java.util.function.Consumer;
  * <p>Not thread-safe.
  */
 public final class KillMatrix {
-    /** The durations of a mutant's successive runs, each with the next seed. Their sum, one minute, is its budget. */
-    static final List<Duration> RUNS = List.of(Duration.ofSeconds(10), Duration.ofSeconds(20), Duration.ofSeconds(30));
+    /**
+     * The durations of a mutant's successive runs, each with the next seed. Their sum, five minutes, is its budget. A
+     * mutant that needs a rare race, or runs on a busy machine, can survive the first minute.
+     */
+    static final List<Duration> RUNS =
+            LongStream.of(10, 20, 30, 60, 90, 90).mapToObj(Duration::ofSeconds).toList();
 
     /** The duration of each run without sabotage. */
     static final Duration CLEAN = Duration.ofSeconds(20);
