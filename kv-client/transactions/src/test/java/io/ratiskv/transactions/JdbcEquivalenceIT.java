@@ -24,8 +24,10 @@ import net.jqwik.api.Combinators;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Group;
 import net.jqwik.api.Property;
+import net.jqwik.api.PropertyDefaults;
 import net.jqwik.api.Provide;
 import net.jqwik.api.RandomDistribution;
+import net.jqwik.api.ShrinkingMode;
 import net.jqwik.api.Tag;
 import net.jqwik.api.Tuple;
 import net.jqwik.api.lifecycle.AfterContainer;
@@ -40,6 +42,7 @@ import org.springframework.util.FileSystemUtils;
  * with.
  */
 @SuppressWarnings("ClassCanBeStatic") // jqwik runs only groups that are inner classes
+@PropertyDefaults(shrinking = ShrinkingMode.FULL) // Bounded shrinking keeps writing rows during the next property.
 final class JdbcEquivalenceIT {
     private static final String TABLES = """
             CREATE TABLE public.item (id int PRIMARY KEY, version int DEFAULT 0, writer text DEFAULT current_user,
@@ -348,7 +351,10 @@ final class JdbcEquivalenceIT {
                 }
                 case SAVEPOINT -> { // MariaDB's driver omits commits and rollbacks until a table was used.
                     execute("SELECT * FROM item");
-                    perform(action, number, flag);
+                    // JDBC requires an error in auto-commit mode, but these drivers return an unusable savepoint.
+                    if (!connection.getAutoCommit()) {
+                        perform(action, number, flag);
+                    }
                 }
                 // The two drivers differ in whether they enforce it, and in what they remember of USE.
                 case SET_READ_ONLY, SET_SEARCH_PATH, SET_ROLE -> insertBatch(number);
