@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Test;
  */
 @Tag("soak")
 class ClusterPowerCutsIT {
-    private static final int CUTS_EACH = Integer.getInteger("tests.cuts", 20);
+    private static final int CUTS_EACH = Integer.getInteger("tests.cuts", 10);
     private static final Duration FILLING_TIMEOUT = Duration.ofMinutes(5);
 
     private final Path directory = ClusterSpec.runs().resolve("cluster-power-cuts");

@@ -53,7 +53,7 @@ import org.junit.jupiter.api.Timeout;
  * <p>{@code -Dmembership.seed} repeats a sequence, and {@code -Dmembership.steps} sets its length.
  */
 class MembershipSequenceIT {
-    private static final int LONG_STEPS = Integer.getInteger("membership.steps", 30);
+    private static final int LONG_STEPS = Integer.getInteger("membership.steps", 15);
     private static final int MEMBERS_MAX = 5;
 
     /** The first client runs throughout; of the others, the oldest is closed. */

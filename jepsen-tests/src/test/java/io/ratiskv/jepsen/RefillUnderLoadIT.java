@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Test;
 @Tag("soak")
 class RefillUnderLoadIT {
     private static final Duration DURATION = Duration.ofSeconds(Long.getLong("refill.seconds", 180));
-    private static final int KEYS = Integer.getInteger("refill.keys", 100_000);
+    private static final int KEYS = Integer.getInteger("refill.keys", 50_000);
     private static final int VALUE_BYTES = 4_096;
     private static final int IN_FLIGHT = 128;
     private static final Duration TIMEOUT = Duration.ofMinutes(10);

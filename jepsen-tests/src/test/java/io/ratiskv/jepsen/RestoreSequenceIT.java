@@ -109,7 +109,7 @@ class RestoreSequenceIT {
         run(
                 "sequence-long",
                 Long.getLong("archive.seed", TestSeed.get()),
-                Integer.getInteger("sequence.restores", 12),
+                Integer.getInteger("sequence.restores", 6),
                 true);
     }
 

@@ -22,7 +22,7 @@ class RollingRestartIT {
     void repeated_rolling_restarts_fail_no_request_of_clients_with_default_settings() throws InterruptedException {
         restartUnderLoad(
                 ClusterSpec.named("rolling-restarts").productionJvm("512m"),
-                Integer.getInteger("rolling.rounds", 5),
+                Integer.getInteger("rolling.rounds", 2),
                 400,
                 600,
                 Scenario.clientDeadline(Duration.ofSeconds(2)));

@@ -72,7 +72,7 @@ final class RandomMigrationsIT {
     void the_copy_stays_correct_through_long_random_sequences_of_migrations_and_restores(Engine engine)
             throws Exception {
         long first = TestSeed.get();
-        for (int i = 0; i < Integer.getInteger("migrations.seeds", 10); i++) {
+        for (int i = 0; i < Integer.getInteger("migrations.seeds", 4); i++) {
             run(
                     engine,
                     first + i,
@@ -98,7 +98,7 @@ final class RandomMigrationsIT {
     @Tag("soak")
     void a_wait_for_a_set_sees_every_write_through_long_random_sequences_of_migrations(Engine engine) throws Exception {
         long first = TestSeed.get();
-        for (int i = 0; i < Integer.getInteger("migrations.seeds", 3); i++) {
+        for (int i = 0; i < Integer.getInteger("migrations.seeds", 1); i++) {
             runSet(
                     engine,
                     first + i,

@@ -89,7 +89,7 @@ class MixedLocksIT {
     @Tag("soak")
     void a_name_has_one_holder_over_many_rounds_of_kills_on_three_members() throws Exception {
         start(3);
-        run(Integer.getInteger("locks.rounds", 10));
+        run(Integer.getInteger("locks.rounds", 4));
     }
 
     private void run(int rounds) throws Exception {

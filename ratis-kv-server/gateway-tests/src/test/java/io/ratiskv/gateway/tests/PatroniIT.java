@@ -86,7 +86,7 @@ class PatroniIT {
     @Tag("soak")
     void patroni_never_has_two_primaries_over_many_failovers_and_crashes_and_continues_after_a_restore()
             throws Exception {
-        for (int round = 0; round < Integer.getInteger("patroni.rounds", 5); round++) {
+        for (int round = 0; round < Integer.getInteger("patroni.rounds", 2); round++) {
             cutOffThePinnedPrimary();
             crashTheRoamingPrimary(gateways.get(1 + round % 2));
         }

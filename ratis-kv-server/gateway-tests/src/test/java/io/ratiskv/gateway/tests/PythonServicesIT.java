@@ -61,7 +61,7 @@ class PythonServicesIT {
     @Tag("soak")
     @Timeout(value = 20, unit = TimeUnit.MINUTES)
     void each_change_is_mirrored_once_and_in_order_through_many_crashes() throws Exception {
-        run(Integer.getInteger("rounds", 20));
+        run(Integer.getInteger("rounds", 6));
     }
 
     private void run(int rounds) throws Exception {

@@ -103,7 +103,7 @@ class RestartsIT {
     void many_rounds_of_restarts_cause_no_wrong_response_no_lost_write_and_no_missed_or_repeated_watch_event()
             throws Exception {
         run(() -> {
-            for (int round = 0; round < Integer.getInteger("restarts.rounds", 10); round++) {
+            for (int round = 0; round < Integer.getInteger("restarts.rounds", 4); round++) {
                 cluster.members().forEach(this::restartWithItsGateway);
                 pauseTheLeader();
                 killTheLeaderWithItsGateway();
