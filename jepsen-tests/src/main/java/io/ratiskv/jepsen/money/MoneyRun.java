@@ -60,6 +60,8 @@ public final class MoneyRun implements AutoCloseable {
 
     /** The maximum factor by which a run may exceed its planned duration. */
     private static final int LONGER_MAX = 4;
+    /** The time that an exhaustive run may add for its faults, each of which is followed by a recovery. */
+    private static final Duration ALL_FAULTS_MAX = Duration.ofMinutes(40);
 
     /** Each check reads all event files. */
     private static final Duration PROGRESS_CHECK_INTERVAL = Duration.ofMillis(500);
@@ -345,7 +347,8 @@ public final class MoneyRun implements AutoCloseable {
     /** A busy machine completes fewer transfers in the same time, so the run is extended. */
     private boolean isEnough(long lastedNanos) {
         long wanted = plan.lasting().toNanos();
-        if (lastedNanos < wanted || lastedNanos > wanted * LONGER_MAX) {
+        long limit = plan.isExhaustive() ? wanted + ALL_FAULTS_MAX.toNanos() : wanted * LONGER_MAX;
+        if (lastedNanos < wanted || lastedNanos > limit) {
             return lastedNanos > wanted;
         }
         boolean lacksFaults = plan.isExhaustive()
