@@ -151,11 +151,10 @@ final class EtcdWaiters {
             return db.range(range.consistency(Consistency.LINEARIZABLE));
         } catch (PermissionDeniedException denied) {
             String name = selector.name();
-            throw new PermissionDeniedException(
-                    "'" + name
-                            + "' needs 'read' on its own keys, or with members of release 0.4 'read' on the whole prefix '"
-                            + name + "/', to see holders at a gateway: " + denied.getMessage(),
-                    null);
+            String message = "'" + name
+                    + "' needs 'read' on its own keys, or with members of release 0.4 'read' on the whole prefix '"
+                    + name + "/', to see holders at a gateway: " + denied.getMessage();
+            throw new PermissionDeniedException(message, null).initDetail(denied.detail());
         }
     }
 }
