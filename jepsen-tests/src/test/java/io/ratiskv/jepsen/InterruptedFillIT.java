@@ -10,6 +10,7 @@ import io.ratiskv.client.Put;
 import io.ratiskv.jepsen.cluster.ClusterSpec;
 import io.ratiskv.jepsen.cluster.LocalCluster;
 import io.ratiskv.jepsen.cluster.Member;
+import io.ratiskv.jepsen.cluster.MemberHeap;
 import io.ratiskv.jepsen.fault.FileDamage;
 import io.ratiskv.jepsen.load.Load;
 import io.ratiskv.jepsen.proxy.TcpProxy;
@@ -190,6 +191,22 @@ class InterruptedFillIT {
 
         cluster.awaitSameState(TIMEOUT);
         assertThat(link.bytes()).isBetween(stored, sentMax);
+    }
+
+    @Test
+    void the_leader_does_not_keep_the_chunks_of_a_snapshot_that_it_has_sent() throws IOException {
+        startWithoutFollower("fast-fill");
+        link.throttled(STORE_BYTES);
+        Member leader = cluster.awaitLeader(TIMEOUT);
+        long before = MemberHeap.afterCollection(leader.process());
+
+        filled.start();
+        awaitStep("most of the tables", () -> link.bytes() > STORE_BYTES * 9 / 10);
+
+        assertThat(MemberHeap.afterCollection(leader.process()) - before)
+                .as("the growth of the leader's heap")
+                .isLessThan(16 * MIB);
+        assertCatchesUp();
     }
 
     private void assertCatchesUp() {

@@ -4,6 +4,7 @@ import io.ratiskv.server.raft.disk.KeptTablesResponse;
 import io.ratiskv.server.raft.disk.SnapshotArchive;
 import io.ratiskv.server.raft.disk.SnapshotVerifier;
 import io.ratiskv.server.raft.workaround.CatchUpRetention;
+import io.ratiskv.server.raft.workaround.ChunkBuffers;
 import io.ratiskv.server.raft.workaround.EntriesToSend;
 import io.ratiskv.server.raft.workaround.LostReplyDetector;
 import io.ratiskv.server.raft.workaround.OutgoingFollower;
@@ -349,7 +350,9 @@ class KvLogAppender extends GrpcLogAppender {
         boolean resumed = !resumedId.isEmpty();
         Iterable<InstallSnapshotRequestProto> chunks =
                 super.newInstallSnapshotRequests(resumed ? resumedId : requestId, snapshot);
+        RaftProperties settings = getServer().getRaftServer().getProperties();
         return () -> new Iterator<>() {
+            private final ChunkBuffers buffers = new ChunkBuffers(settings);
             private final Iterator<InstallSnapshotRequestProto> remaining = chunks.iterator();
 
             @Override
@@ -363,7 +366,7 @@ class KvLogAppender extends GrpcLogAppender {
                     // Ratis abandons the transfer.
                     throw new IllegalStateException("the members were found to differ during the transfer");
                 }
-                InstallSnapshotRequestProto chunk = remaining.next();
+                InstallSnapshotRequestProto chunk = buffers.copy(remaining.next());
                 lastChunkSent = chunk.getSnapshotChunk().getDone();
                 return resumed ? ResumedTransfer.mark(chunk) : chunk;
             }
