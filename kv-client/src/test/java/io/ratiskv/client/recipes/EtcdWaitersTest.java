@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.ratiskv.client.Bytes;
+import io.ratiskv.client.ErrorDetail;
 import io.ratiskv.client.KeyValue;
 import io.ratiskv.client.KvClient;
 import io.ratiskv.client.PermissionDeniedException;
@@ -200,11 +201,12 @@ class EtcdWaitersTest {
 
     @Test
     void a_user_whom_an_older_member_denies_is_told_what_to_grant_and_leaves_no_lease() {
+        ErrorDetail detail = ErrorDetail.of(ErrorDetail.Kind.READ_DENIED, "a/");
         InvocationHandler onlyTheQueue = (proxy, method, arguments) -> {
             if (arguments != null
                     && arguments[0] instanceof Range range
                     && !range.keys().start().startsWith(Bytes.of("a/q/"))) {
-                throw new PermissionDeniedException("denied", null);
+                throw new PermissionDeniedException("denied", null).initDetail(detail);
             }
             return method.invoke(db, arguments);
         };
@@ -212,7 +214,9 @@ class EtcdWaitersTest {
         KvClient limited = (KvClient) Proxy.newProxyInstance(getClass().getClassLoader(), types, onlyTheQueue);
 
         assertThatThrownBy(FencedLock.of(limited, "a", TTL)::lockAndGetFence)
-                .isInstanceOf(PermissionDeniedException.class)
+                .isInstanceOfSatisfying(
+                        PermissionDeniedException.class,
+                        denied -> assertThat(denied.detail()).isEqualTo(detail))
                 .hasMessageContaining("'read' on the whole prefix 'a/'");
         assertThat(store.leases()).isEmpty();
     }
