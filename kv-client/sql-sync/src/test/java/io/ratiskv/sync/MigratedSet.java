@@ -125,6 +125,7 @@ final class MigratedSet {
                 String other = any(tables.keySet().stream()
                         .filter(candidate -> !candidate.equals(table))
                         .toList());
+                distinguishInTarget(table, other);
                 both(rename(table, name, other, table, name, other));
                 tables.put(table, tables.put(other, columns));
             }
@@ -287,6 +288,20 @@ final class MigratedSet {
             both(create);
         }
         tables.put(table, new ArrayList<>(List.of("a", "b")));
+    }
+
+    /** On MySQL and MariaDB, a follower tells two equal tables apart only by the second in which each was created. */
+    private void distinguishInTarget(String table, String other) throws Exception {
+        String times = "SELECT DISTINCT create_time FROM information_schema.tables WHERE table_schema = DATABASE()"
+                + " AND table_name IN ('" + table + "', '" + other + "')";
+        if (isPostgres || set.target.rows(times).size() == 2) {
+            return;
+        }
+        eventually(() -> {
+            set.target.execute("ALTER TABLE " + table + " FORCE");
+            assertThat(set.target.rows(times)).hasSize(2);
+        });
+        check();
     }
 
     /** Adds a column as gh-ost and pt-online-schema-change do, with a filled copy that replaces the table. */
