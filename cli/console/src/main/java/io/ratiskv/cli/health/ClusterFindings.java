@@ -50,6 +50,15 @@ final class ClusterFindings {
                 .count();
     }
 
+    /** The voters that run but know no configuration, as on an empty disk. Only a leader can readmit them. */
+    private List<String> withoutData() {
+        return reports.stream()
+                .filter(report -> report.answers() && report.voters().isEmpty())
+                .map(MemberReport::member)
+                .filter(voters::contains)
+                .toList();
+    }
+
     private boolean isAnyLate() {
         return reports.stream().anyMatch(MemberReport::isLate);
     }
@@ -76,6 +85,13 @@ final class ClusterFindings {
                     "",
                     "no member responds" + (isAnyLate() ? ", but they may still be running" : ""),
                     "check that their processes are running and that kvctl can reach their client addresses");
+        } else if (withoutData().size() * 2 >= voters.size()) {
+            found(
+                    Severity.CRITICAL,
+                    "",
+                    "there is no leader, and too few members can vote: no data on " + String.join(", ", withoutData()),
+                    "if this persists, mount their original disks; if those are lost, keep the other members' disks"
+                            + " and see 'One member survives' in docs/operate/disaster-recovery.md");
         } else if (responding() > voters.size() / 2) {
             found(
                     Severity.CRITICAL,
@@ -103,7 +119,7 @@ final class ClusterFindings {
                     Severity.CRITICAL,
                     "",
                     few + (isAnyLate() ? "if the others are down, " : "") + "one more failure stops the cluster",
-                    "restart or reconnect the missing members before any maintenance");
+                    "restart or reconnect the missing members before any maintenance, or replace those that are lost");
         }
         if (voters.size() == 2 || voters.size() == 4) {
             found(

@@ -12,6 +12,14 @@ final class ClusterFindingsTest {
     private static final List<String> THREE = List.of("n1", "n2", "n3");
 
     @Test
+    void empty_members_are_named_as_the_cause_only_if_the_others_are_no_majority() {
+        assertThat(findings(up("n1", false), empty("n2"), empty("n3")))
+                .containsExactly("there is no leader, and too few members can vote: no data on n2, n3");
+        assertThat(findings(up("n1", false), up("n2", false), empty("n3")))
+                .containsExactly("there is no leader: writes and linearizable reads are blocked");
+    }
+
+    @Test
     void findings_distinguish_a_bare_quorum_from_a_lost_quorum() {
         assertThat(findings(up("n1", true), up("n2", false), gone("n3")))
                 .containsExactly("only 2 of 3 members respond: one more failure stops the cluster");
@@ -86,6 +94,10 @@ final class ClusterFindingsTest {
 
     private static MemberReport up(String id, boolean leads) {
         return exam(id, true, false, leads, "n1", THREE);
+    }
+
+    private static MemberReport empty(String id) {
+        return exam(id, true, false, false, "", List.of());
     }
 
     private static MemberReport late(String id) {
