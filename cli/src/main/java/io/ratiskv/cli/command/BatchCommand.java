@@ -36,7 +36,7 @@ import picocli.CommandLine.Parameters;
             "Stops at the first line that fails and exits with its exit code. A negative result (exit"
                     + " code 1), such as a missing key, is not a failure.",
             "With -o json, prints one line of JSON per command, with the line number, the exit code,"
-                    + " and the result or error."
+                    + " the result, and its standard error."
         },
         footerHeading = "%nExamples:%n",
         footer = {
