@@ -56,6 +56,7 @@ class PatroniIT {
         startCluster(ClusterSpec.named("gateway-patroni"));
         gateways = GatewayProcess.startAll(cluster);
         started.addAll(gateways);
+        gateways.forEach(PatroniIT::warmUp);
         pinned = node("pinned", false);
         roaming = node("roaming", true);
         neverTwoPrimaries = observer.scheduleWithFixedDelay(
@@ -71,6 +72,16 @@ class PatroniIT {
         pinned.execute("create table orders (id int)");
         roaming.start();
         awaitReplication(pinned, roaming);
+    }
+
+    /** If its first transaction is applied but takes over a second, Patroni waits for its own bootstrap forever. */
+    private static void warmUp(GatewayProcess gateway) {
+        String txn =
+                "{'compare': [{'key': 'YQ==', 'target': 'CREATE'}], 'success': [{'request_put': {'key': 'YQ=='}}]}";
+        assertThat(new JsonCaller(gateway.url())
+                        .post("kv/txn", txn.replace('\'', '"'))
+                        .status())
+                .isEqualTo(200);
     }
 
     @AfterEach
