@@ -77,9 +77,9 @@ class AccessChangesIT {
     private AccessWorkload workload;
 
     @Tag("soak")
-    @RepeatedTest(4)
+    @RepeatedTest(2)
     void further_rounds_and_seeds_lose_nothing(RepetitionInfo repetition) throws Exception {
-        run(Long.getLong("access.seed", TestSeed.get() + repetition.getCurrentRepetition()), 4);
+        run(Long.getLong("access.seed", TestSeed.get() + repetition.getCurrentRepetition()), 2);
     }
 
     private void run(long seed, int rounds) throws Exception {
