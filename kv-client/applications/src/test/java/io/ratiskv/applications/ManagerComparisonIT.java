@@ -64,6 +64,7 @@ import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 import org.springframework.mock.web.MockHttpServletRequest;
 import org.springframework.mock.web.MockHttpServletResponse;
 import org.springframework.mock.web.MockServletContext;
+import org.springframework.transaction.CannotCreateTransactionException;
 import org.springframework.transaction.InvalidIsolationLevelException;
 import org.springframework.transaction.NestedTransactionNotSupportedException;
 import org.springframework.transaction.UnexpectedRollbackException;
@@ -116,6 +117,7 @@ class ManagerComparisonIT extends SharedCluster {
     /** The permitted differences. The manual has a row for each. */
     enum Difference {
         READ_ONLY_FLUSH("any | an explicit `flush` in a read-only method | skips changed entities | is an SQL write"),
+        READ_ONLY_SAVEPOINT("local | a savepoint in a read-only method | fails with MySQL's driver | may work"),
         CACHED_MAPPER("global | a write through a MyBatis mapper with a cache | works | is refused"),
         SAVEPOINT("global | `NESTED` or a savepoint | works, except in a transaction with JPA | is refused"),
         ISOLATION("global | an inner method with another isolation level | ignores the level | may be refused"),
@@ -209,6 +211,8 @@ class ManagerComparisonIT extends SharedCluster {
                 used.add(Difference.SAVEPOINT);
             } else if (variant.form().isGlobal() && found.thrown() instanceof InvalidIsolationLevelException) {
                 used.add(Difference.ISOLATION);
+            } else if (isReadOnlySavepoint(right)) {
+                used.add(Difference.READ_ONLY_SAVEPOINT);
             } else if (isUnannotated && failsOnlyOnBoot && right.thrown() instanceof LazyInitializationException) {
                 used.add(Difference.LAZY_OUTSIDE);
             } else if (isUnannotated && failsOnlyOnBoot && right.isReadOnly()) {
@@ -219,6 +223,11 @@ class ManagerComparisonIT extends SharedCluster {
                 return Optional.of("a step differs, " + right + " and " + found);
             }
             return isRolledBack() ? remains() : Optional.empty();
+        }
+
+        private static boolean isReadOnlySavepoint(Ending ending) {
+            return ending.thrown() instanceof CannotCreateTransactionException refused
+                    && String.valueOf(refused.getCause()).contains("Connection is read-only");
         }
 
         private static boolean isRefusal(Ending ending) {
