@@ -17,10 +17,12 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import javax.sql.DataSource;
 import net.jqwik.api.Arbitraries;
 import net.jqwik.api.Arbitrary;
 import net.jqwik.api.Combinators;
+import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Group;
 import net.jqwik.api.Property;
@@ -199,6 +201,23 @@ final class JdbcEquivalenceIT {
         @BeforeProperty
         void start() throws Exception {
             use(DatabaseTarget.POSTGRESQL);
+        }
+
+        @Example
+        void a_rollback_to_a_savepoint_after_the_commit_does_not_abort_the_next_statement() throws Exception {
+            List<Step> program = Stream.of(
+                            Action.AUTO_COMMIT_OFF,
+                            Action.SAVEPOINT,
+                            Action.COMMIT,
+                            Action.ROLLBACK_TO_SAVEPOINT,
+                            Action.INSERT,
+                            Action.COMMIT)
+                    .map(action -> new Step(action, 1, false))
+                    .toList();
+            Databases.execute(POOLS.get("wrapped"), "DELETE FROM item", "DELETE FROM tenant.item");
+
+            assertThat(runInTransaction(program, Ending.TWO_PHASE)).isEqualTo("committed");
+            assertThat(Databases.one(POOLS.get("wrapped"), ROWS)).startsWith("public(1,");
         }
 
         @Property(tries = 300, seed = "20261226")

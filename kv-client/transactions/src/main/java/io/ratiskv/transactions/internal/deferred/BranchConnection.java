@@ -415,11 +415,20 @@ final class BranchConnection implements InvocationHandler, JdbcProxy.Owner {
     }
 
     private LocalTransaction useSavepoint(Object savepoint, JdbcProxy.Call call) throws Throwable {
+        boolean wasIdle = local == null;
         LocalTransaction transaction = begin(false);
-        watch(() -> {
-            transaction.checkSavepoint(savepoint);
-            return call.call();
-        });
+        try {
+            watch(() -> {
+                transaction.checkSavepoint(savepoint);
+                return call.call();
+            });
+        } catch (SQLException e) {
+            // The driver begins no transaction for this call, so its error must not abort the next statements.
+            if (wasIdle) {
+                rollBackAfter(e);
+            }
+            throw e;
+        }
         return transaction;
     }
 
