@@ -99,7 +99,7 @@ final class AccessGate {
         countOpenWatches(now, nowNanos(reply));
         return answer.toBuilder()
                 .setStatus(answer.getStatus().toBuilder()
-                        .addAllWouldBeDenied(dryRun.report(REPORTED_MAX, nowNanos(reply))))
+                        .addAllWouldBeDenied(dryRun.report(now, REPORTED_MAX, nowNanos(reply))))
                 .build();
     }
 
@@ -229,7 +229,7 @@ final class AccessGate {
                     + ". Start them with security.certificates, or force it");
         }
         countOpenWatches(now, nowNanos(reply));
-        List<WouldBeDenied> denials = dryRun.report(1, nowNanos(reply));
+        List<WouldBeDenied> denials = dryRun.report(now, 1, nowNanos(reply));
         return denials.isEmpty()
                 ? null
                 : notReady(DryRun.text(denials.get(0)) + ". See 'kvctl security preview' for more, or force it");

@@ -100,8 +100,11 @@ final class DryRun {
                 + (denial.getKey().isEmpty() ? "" : " " + TextFormat.escapeBytes(denial.getKey()));
     }
 
-    /** Returns the denials, most frequent first. */
-    List<WouldBeDenied> report(int limit, long nowNanos) {
+    /** Returns the denials under these permissions, most frequent first. */
+    List<WouldBeDenied> report(Permissions now, int limit, long nowNanos) {
+        if (now != counted) {
+            return List.of();
+        }
         return denials.entrySet().stream()
                 .filter(denial -> !denial.getValue().isOld(nowNanos))
                 .map(denial -> WouldBeDenied.newBuilder()

@@ -37,6 +37,15 @@ class DryRunTest {
                 .isTrue();
     }
 
+    @Test
+    void a_change_of_permissions_clears_the_report_without_a_further_request() {
+        reads("ann", 0);
+        Permissions changed = SomePermissions.after("begin: true", "mode: PERMISSIVE");
+
+        assertThat(dryRun.report(permissions, 10, 0)).hasSize(1);
+        assertThat(dryRun.report(changed, 10, 0)).isEmpty();
+    }
+
     /** Else those who have been given a role, or are gone, would keep permissions from being required. */
     @Test
     void a_would_be_denial_expires_after_ten_minutes_without_a_request() {
@@ -44,12 +53,12 @@ class DryRunTest {
         reads("bob", 0);
         reads("bob", 6 * MINUTE);
 
-        assertThat(dryRun.report(10, 9 * MINUTE))
+        assertThat(dryRun.report(permissions, 10, 9 * MINUTE))
                 .extracting(WouldBeDenied::getUser)
                 .containsExactly("bob", "ann");
-        assertThat(dryRun.report(10, 11 * MINUTE))
+        assertThat(dryRun.report(permissions, 10, 11 * MINUTE))
                 .extracting(WouldBeDenied::getUser)
                 .containsExactly("bob");
-        assertThat(dryRun.report(10, 17 * MINUTE)).isEmpty();
+        assertThat(dryRun.report(permissions, 10, 17 * MINUTE)).isEmpty();
     }
 }
