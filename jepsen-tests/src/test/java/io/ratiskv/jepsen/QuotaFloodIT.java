@@ -10,6 +10,8 @@ import io.ratiskv.jepsen.cluster.ClusterSpec;
 import io.ratiskv.jepsen.cluster.LocalCluster;
 import io.ratiskv.jepsen.load.Load;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.LongFunction;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -25,6 +27,9 @@ class QuotaFloodIT {
     private static final Duration DEADLINE = Duration.ofSeconds(10);
     private static final String VALUE = "v".repeat(100);
     private static final int KEYS = 1_000;
+
+    /** Keeps the flood and the warm-up below the limits of a client and its connection, which also reject requests. */
+    private static final int IN_FLIGHT = 1_000;
 
     @Test
     void a_flood_is_limited_to_its_quota_and_causes_no_error_for_another_team() {
@@ -49,13 +54,11 @@ class QuotaFloodIT {
             puts(steady, "steady", STEADY_RATE).await().requireNoFailure();
             warmUp.await();
         }
-        System.out.println("alone:            "
-                + puts(steady, "steady", STEADY_RATE).await().requireNoFailure());
+        System.out.println("alone:            " + measuredPuts(steady));
 
         long start = System.nanoTime();
         try (Load flooding = puts(flood, "flood", FLOOD_RATE)) {
-            System.out.println("during the flood: "
-                    + puts(steady, "steady", STEADY_RATE).await().requireNoFailure());
+            System.out.println("during the flood: " + measuredPuts(steady));
             Load.Result flooded = flooding.await();
             // The token bucket starts full, which allows one second's worth more.
             long allowed = (long) (QUOTA * ((System.nanoTime() - start) / 1e9 + 1));
@@ -66,8 +69,17 @@ class QuotaFloodIT {
         }
     }
 
+    private static Load.Result measuredPuts(KvClient steady) {
+        Load load = Load.atRate(STEADY_RATE, (long) STEADY_RATE * SECONDS, put(steady, "steady"));
+        return load.await().requireNoFailure();
+    }
+
     private static Load puts(KvClient client, String team, int perSecond) {
+        return Load.atRate(perSecond, IN_FLIGHT, (long) perSecond * SECONDS, put(client, team));
+    }
+
+    private static LongFunction<CompletableFuture<?>> put(KvClient client, String team) {
         AsyncKv kv = client.async().withDeadline(DEADLINE);
-        return Load.atRate(perSecond, (long) perSecond * SECONDS, n -> kv.put(team + "/" + n % KEYS, VALUE));
+        return n -> kv.put(team + "/" + n % KEYS, VALUE);
     }
 }

@@ -99,6 +99,11 @@ public final class Load implements AutoCloseable {
         return new Load(perSecond, IN_FLIGHT_MAX, count, request);
     }
 
+    /** Starts a loop at this rate, in which a request that is due waits while so many are in flight. */
+    public static Load atRate(double perSecond, int inFlight, long count, LongFunction<CompletableFuture<?>> request) {
+        return new Load(perSecond, inFlight, count, request);
+    }
+
     /** Starts a closed loop that keeps this many requests in flight. */
     public static Load concurrent(int inFlight, long count, LongFunction<CompletableFuture<?>> request) {
         return new Load(Double.POSITIVE_INFINITY, inFlight, count, request);
