@@ -58,7 +58,6 @@ class SecuredLoadIT {
 
     private static final int FIRST_PORT = 10_000;
 
-    private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final byte TLS_HANDSHAKE = 0x16;
     private static final Duration SOON = Duration.ofSeconds(60);
 
@@ -150,7 +149,7 @@ class SecuredLoadIT {
             Path user = Identity.userIn(cluster.directory().resolve("certificates"));
             try (ReturningClients clients = new ReturningClients(address(leader), user, RETURNING, read)) {
                 long begun = System.nanoTime();
-                await().atMost(TIMEOUT).until(() -> clients.served() == RETURNING);
+                awaitAllServed(clients);
                 double first = secondsSince(begun);
                 clients.know(
                         cluster.members().stream().map(SecuredLoadIT::address).toList());
@@ -158,12 +157,20 @@ class SecuredLoadIT {
                 leader.kill();
                 long killed = System.nanoTime();
                 await().until(() -> clients.served() < RETURNING / 2);
-                await().atMost(TIMEOUT).until(() -> clients.served() == RETURNING);
+                awaitAllServed(clients);
                 System.out.printf(
                         "%,d clients were served by a leader after %.1f s; after its death all were served again by two"
                                 + " others after %.1f s%n",
                         RETURNING, first, secondsSince(killed));
             }
+        }
+    }
+
+    /** Requires steady progress, which ends if retries displace handshakes. The total time depends on the machine. */
+    private static void awaitAllServed(ReturningClients clients) {
+        for (int percent = 5; percent <= 100; percent += 5) {
+            int least = RETURNING * percent / 100;
+            await(percent + " % of the clients").atMost(SOON).until(clients::served, served -> served >= least);
         }
     }
 
