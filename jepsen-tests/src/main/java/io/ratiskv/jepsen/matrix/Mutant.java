@@ -16,7 +16,7 @@ import java.util.Set;
  * @param workloads the workloads that should detect it
  * @param faults the faults that expose it; empty if none is needed
  * @param hosts whether those faults need network namespaces
- * @param interval the mean time between two faults
+ * @param rate the maximum calls per second of the workloads, or 0 for no limit
  * @param members the cluster size
  * @param settings member settings that make the defect appear within seconds
  * @param checkers the checkers, as {@code workload/checker} or {@code run/check}, of which one must report a violation;
@@ -28,7 +28,7 @@ record Mutant(
         List<String> workloads,
         List<String> faults,
         boolean hosts,
-        Duration interval,
+        int rate,
         int members,
         Map<String, String> settings,
         List<String> checkers) {
@@ -43,27 +43,31 @@ record Mutant(
     }
 
     static Mutant of(String name, String breaks, String... workloads) {
-        return new Mutant(name, breaks, List.of(workloads), List.of(), false, INTERVAL, 3, Map.of(), List.of());
+        return new Mutant(name, breaks, List.of(workloads), List.of(), false, 0, 3, Map.of(), List.of());
     }
 
     Mutant under(String... kinds) {
-        return new Mutant(name, breaks, workloads, List.of(kinds), hosts, interval, members, settings, checkers);
+        return new Mutant(name, breaks, workloads, List.of(kinds), hosts, rate, members, settings, checkers);
     }
 
     /** Faults of machines and disks. */
     Mutant onHosts(String... kinds) {
-        return new Mutant(name, breaks, workloads, List.of(kinds), true, interval, members, settings, checkers);
+        return new Mutant(name, breaks, workloads, List.of(kinds), true, rate, members, settings, checkers);
+    }
+
+    Mutant atRate(int perSecond) {
+        return new Mutant(name, breaks, workloads, faults, hosts, perSecond, members, settings, checkers);
     }
 
     /** Sets the cluster size. */
     Mutant amongst(int count) {
-        return new Mutant(name, breaks, workloads, faults, hosts, interval, count, settings, checkers);
+        return new Mutant(name, breaks, workloads, faults, hosts, rate, count, settings, checkers);
     }
 
     Mutant setting(String key, String value) {
         Map<String, String> more = new LinkedHashMap<>(settings);
         more.put(key, value);
-        return new Mutant(name, breaks, workloads, faults, hosts, interval, members, more, checkers);
+        return new Mutant(name, breaks, workloads, faults, hosts, rate, members, more, checkers);
     }
 
     /**
@@ -71,7 +75,7 @@ record Mutant(
      * mutant.
      */
     Mutant seenBy(String... names) {
-        return new Mutant(name, breaks, workloads, faults, hosts, interval, members, settings, List.of(names));
+        return new Mutant(name, breaks, workloads, faults, hosts, rate, members, settings, List.of(names));
     }
 
     /**
@@ -92,7 +96,8 @@ record Mutant(
         RunPlan plan = RunPlan.of("matrix-" + name, seed, new ArrayList<>(workloads))
                 .members(members)
                 .lasting(lasting)
-                .faults(faults, interval)
+                .faults(faults, INTERVAL)
+                .opsPerSecond(rate)
                 .onHosts(hosts);
         for (Map.Entry<String, String> setting : settings.entrySet()) {
             plan = plan.setting(setting.getKey(), setting.getValue());

@@ -13,10 +13,14 @@ final class Mutants {
         return List.of(
                 // Linearizable reads.
                 Mutant.of("ratis-read", "Ratis' own linearizable read replaces the read barrier", "register")
-                        .under("pause-leader")
-                        // Shows only if a new leader has acknowledged a write before the pause ends.
-                        .setting("raft.election-timeout-min", "300ms")
-                        .setting("raft.election-timeout-max", "600ms"),
+                        // A write just before the isolation hides the defect: Ratis then confirms the leader again.
+                        .atRate(4)
+                        .onHosts("isolate-leader")
+                        // Shows only if a successor acknowledges a write before the isolated leader steps down, which
+                        // takes one to two of the longest election timeouts.
+                        .setting("raft.election-timeout-min", "500ms")
+                        .setting("raft.election-timeout-max", "3s")
+                        .seenBy("run/faults", "register/linearizable"),
                 Mutant.of("no-barrier", "reads return local state without confirming the leader", "register"),
                 Mutant.of("minority-barrier", "a leader counts itself as a majority", "register")
                         .under("pause-leader"),

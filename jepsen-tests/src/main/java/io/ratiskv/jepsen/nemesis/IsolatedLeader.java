@@ -55,6 +55,8 @@ final class IsolatedLeader implements Nemesis {
         partition = null;
         Processes.reviveAll(cluster, TIMEOUT);
         Member isolated = cluster.awaitLeader(TIMEOUT);
+        // Gives the leader a confirmation of its leadership, which it must not use for the later read.
+        servesRead(isolated);
         partition = Partition.isolating(name(), cluster, cuts, (all, choices) -> List.of(isolated));
         String sides = partition.begin(random);
         Member successor = cluster.awaitLeaderOtherThan(isolated, TIMEOUT);
