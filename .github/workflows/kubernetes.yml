@@ -11,7 +11,7 @@ permissions:
 env:
   IMAGE: ratis-kv:check
   # Release 0.5
-  PREVIOUS_RELEASE: c4c1ebb3b9df2faa40b7cd9012d9e293230c7356
+  PREVIOUS_RELEASE: 8e8ad2cd1d74d8efd752a0582b9b5f7a7a72e9f2
 
 jobs:
   check:
