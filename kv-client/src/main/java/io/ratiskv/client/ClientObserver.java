@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
  * Observes a client's calls and message handlers, to feed any metrics or tracing library; see
  * {@link KvClientBuilder#observer}.
  *
- * <p>The methods may be called on any thread, and must not block or throw.
+ * <p>The methods may be called on any thread, and must not block. An exception is logged, and has no other effect.
  */
 public interface ClientObserver {
     /**

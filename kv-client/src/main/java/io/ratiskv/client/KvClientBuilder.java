@@ -3,7 +3,9 @@ package io.ratiskv.client;
 import static java.util.Objects.requireNonNull;
 
 import io.ratiskv.client.internal.BlockingKvClient;
+import io.ratiskv.client.internal.support.ApplicationCode;
 import io.ratiskv.client.internal.support.Durations;
+import io.ratiskv.client.internal.support.GuardedObserver;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -14,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -70,11 +73,13 @@ public final class KvClientBuilder {
      * Sets a source of further endpoints, which the client asks when a call needs a second attempt. Since release 0.5,
      * members tell their clients the addresses of all members, so this is needed only with older ones.
      *
-     * @param members returns valid addresses as {@code host:port}. It runs on the network thread, and must not block or
-     *     throw
+     * @param members returns valid addresses as {@code host:port}. It runs on the network thread, and must not block.
+     *     An exception is logged
      */
     public KvClientBuilder discovery(Supplier<List<String>> members) {
-        discovery = requireNonNull(members);
+        requireNonNull(members);
+        Consumer<Throwable> log = ApplicationCode.warningOnce("the discovery of members");
+        discovery = () -> ApplicationCode.attempt(members, log).orElse(List.of());
         return this;
     }
 
@@ -200,13 +205,15 @@ public final class KvClientBuilder {
     /**
      * Sets the source of the trace context. For each call, the client invokes the supplier once on the caller's thread.
      * The supplier returns a W3C {@code traceparent}, such as that of the current OpenTelemetry span, or null or an
-     * empty string for none. It must not block or throw.
+     * empty string for none. It must not block. An exception is logged, and counts as none.
      *
      * <p>The value appears in the members' slow-request logs and flight recordings, and as the {@code traceparent}
      * header of sent messages. By default there is no trace context, and no overhead.
      */
     public KvClientBuilder traceParent(Supplier<@Nullable String> newTraceParent) {
-        traceParent = requireNonNull(newTraceParent);
+        requireNonNull(newTraceParent);
+        Consumer<Throwable> log = ApplicationCode.warningOnce("the supplier of the trace context");
+        traceParent = () -> ApplicationCode.attempt(newTraceParent, log).orElse(null);
         return this;
     }
 
@@ -369,7 +376,7 @@ public final class KvClientBuilder {
                 Optional.ofNullable(throttling),
                 Optional.ofNullable(executor),
                 Optional.ofNullable(traceParent),
-                Optional.ofNullable(observer),
+                Optional.ofNullable(observer).map(GuardedObserver::new),
                 Optional.ofNullable(certificates),
                 Optional.ofNullable(login),
                 Optional.ofNullable(keyStores),

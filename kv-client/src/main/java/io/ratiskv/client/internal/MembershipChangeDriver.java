@@ -5,6 +5,7 @@ import io.ratiskv.client.MembershipChange;
 import io.ratiskv.client.MembershipProgress;
 import io.ratiskv.client.internal.cluster.CallOptions;
 import io.ratiskv.client.internal.cluster.Cluster;
+import io.ratiskv.client.internal.support.ApplicationCode;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -88,20 +89,20 @@ final class MembershipChangeDriver {
     }
 
     private void answered(MembershipProgress step, @Nullable Throwable failure) {
-        try {
-            if (failure != null) {
-                changed.completeExceptionally(failure);
-                return;
-            }
-            progress.accept(step);
-            if (step.done()) {
-                changed.complete(begun);
-            } else {
-                begun = true;
-                cluster.after(PAUSE_NANOS, this::ask);
-            }
-        } catch (RuntimeException fromTheCallersCode) {
-            changed.completeExceptionally(fromTheCallersCode);
+        if (failure != null) {
+            changed.completeExceptionally(failure);
+            return;
         }
+        ApplicationCode.run(
+                () -> {
+                    progress.accept(step);
+                    if (step.done()) {
+                        changed.complete(begun);
+                    } else {
+                        begun = true;
+                        cluster.after(PAUSE_NANOS, this::ask);
+                    }
+                },
+                changed::completeExceptionally);
     }
 }

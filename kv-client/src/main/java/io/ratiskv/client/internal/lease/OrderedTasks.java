@@ -1,5 +1,6 @@
 package io.ratiskv.client.internal.lease;
 
+import io.ratiskv.client.internal.support.ApplicationCode;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.Executor;
@@ -49,12 +50,7 @@ final class OrderedTasks {
 
     private void runAll() {
         for (Runnable task = next(); task != null; task = next()) {
-            try {
-                task.run();
-            } catch (RuntimeException | Error theirs) {
-                Thread thread = Thread.currentThread();
-                thread.getUncaughtExceptionHandler().uncaughtException(thread, theirs);
-            }
+            ApplicationCode.run(task::run, ApplicationCode::reportUncaught);
         }
     }
 

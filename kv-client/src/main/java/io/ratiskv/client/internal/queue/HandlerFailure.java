@@ -2,6 +2,7 @@ package io.ratiskv.client.internal.queue;
 
 import io.ratiskv.client.KvException;
 import io.ratiskv.client.ProtocolMismatchException;
+import io.ratiskv.client.internal.support.ApplicationCode;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.UndeclaredThrowableException;
 import java.util.ArrayList;
@@ -70,11 +71,9 @@ final class HandlerFailure {
     }
 
     private static String describe(Throwable thrown) {
-        try {
-            return thrown.toString();
-        } catch (RuntimeException unprintable) {
-            return thrown.getClass().getName() + ", whose message throws "
-                    + unprintable.getClass().getName();
-        }
+        return ApplicationCode.call(
+                thrown::toString,
+                unprintable -> thrown.getClass().getName() + ", whose message throws "
+                        + unprintable.getClass().getName());
     }
 }

@@ -9,6 +9,7 @@ import io.ratiskv.client.internal.cluster.CallOptions;
 import io.ratiskv.client.internal.cluster.CallbackKind;
 import io.ratiskv.client.internal.cluster.Cluster;
 import io.ratiskv.client.internal.cluster.WatchCall;
+import io.ratiskv.client.internal.support.ApplicationCode;
 import io.ratiskv.client.internal.support.SerialTask;
 import java.util.Optional;
 
@@ -41,14 +42,7 @@ public final class ListeningWatch implements WatchHandle {
             // Read first, so that the items which precede the end of a suspension are already buffered.
             Optional<KvException> trouble = call.trouble();
             Optional<WatchItem> item = closed ? Optional.empty() : call.poll();
-            try {
-                item.ifPresent(listener::told);
-                if (!closed && (item.isEmpty() || item.get() instanceof WatchItem.Progress)) {
-                    report(trouble);
-                }
-            } catch (RuntimeException | Error thrown) {
-                call.close();
-                end(Optional.of(thrown));
+            if (!ApplicationCode.run(() -> tell(item, trouble), this::failed)) {
                 return;
             }
             if (item.isEmpty()) {
@@ -61,6 +55,18 @@ public final class ListeningWatch implements WatchHandle {
             revision = call.revision();
         }
         delivery.request();
+    }
+
+    private void tell(Optional<WatchItem> item, Optional<KvException> trouble) {
+        item.ifPresent(listener::told);
+        if (!closed && (item.isEmpty() || item.get() instanceof WatchItem.Progress)) {
+            report(trouble);
+        }
+    }
+
+    private void failed(Throwable thrown) {
+        call.close();
+        end(Optional.of(thrown));
     }
 
     private void report(Optional<KvException> trouble) {

@@ -1,9 +1,11 @@
 package io.ratiskv.client.internal.connection.threads;
 
+import io.ratiskv.client.internal.support.ApplicationCode;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * Shields the client's threads from the application's executor, which may block, reject tasks, or run them on the
@@ -44,13 +46,23 @@ public final class CallersExecutor implements Executor {
         }
     }
 
-    /** A result must reach its caller even if the application's executor rejects tasks. */
+    /** A result must reach its caller even if the application's executor rejects tasks, or fails. */
     private void give(Runnable task) {
-        try {
-            theirs.execute(() -> offOurThreads(task));
-        } catch (RejectedExecutionException e) {
-            own.execute(task);
-        }
+        AtomicBoolean isTaken = new AtomicBoolean();
+        Runnable once = () -> {
+            if (!isTaken.getAndSet(true)) {
+                offOurThreads(task);
+            }
+        };
+        ApplicationCode.run(() -> theirs.execute(once), failure -> {
+            if (!(failure instanceof RejectedExecutionException)) {
+                ApplicationCode.reportUncaught(failure);
+            }
+            // If the executor has run the task on this thread, the failure may be the task's own.
+            if (!isTaken.getAndSet(true)) {
+                own.execute(task);
+            }
+        });
     }
 
     /** A task that the executor runs on the submitting thread must not block the client's own threads. */

@@ -1,5 +1,6 @@
 package io.ratiskv.client.internal.connection.threads;
 
+import io.ratiskv.client.internal.support.ApplicationCode;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.RejectedExecutionException;
@@ -51,13 +52,8 @@ final class GrowingPool extends ThreadPoolExecutor {
     }
 
     private void runFrom(Runnable first) {
-        Thread thread = Thread.currentThread();
         for (Runnable task = first; task != null; task = next()) {
-            try {
-                task.run();
-            } catch (RuntimeException | Error e) {
-                thread.getUncaughtExceptionHandler().uncaughtException(thread, e);
-            }
+            ApplicationCode.run(task::run, ApplicationCode::reportUncaught);
             if (!isShutdown()) {
                 // An interrupt was meant for the task that has ended.
                 Thread.interrupted();

@@ -5,6 +5,7 @@ import static io.ratiskv.client.internal.connection.threads.ClientThreads.runUnl
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.ssl.SslHandler;
+import io.ratiskv.client.internal.support.ApplicationCode;
 import io.ratiskv.protocol.Error;
 import io.ratiskv.protocol.ErrorCode;
 import io.ratiskv.protocol.LoginRequest;
@@ -84,23 +85,18 @@ final class PasswordLogin extends ChannelInboundHandlerAdapter {
     private void prove(ChannelHandlerContext context, ScramClient client, ScramClient.Challenge challenge) {
         hashing.accept(true);
         try {
-            mayWait.execute(() -> {
-                PasswordKeys keys;
-                try {
-                    keys = PasswordHashes.OF_PROCESS.keys(password.get(), challenge.salt());
-                } catch (RuntimeException e) {
-                    // Thrown by the application's supplier, or because its password is invalid.
-                    runUnlessClosed(
+            mayWait.execute(() -> ApplicationCode.run(
+                    () -> {
+                        PasswordKeys keys = PasswordHashes.OF_PROCESS.keys(password.get(), challenge.salt());
+                        runUnlessClosed(context.executor(), () -> {
+                            hashing.accept(false);
+                            proof = client.prove(challenge, keys);
+                            send(context, LoginRequest.newBuilder().setScram(proof.message()));
+                        });
+                    },
+                    e -> runUnlessClosed(
                             context.executor(),
-                            () -> refuse(context, "credentials", "no password to log in with: " + e.getMessage()));
-                    return;
-                }
-                runUnlessClosed(context.executor(), () -> {
-                    hashing.accept(false);
-                    proof = client.prove(challenge, keys);
-                    send(context, LoginRequest.newBuilder().setScram(proof.message()));
-                });
-            });
+                            () -> refuse(context, "credentials", "no password to log in with: " + e.getMessage()))));
         } catch (RejectedExecutionException closing) {
             context.close();
         }

@@ -3,6 +3,7 @@ package io.ratiskv.client.internal.connection.transport;
 import static java.util.Objects.requireNonNull;
 
 import io.ratiskv.client.KeyStores;
+import io.ratiskv.client.internal.support.ApplicationCode;
 import io.ratiskv.protocol.tls.BadCertificatesException;
 import io.ratiskv.protocol.tls.KeyStoreContent;
 import java.util.function.Supplier;
@@ -24,12 +25,9 @@ final class SuppliedKeyStores implements KeyStoreContent.Source {
 
     @Override
     public KeyStoreContent get() throws BadCertificatesException {
-        KeyStores stores;
-        try {
-            stores = requireNonNull(supplier.get(), "it returned null");
-        } catch (RuntimeException e) {
+        KeyStores stores = ApplicationCode.call(() -> requireNonNull(supplier.get(), "it returned null"), e -> {
             throw new BadCertificatesException("the supplier of the key stores failed: " + e.getMessage(), e);
-        }
+        });
         Read read = last;
         if (read == null || !read.stores.equals(stores)) {
             read = new Read(
