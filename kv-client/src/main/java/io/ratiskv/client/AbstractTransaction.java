@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.ratiskv.client.internal.kv.DeletedKeys;
 import io.ratiskv.client.internal.kv.ManyReads;
+import io.ratiskv.client.internal.kv.OverlappingAdds;
 import io.ratiskv.client.internal.kv.SnapshotReads;
 import io.ratiskv.client.internal.kv.SnapshotReads.Fetch;
 import io.ratiskv.client.internal.kv.StartedReads;
@@ -42,6 +43,7 @@ public abstract class AbstractTransaction implements Transaction {
     /** Older than the {@link #writes} to their keys. */
     private final DeletedKeys deleted = new DeletedKeys();
 
+    private final OverlappingAdds overlapping = new OverlappingAdds();
     private final ReentrantLock lock = new ReentrantLock();
 
     @SuppressWarnings("this-escape") // it is first called by a read
@@ -86,7 +88,12 @@ public abstract class AbstractTransaction implements Transaction {
      * exception of one that the application has neither joined nor handled.
      */
     protected final boolean awaitStartedReads(Duration timeout) {
-        return started.finish(timeout);
+        return awaitStartedReads(timeout, null);
+    }
+
+    /** Like {@link #awaitStartedReads(Duration)}, for a body whose result may be a stage of a started read. */
+    protected final boolean awaitStartedReads(Duration timeout, @Nullable Object result) {
+        return started.finish(timeout, result);
     }
 
     /** Runs an action while no other thread records a read or a write. */
@@ -188,7 +195,13 @@ public abstract class AbstractTransaction implements Transaction {
 
     @Override
     public final void put(Put put) {
-        underTransactionLock(() -> bufferPut(put));
+        underTransactionLock(() -> {
+            Put all = put;
+            for (Add add : overlapping.missed(put.key())) {
+                all = addedTo(all, add);
+            }
+            bufferPut(all);
+        });
     }
 
     private void bufferPut(Put put) {
@@ -260,7 +273,10 @@ public abstract class AbstractTransaction implements Transaction {
 
     @Override
     public final void add(Add add) {
-        underTransactionLock(() -> bufferAdd(add));
+        underTransactionLock(() -> {
+            bufferAdd(add);
+            overlapping.added(add);
+        });
     }
 
     private void bufferAdd(Add add) {
@@ -293,6 +309,7 @@ public abstract class AbstractTransaction implements Transaction {
     }
 
     private Read<Optional<KeyValue>> readKey(Bytes key) {
+        overlapping.read(key);
         Op own = lastWrite(key);
         boolean isReplaced = own instanceof Delete || (own instanceof Put put && !needsKey(put));
         List<Fetch> fetches = isReplaced ? List.of() : List.of(snapshot.request(Range.key(key)));
@@ -322,6 +339,7 @@ public abstract class AbstractTransaction implements Transaction {
 
     private Read<RangeResult> readRange(Range range, boolean conflicts) {
         requireSupported(range);
+        overlapping.read(range.keys().start());
         NavigableMap<Bytes, Op> own = new TreeMap<>(within(writes, range.keys()));
         // Each buffered delete may hide one of the entries, so read that many more.
         long limit = range.limit() + Math.min(own.size(), Long.MAX_VALUE - range.limit());
@@ -468,7 +486,7 @@ public abstract class AbstractTransaction implements Transaction {
         return add;
     }
 
-    private Op addedTo(Put put, Add add) {
+    private Put addedTo(Put put, Add add) {
         Bytes value = put.keepsValue() ? requireStored(put.key()).value() : put.value();
         Put added = withValue(put, sum(put.keepsLease() ? computable(add) : add, Optional.of(value)), false);
         return add.windowed() && put.lease() == 0 && put.ttl().isEmpty()

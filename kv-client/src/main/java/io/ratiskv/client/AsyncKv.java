@@ -1,5 +1,6 @@
 package io.ratiskv.client;
 
+import io.ratiskv.client.internal.kv.BodyResult;
 import io.ratiskv.client.internal.kv.CompareAndSet;
 import io.ratiskv.client.internal.kv.LabeledBody;
 import io.ratiskv.client.internal.kv.ManyReads;
@@ -10,7 +11,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The asynchronous form of {@link Kv}. Futures fail with a {@link KvException}; a method throws one directly only if
@@ -186,12 +189,23 @@ public interface AsyncKv {
      * See {@link Kv#transact}. The body runs on the client's executor and may block. A deadline from
      * {@link #withDeadline} includes the time in the client's queues; the client's default deadline does not.
      */
-    <T> CompletableFuture<T> transact(TransactionBody<T> body);
+    <T extends @Nullable Object> CompletableFuture<T> transact(TransactionBody<T> body);
 
     /** Like {@link #transact}, for a body that returns nothing. */
     default CompletableFuture<Void> transactWithoutResult(Consumer<Transaction> body) {
         CompletableFuture<Boolean> running = transact(LabeledBody.withoutResult(body));
-        CompletableFuture<Void> result = running.thenAccept(done -> {});
+        return cancelling(running, running.thenAccept(done -> {}));
+    }
+
+    /** See {@link Kv#transactAwaiting}. The transaction keeps a thread of the client's executor while it waits. */
+    default <T extends @Nullable Object> CompletableFuture<T> transactAwaiting(
+            TransactionBody<? extends CompletionStage<T>> body) {
+        CompletableFuture<BodyResult.Awaited<T>> running = transact(LabeledBody.<T>awaiting(body));
+        return cancelling(running, running.thenCompose(BodyResult.Awaited::future));
+    }
+
+    private static <T extends @Nullable Object> CompletableFuture<T> cancelling(
+            CompletableFuture<?> running, CompletableFuture<T> result) {
         // A body whose future is cancelled while it is queued does not run.
         result.handle((none, failure) -> running.isDone() || running.cancel(false));
         return result;

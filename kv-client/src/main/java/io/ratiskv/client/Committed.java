@@ -1,5 +1,7 @@
 package io.ratiskv.client;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * The result of a successful transaction.
  *
@@ -8,4 +10,4 @@ package io.ratiskv.client;
  *     neither read nor wrote
  * @param attempts how often the body ran
  */
-public record Committed<T>(T value, long revision, int attempts) {}
+public record Committed<T extends @Nullable Object>(T value, long revision, int attempts) {}

@@ -12,8 +12,10 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The blocking key-value API. Instances are thread-safe and suitable for virtual threads.
@@ -26,7 +28,8 @@ import java.util.stream.Stream;
  * throw {@link OutcomeUnknownException} or {@link SessionLostException}. The methods do not list these again.
  *
  * <p>Interrupting a waiting thread aborts its call. The call throws {@link OutcomeUnknownException} if a write may have
- * been sent and {@link UnavailableException} otherwise, and leaves the interrupt flag set.
+ * been sent and {@link UnavailableException} otherwise, with an {@link InterruptedException} as the cause, and leaves
+ * the interrupt flag set.
  */
 public interface Kv {
     /** Returns a view with this deadline for each call. The view shares everything else with this one. */
@@ -254,12 +257,13 @@ public interface Kv {
      *
      * <p>After a conflict the body runs again, until the deadline, which covers all attempts together. Transactions
      * that conflict take turns, also across clients. If the body throws, the exception propagates unchanged and nothing
-     * is written. Nor is anything written if the body returns after the deadline.
+     * is written. Nor is anything written if the body returns after the deadline, returns a future that has failed, or
+     * is interrupted while it runs. For a body that returns a future, use {@link #transactAwaiting}.
      *
      * @throws ConflictException if the last attempt before the deadline also had a conflict; the exception names the
      *     key
      */
-    default <T> T transact(TransactionBody<T> body) {
+    default <T extends @Nullable Object> T transact(TransactionBody<T> body) {
         return transactReporting(body).value();
     }
 
@@ -268,8 +272,20 @@ public interface Kv {
         transact(LabeledBody.withoutResult(body));
     }
 
+    /**
+     * Like {@link #transact}, for a body whose work continues in the stage that it returns. The commit waits for that
+     * stage and for all stages of the transaction's reads, on whichever executor they run. If the stage fails, nothing
+     * is written and its exception is thrown; a checked one or an error is wrapped in a {@code CompletionException}.
+     *
+     * @return the value of the stage
+     * @throws UnavailableException if a stage is unfinished at the deadline
+     */
+    default <T extends @Nullable Object> T transactAwaiting(TransactionBody<? extends CompletionStage<T>> body) {
+        return transact(LabeledBody.<T>awaiting(body)).future().join();
+    }
+
     /** Like {@link #transact}, but also returns the revision of the commit and the number of attempts. */
-    <T> Committed<T> transactReporting(TransactionBody<T> body);
+    <T extends @Nullable Object> Committed<T> transactReporting(TransactionBody<T> body);
 
     /**
      * Applies {@code writes} atomically, provided that no key of {@code reads} has changed after {@code readRevision}.

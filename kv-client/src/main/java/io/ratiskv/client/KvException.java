@@ -35,7 +35,11 @@ public abstract sealed class KvException extends RuntimeException
             boolean retryable,
             @Nullable RequestId requestId,
             @Nullable Throwable cause) {
-        super(message, cause);
+        super(message);
+        if (cause != null) {
+            // Otherwise it remains unset, for the interrupt that has aborted a call.
+            initCause(cause);
+        }
         this.outcome = outcome;
         this.retryable = retryable;
         this.requestId = requestId;

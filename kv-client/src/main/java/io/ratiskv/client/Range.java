@@ -3,6 +3,7 @@ package io.ratiskv.client;
 import static java.util.Objects.requireNonNull;
 
 import io.ratiskv.client.internal.kv.Cursor;
+import io.ratiskv.client.internal.kv.ViewMapping;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -337,6 +338,12 @@ public record Range(
         if (order.by() != SortBy.KEY) {
             throw new InvalidArgumentException("range.order", "a cursor needs an order by key, not " + order);
         }
+    }
+
+    /** Returns the request to the store. An entry of a view needs a value, even if its codec has no empty one. */
+    Range storedBy(ViewMapping<?, ?> view) {
+        Range stored = view.prefix().isEmpty() ? this : over(view.stored(keys));
+        return keysOnly && !view.decodes(Bytes.EMPTY) ? stored.with(draft -> draft.keysOnly = false) : stored;
     }
 
     private Range with(Consumer<Draft> change) {

@@ -1,6 +1,8 @@
 package io.ratiskv.client;
 
+import io.ratiskv.client.internal.kv.BlockingKv;
 import io.ratiskv.client.internal.kv.LabeledBody;
+import io.ratiskv.client.internal.kv.TypedWatch;
 import io.ratiskv.client.internal.kv.ViewMapping;
 import java.time.Duration;
 import java.time.Instant;
@@ -125,6 +127,34 @@ public final class TypedKv<K, V> {
         return kv.txn(Txn.when(unchanged).then(put)).succeeded();
     }
 
+    /**
+     * Atomically adds to a number, and returns the sum; see {@link Kv#add(Add)}. The view's time to live applies if
+     * this creates the key.
+     *
+     * @throws InvalidArgumentException if the codec of the values does not read {@linkplain Codec#DECIMAL decimal text}
+     */
+    public long add(K key, long delta) {
+        return kv.add(mapping.add(key, delta)).value();
+    }
+
+    /**
+     * Watches keys of this view; see {@link KvClient#watch(Watch, WatchListener)}. The range of the watch omits the
+     * prefix, so {@link KeyRange#all} selects the whole view.
+     *
+     * @throws UnsupportedOperationException if this is a view of a custom {@link Kv} that is not a client
+     */
+    public WatchHandle watch(Watch watch, TypedWatchListener<K, V> listener) {
+        Watch stored = mapping.prefix().isEmpty() ? watch : watch.over(mapping.stored(watch.keys()));
+        WatchListener decoding = new TypedWatch<>(mapping, listener);
+        if (kv instanceof KvClient client) {
+            return client.watch(stored, decoding);
+        }
+        if (kv instanceof BlockingKv view) {
+            return view.watch(stored, decoding);
+        }
+        throw new UnsupportedOperationException("watch");
+    }
+
     /** Deletes a key, and returns whether it existed. */
     public boolean delete(K key) {
         return kv.delete(mapping.key(key)).deleted() > 0;
@@ -132,11 +162,11 @@ public final class TypedKv<K, V> {
 
     /** Returns the entries of a range as a stream, which fetches pages on demand. */
     public Stream<Entry<K, V>> scan(Range range) {
-        return kv.scan(mapping.stored(range)).map(mapping::entry);
+        return kv.scan(range.storedBy(mapping)).map(mapping::entry);
     }
 
     /** Reads one page, whose size is the limit of the range. See {@link Range#afterCursor}. */
     public Page<Entry<K, V>> page(Range range) {
-        return mapping.page(range, kv.range(mapping.stored(range)));
+        return mapping.page(range, kv.range(range.storedBy(mapping)));
     }
 }

@@ -51,7 +51,8 @@ public final class TypedTransaction<K, V> {
     }
 
     /**
-     * Replaces a key's value, and keeps its lease or expiry.
+     * Replaces a key's value, and keeps its lease or expiry. An add that the transaction makes to the key while the
+     * function runs is applied to the new value.
      *
      * @param change must not return null, or wait for an update by another thread of the transaction
      * @return the new value; empty if the key does not exist, in which case nothing is written
@@ -128,6 +129,11 @@ public final class TypedTransaction<K, V> {
         return new TypedTransaction<>(tx, mapping.withTtl(ttl)).putIfAbsent(key, value);
     }
 
+    /** Adds to a number, without reading it; see {@link Transaction#add(Add)} and {@link TypedKv#add}. */
+    public void add(K key, long delta) {
+        tx.add(mapping.add(key, delta));
+    }
+
     /** Deletes a key, without reading it. */
     public void delete(K key) {
         tx.delete(mapping.key(key));
@@ -140,16 +146,16 @@ public final class TypedTransaction<K, V> {
 
     /** Returns the entries of a range; see {@link Transaction#scan}. */
     public Stream<Entry<K, V>> scan(Range range) {
-        return tx.scan(mapping.stored(range)).map(mapping::entry);
+        return tx.scan(range.storedBy(mapping)).map(mapping::entry);
     }
 
     /** Reads one page, whose size is the limit of the range. See {@link Range#afterCursor}. */
     public Page<Entry<K, V>> page(Range range) {
-        return mapping.page(range, tx.range(mapping.stored(range)));
+        return mapping.page(range, tx.range(range.storedBy(mapping)));
     }
 
     /** Starts a {@link #page} without waiting; see {@link Transaction#getAsync(Bytes)}. */
     public CompletableFuture<Page<Entry<K, V>>> pageAsync(Range range) {
-        return tx.rangeAsync(mapping.stored(range)).thenApply(found -> mapping.page(range, found));
+        return tx.rangeAsync(range.storedBy(mapping)).thenApply(found -> mapping.page(range, found));
     }
 }

@@ -216,6 +216,10 @@ public record Watch(
         return with(draft -> draft.minRevision = newMinRevision);
     }
 
+    Watch over(KeyRange newKeys) {
+        return with(draft -> draft.keys = newKeys);
+    }
+
     private Watch with(Consumer<Draft> change) {
         Draft draft = new Draft(this);
         change.accept(draft);

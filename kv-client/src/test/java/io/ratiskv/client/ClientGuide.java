@@ -115,4 +115,10 @@ final class ClientGuide {
                 .thenApply(found -> found.orElseThrow().valueText());
         return greeting;
     }
+
+    static void chain(KvClient db, CompletableFuture<Long> exchangeRate) {
+        db.transactAwaiting(tx -> tx.getAsync("prices/pears")
+                .thenCombine(exchangeRate, (price, rate) -> price.orElseThrow().valueText() + " at " + rate)
+                .thenAccept(offer -> tx.put("offers/pears", offer)));
+    }
 }

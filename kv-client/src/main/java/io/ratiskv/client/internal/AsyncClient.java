@@ -176,7 +176,7 @@ final class AsyncClient implements AsyncKvClient {
     }
 
     @Override
-    public <T> CompletableFuture<T> transact(TransactionBody<T> body) {
+    public <T extends @Nullable Object> CompletableFuture<T> transact(TransactionBody<T> body) {
         return new AsyncTransaction<>(cluster, options.inCallersTrace(), body, hasOwnDeadline).start();
     }
 

@@ -11,6 +11,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A fair, distributed lock with fencing tokens. It has one holder at a time, waiters acquire it in order of arrival,
@@ -196,7 +197,7 @@ public final class FencedLock {
      * @throws LockLostException if the task threw an exception after that interrupt, which is then the cause, or if the
      *     lock was lost before the task ended
      */
-    public <T> T whileHeld(HeldTask<T> task) throws Exception {
+    public <T extends @Nullable Object> T whileHeld(HeldTask<T> task) throws Exception {
         lockAndGetFence();
         try {
             return TaskGuard.run(name, mine().waiter, task);

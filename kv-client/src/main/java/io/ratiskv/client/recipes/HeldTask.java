@@ -1,6 +1,7 @@
 package io.ratiskv.client.recipes;
 
 import io.ratiskv.client.Fence;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A task that runs while its thread holds a lock or leadership.
@@ -8,7 +9,7 @@ import io.ratiskv.client.Fence;
  * @param <T> the type of its result
  */
 @FunctionalInterface
-public interface HeldTask<T> {
+public interface HeldTask<T extends @Nullable Object> {
     /**
      * Runs on the holder's thread, which is interrupted when the lease is at risk.
      *

@@ -4,6 +4,7 @@ import io.ratiskv.client.Fence;
 import io.ratiskv.client.Lease;
 import java.time.Duration;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** The leadership of an elected candidate, which lasts until it resigns or loses its lease. Thread-safe. */
 public final class Leadership implements AutoCloseable {
@@ -47,7 +48,7 @@ public final class Leadership implements AutoCloseable {
      * Runs {@code task} on this thread like {@link FencedLock#whileHeld}, but does not resign afterwards. From then on,
      * closing the client resigns as soon as no such task runs.
      */
-    public <T> T whileLeading(HeldTask<T> task) throws Exception {
+    public <T extends @Nullable Object> T whileLeading(HeldTask<T> task) throws Exception {
         return TaskGuard.run(name, waiter, fence -> {
             waiter.usedBy(Waiter.Users.NONE);
             return task.run(fence);

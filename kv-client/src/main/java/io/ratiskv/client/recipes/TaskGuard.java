@@ -25,7 +25,7 @@ final class TaskGuard {
      *
      * @throws LockLostException if the task threw after being cancelled, or if the lease was lost
      */
-    static <T> T run(String name, Waiter waiter, HeldTask<T> task) throws Exception {
+    static <T extends @Nullable Object> T run(String name, Waiter waiter, HeldTask<T> task) throws Exception {
         TaskGuard guard = new TaskGuard();
         boolean started = false;
         T value;

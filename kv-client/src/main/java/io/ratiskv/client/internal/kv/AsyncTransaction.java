@@ -7,12 +7,13 @@ import io.ratiskv.client.internal.cluster.Cluster;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Runs a transaction as a series of tasks, between which it waits in its line without a thread. Once its future is
  * cancelled, no further task runs the body.
  */
-public final class AsyncTransaction<T> {
+public final class AsyncTransaction<T extends @Nullable Object> {
     private final Cluster cluster;
     private final TransactionRunner<T> runner;
     private final boolean countsWaits;

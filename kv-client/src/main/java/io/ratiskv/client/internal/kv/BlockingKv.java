@@ -17,13 +17,18 @@ import io.ratiskv.client.RangeResult;
 import io.ratiskv.client.TransactionBody;
 import io.ratiskv.client.Txn;
 import io.ratiskv.client.TxnResult;
+import io.ratiskv.client.Watch;
+import io.ratiskv.client.WatchHandle;
+import io.ratiskv.client.WatchListener;
 import io.ratiskv.client.internal.cluster.CallOptions;
 import io.ratiskv.client.internal.cluster.Cluster;
 import io.ratiskv.client.internal.cluster.Commit;
 import io.ratiskv.client.internal.support.Durations;
+import io.ratiskv.client.internal.watch.ListeningWatch;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Implements {@link Kv} with blocking calls. A view holds only the options of its calls. */
 public class BlockingKv implements Kv {
@@ -53,6 +58,10 @@ public class BlockingKv implements Kv {
     @Override
     public Kv withFences(Fence... fences) {
         return new BlockingKv(cluster, options.withFences(List.of(fences)));
+    }
+
+    public WatchHandle watch(Watch watch, WatchListener listener) {
+        return new ListeningWatch(cluster, watch, options, listener);
     }
 
     @Override
@@ -92,7 +101,7 @@ public class BlockingKv implements Kv {
     }
 
     @Override
-    public <T> Committed<T> transactReporting(TransactionBody<T> body) {
+    public <T extends @Nullable Object> Committed<T> transactReporting(TransactionBody<T> body) {
         return new TransactionRunner<>(cluster, options, body).run();
     }
 }

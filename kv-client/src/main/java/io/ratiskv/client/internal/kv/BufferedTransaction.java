@@ -15,6 +15,8 @@ import io.ratiskv.client.RangeResult;
 import io.ratiskv.client.Settlement;
 import io.ratiskv.client.UnavailableException;
 import io.ratiskv.client.internal.cluster.Commit;
+import io.ratiskv.client.internal.support.BlockingCalls;
+import io.ratiskv.client.internal.support.TransactionThread;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -29,6 +31,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
 
 /** Buffers one attempt of a transaction: the ranges that it read, their revision, and its writes by key. */
 public final class BufferedTransaction extends AbstractTransaction {
@@ -40,6 +43,8 @@ public final class BufferedTransaction extends AbstractTransaction {
     /** The members' limit on the reads of a commit, and on its writes. */
     private static final int OPERATIONS_MAX = 4_096;
 
+    private static final String ENDED = "the transaction has ended";
+
     private final Store store;
     private final Set<KeyRange> reads = new LinkedHashSet<>();
     private final Set<Op> rangeDeletes = new LinkedHashSet<>();
@@ -49,6 +54,7 @@ public final class BufferedTransaction extends AbstractTransaction {
 
     private final List<KvException> failures = new CopyOnWriteArrayList<>();
     private volatile boolean closed;
+    private volatile boolean hasReturned;
 
     /** Guards the following fields. */
     private final ReentrantLock reading = new ReentrantLock();
@@ -146,13 +152,13 @@ public final class BufferedTransaction extends AbstractTransaction {
 
     @Override
     protected void beforeWrite(boolean isNewKey) {
-        checkOpen();
+        checkWritable();
     }
 
     @Override
     public void send(Message message) {
         underTransactionLock(() -> {
-            checkOpen();
+            checkWritable();
             messages.add(requireNonNull(message, "message"));
         });
     }
@@ -160,7 +166,7 @@ public final class BufferedTransaction extends AbstractTransaction {
     @Override
     public void settle(Settlement settlement) {
         underTransactionLock(() -> {
-            checkOpen();
+            checkWritable();
             settlements.add(requireNonNull(settlement, "settlement"));
         });
     }
@@ -212,12 +218,16 @@ public final class BufferedTransaction extends AbstractTransaction {
 
     /** Completes the reads that the body has not awaited, so that the commit has all writes of their callbacks. */
     public void finishReads(Duration timeout) {
-        if (!awaitStartedReads(timeout)) {
-            throw new UnavailableException(
+        finishReads(timeout, null);
+    }
+
+    void finishReads(Duration timeout, @Nullable Object result) {
+        if (!awaitStartedReads(timeout, result)) {
+            throw BlockingCalls.withInterrupt(new UnavailableException(
                     "the transaction was not committed: it was interrupted, or its deadline has passed, while it waited"
                             + " for a started read or its callback",
                     List.of(),
-                    null);
+                    null));
         }
     }
 
@@ -234,6 +244,7 @@ public final class BufferedTransaction extends AbstractTransaction {
 
     /** Ends the body's access. A failed read fails the transaction, even if the body caught its exception. */
     public void close() {
+        hasReturned = true;
         end();
         if (!failures.isEmpty()) {
             throw failures.get(failures.size() - 1);
@@ -267,9 +278,16 @@ public final class BufferedTransaction extends AbstractTransaction {
         return failures.contains(compacted) && snapshotRevision().isPresent();
     }
 
+    private void checkWritable() {
+        if (closed) {
+            throw TransactionThread.lateCall(ENDED);
+        }
+    }
+
+    /** A body that throws leaves its started reads behind, which is not worth a log entry. */
     private void checkOpen() {
         if (closed) {
-            throw new IllegalStateException("the transaction has ended");
+            throw hasReturned ? TransactionThread.lateCall(ENDED) : new IllegalStateException(ENDED);
         }
     }
 }

@@ -2,7 +2,10 @@ package io.ratiskv.client.internal.kv;
 
 import io.ratiskv.client.Transaction;
 import io.ratiskv.client.TransactionBody;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A transaction body that the library has built around a function of the application. Hot keys and warnings are
@@ -13,6 +16,18 @@ public record LabeledBody<T>(Class<?> code, TransactionBody<T> body) implements 
         return new LabeledBody<>(body.getClass(), tx -> {
             body.accept(tx);
             return true;
+        });
+    }
+
+    public static <T extends @Nullable Object> TransactionBody<BodyResult.Awaited<T>> awaiting(
+            TransactionBody<? extends CompletionStage<T>> body) {
+        return new LabeledBody<>(body.getClass(), tx -> {
+            CompletableFuture<T> future = body.run(tx).toCompletableFuture();
+            if (!(tx instanceof BufferedTransaction)) {
+                // Another implementation of Kv would commit without waiting.
+                future.join();
+            }
+            return new BodyResult.Awaited<>(future);
         });
     }
 

@@ -1,6 +1,7 @@
 package io.ratiskv.client.internal.kv;
 
 import io.ratiskv.client.internal.kv.SnapshotReads.Fetch;
+import io.ratiskv.client.internal.support.ApplicationCode;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -12,6 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
+import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -63,6 +65,10 @@ public final class StartedReads {
 
     private int stagesAfterPruning;
     private int unfinished;
+
+    /** The functions of asynchronous stages that the default executor has accepted and not yet finished. */
+    private int asyncTasks;
+
     private boolean isCheckScheduled;
     private volatile long activeNanos;
 
@@ -103,20 +109,38 @@ public final class StartedReads {
     /**
      * Completes all reads, including those that their callbacks start. Returns false on a timeout or an interrupt.
      * Throws the exception of a stage if the application has neither joined nor handled it.
+     *
+     * <p>If the body's result is one of the stages, this also waits for functions on the default executor. Another
+     * executor or future may proceed only after the commit, and so is not awaited. Even such a function may be waiting
+     * for the commit, so that wait ends after half of the timeout. Only {@link BodyResult.Awaited} waits for everything.
      */
-    public boolean finish(Duration timeout) {
+    public boolean finish(Duration timeout, @Nullable Object result) {
         long endNanos = System.nanoTime() + timeout.toNanos();
+        CompletableFuture<?> awaited = null;
         while (true) {
             completeWhile(read -> endNanos - System.nanoTime() > 0);
             lock.lock();
             try {
+                if (result instanceof BodyResult.Awaited<?> all && (awaited == null || awaited.isDone())) {
+                    awaited = firstUnfinished(all.future());
+                    if (awaited != null) {
+                        // Unlike a method of the stage, allOf creates no further stage.
+                        CompletableFuture.allOf(awaited).whenComplete((none, failure) -> change(() -> {}));
+                        continue;
+                    }
+                }
                 long leftNanos = endNanos - System.nanoTime();
-                if (unfinished == 0 || leftNanos <= 0) {
+                boolean isFinished = unfinished == 0 && awaited == null;
+                if (isFinished) {
+                    boolean isRunning = asyncTasks > 0 && result instanceof Stage<?> stage && !stage.isDone();
+                    leftNanos = isRunning ? leftNanos - timeout.toNanos() / 2 : 0;
+                }
+                if (leftNanos <= 0) {
                     throwUnnoticedFailure();
-                    return unfinished == 0;
+                    return isFinished;
                 }
                 if (waiting.isEmpty()) {
-                    changed.awaitNanos(leftNanos);
+                    awaitChange(leftNanos);
                 }
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
@@ -124,6 +148,42 @@ public final class StartedReads {
             } finally {
                 lock.unlock();
             }
+        }
+    }
+
+    private @Nullable CompletableFuture<?> firstUnfinished(CompletableFuture<?> result) {
+        if (!result.isDone()) {
+            return result;
+        }
+        return result.isCompletedExceptionally()
+                ? null
+                : stages.stream().filter(stage -> !stage.isDone()).findFirst().orElse(null);
+    }
+
+    /** If this thread belongs to the common pool, the pool must replace it to run the stages. */
+    private void awaitChange(long nanos) throws InterruptedException {
+        ForkJoinPool.managedBlock(new ForkJoinPool.ManagedBlocker() {
+            @Override
+            @SuppressWarnings("WaitNotInLoop") // the caller has the loop
+            public boolean block() throws InterruptedException {
+                changed.awaitNanos(nanos);
+                return true;
+            }
+
+            @Override
+            public boolean isReleasable() {
+                return false;
+            }
+        });
+    }
+
+    private void change(Runnable change) {
+        lock.lock();
+        try {
+            change.run();
+            changed.signalAll();
+        } finally {
+            lock.unlock();
         }
     }
 
@@ -216,8 +276,7 @@ public final class StartedReads {
             }
         }
         if (!failures.isEmpty()) {
-            Throwable first = failures.iterator().next();
-            throw first instanceof RuntimeException unchecked ? unchecked : new CompletionException(first);
+            throw BodyResult.unchecked(failures.iterator().next());
         }
     }
 
@@ -233,11 +292,7 @@ public final class StartedReads {
         }
 
         private boolean publish() {
-            try {
-                return future.complete(result.get());
-            } catch (RuntimeException | Error e) {
-                return future.completeExceptionally(e);
-            }
+            return ApplicationCode.call(() -> future.complete(result.get()), future::completeExceptionally);
         }
 
         /** Waits for the fetches, and completes the future unless another thread does. */
@@ -255,13 +310,7 @@ public final class StartedReads {
             try {
                 inOwnFrame(this::publish);
             } finally {
-                lock.lock();
-                try {
-                    unfinished--;
-                    changed.signalAll();
-                } finally {
-                    lock.unlock();
-                }
+                change(() -> unfinished--);
             }
         }
     }
@@ -299,6 +348,20 @@ public final class StartedReads {
         @Override
         public <U> CompletableFuture<U> newIncompleteFuture() {
             return newStage(source, this);
+        }
+
+        @Override
+        public Executor defaultExecutor() {
+            return task -> {
+                change(() -> asyncTasks++);
+                super.defaultExecutor().execute(() -> {
+                    try {
+                        task.run();
+                    } finally {
+                        change(() -> asyncTasks--);
+                    }
+                });
+            };
         }
 
         @Override

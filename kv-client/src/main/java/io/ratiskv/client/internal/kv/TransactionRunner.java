@@ -12,6 +12,7 @@ import io.ratiskv.client.UnavailableException;
 import io.ratiskv.client.internal.cluster.CallOptions;
 import io.ratiskv.client.internal.cluster.Cluster;
 import io.ratiskv.client.internal.cluster.Commit;
+import io.ratiskv.client.internal.support.BlockingCalls;
 import io.ratiskv.client.internal.support.TransactionThread;
 import java.time.Duration;
 import java.util.List;
@@ -23,7 +24,7 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Runs a transaction's body until it commits, or the deadline of all attempts together has passed. */
-public final class TransactionRunner<T> {
+public final class TransactionRunner<T extends @Nullable Object> {
     private final Cluster cluster;
     private final CallOptions options;
     private final TransactionBody<T> body;
@@ -100,7 +101,7 @@ public final class TransactionRunner<T> {
                     (wanted, optional) -> TransactionThread.run(null, () -> read(wanted, optional, history)), fetched);
             try {
                 T value = TransactionThread.run(LabeledBody.codeOf(body), () -> runBody(tx));
-                tx.close();
+
                 try {
                     return Optional.of(new Committed<>(value, commit(tx, history), attempt));
                 } catch (ConflictException | CompactedException late) {
@@ -131,8 +132,23 @@ public final class TransactionRunner<T> {
 
     private T runBody(BufferedTransaction tx) {
         try {
+            // Cleanup code may start a transaction on a thread that is already interrupted.
+            boolean wasInterrupted = Thread.currentThread().isInterrupted();
             T value = body.run(tx);
-            tx.finishReads(Duration.ofNanos(endNanos - clock.getAsLong()));
+            tx.finishReads(Duration.ofNanos(endNanos - clock.getAsLong()), value);
+            tx.close();
+            // Without writes, no part of the work can be committed, and the caller receives the result as it is.
+            Optional<Throwable> failure = BodyResult.failure(value);
+            if (failure.isPresent()
+                    && (value instanceof BodyResult.Awaited || !tx.writes().isEmpty())) {
+                throw BodyResult.unchecked(failure.get());
+            }
+            if (!wasInterrupted
+                    && Thread.currentThread().isInterrupted()
+                    && !tx.writes().isEmpty()) {
+                throw BlockingCalls.withInterrupt(new UnavailableException(
+                        "the transaction was not committed, because its body was interrupted", List.of(), null));
+            }
             return value;
         } catch (RuntimeException e) {
             throw tx.unwrapped(e);

@@ -27,7 +27,7 @@ public final class UpdateLock {
         });
         shared.lock.lock();
         try {
-            return StartedReads.inOwnFrame(update);
+            return StartedReads.inOwnFrame(() -> OverlappingAdds.during(update));
         } finally {
             shared.lock.unlock();
             IN_USE.computeIfPresent(tx, (same, used) -> --used.users == 0 ? null : used);

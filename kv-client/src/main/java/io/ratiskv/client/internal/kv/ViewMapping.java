@@ -1,5 +1,6 @@
 package io.ratiskv.client.internal.kv;
 
+import io.ratiskv.client.Add;
 import io.ratiskv.client.Bytes;
 import io.ratiskv.client.Codec;
 import io.ratiskv.client.InvalidArgumentException;
@@ -10,6 +11,7 @@ import io.ratiskv.client.Put;
 import io.ratiskv.client.Range;
 import io.ratiskv.client.RangeResult;
 import io.ratiskv.client.TypedKv.Entry;
+import io.ratiskv.client.internal.support.ApplicationCode;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -49,15 +51,29 @@ public record ViewMapping<K, V>(Codec<K> keys, Codec<V> values, Bytes prefix, Op
         return ttl.map(put::withTtl).orElse(put);
     }
 
+    public Add add(K key, long delta) {
+        if (!decodes(Bytes.of("0"))) {
+            throw new InvalidArgumentException("add", "needs a codec that reads decimal text, such as Codec.DECIMAL");
+        }
+        Add add = Add.of(key(key), delta);
+        return ttl.map(add::withTtl).orElse(add);
+    }
+
+    /** Returns whether the codec of the values accepts these bytes. */
+    public boolean decodes(Bytes value) {
+        return ApplicationCode.call(
+                () -> {
+                    values.decode(value.toArray());
+                    return true;
+                },
+                refusal -> false);
+    }
+
     public KeyRange stored(KeyRange range) {
         if (range.isSingleKey()) {
             return KeyRange.key(prefixed(range.start()));
         }
         return new KeyRange(prefixed(range.start()), range.isOpenEnded() ? prefix.prefixEnd() : prefixed(range.end()));
-    }
-
-    public Range stored(Range range) {
-        return prefix.isEmpty() ? range : range.over(stored(range.keys()));
     }
 
     public V value(KeyValue found) {
@@ -66,12 +82,8 @@ public record ViewMapping<K, V>(Codec<K> keys, Codec<V> values, Bytes prefix, Op
 
     public Entry<K, V> entry(KeyValue found) {
         return naming(
-                found,
-                () -> new Entry<>(
-                        keys.decode(relative(found.key()).toArray()),
-                        value(found),
-                        found.modRevision(),
-                        found.expiresAt()));
+                found.key(),
+                () -> new Entry<>(decodedKey(found.key()), value(found), found.modRevision(), found.expiresAt()));
     }
 
     public Map<K, V> getAll(Collection<? extends K> wanted, Function<Bytes[], Map<Bytes, KeyValue>> read) {
@@ -82,7 +94,7 @@ public record ViewMapping<K, V>(Codec<K> keys, Codec<V> values, Bytes prefix, Op
         for (int i = 0; i < encoded.length; i++) {
             KeyValue entry = found.get(encoded[i]);
             if (entry != null) {
-                result.put(ordered.get(i), naming(entry, () -> value(entry)));
+                result.put(ordered.get(i), naming(entry.key(), () -> value(entry)));
             }
         }
         return Collections.unmodifiableMap(result);
@@ -96,12 +108,16 @@ public record ViewMapping<K, V>(Codec<K> keys, Codec<V> values, Bytes prefix, Op
         return new Page<>(found.entries(), cursor).map(this::entry);
     }
 
-    private static <T> T naming(KeyValue found, Supplier<T> decode) {
+    K decodedKey(Bytes stored) {
+        return keys.decode(relative(stored).toArray());
+    }
+
+    static <T> T naming(Bytes key, Supplier<T> decode) {
         try {
             return decode.get();
-        } catch (RuntimeException e) {
+        } catch (Exception e) {
             // Callers catch the codec's exception by its type, so it must remain the one that is thrown.
-            e.addSuppressed(new IllegalArgumentException("cannot decode the entry of key " + found.key()));
+            e.addSuppressed(new IllegalArgumentException("cannot decode the entry of key " + key));
             throw e;
         }
     }

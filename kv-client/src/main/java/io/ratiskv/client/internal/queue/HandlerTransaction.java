@@ -11,6 +11,7 @@ import io.ratiskv.client.RangeResult;
 import io.ratiskv.client.Settlement;
 import io.ratiskv.client.Transaction;
 import io.ratiskv.client.internal.kv.BufferedTransaction;
+import io.ratiskv.client.internal.support.TransactionThread;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -145,8 +146,9 @@ final class HandlerTransaction implements Transaction {
         lock.readLock().lock();
         try {
             if (ended) {
-                throw new IllegalStateException("the transaction has ended with its handler; nothing more is committed."
-                        + " Use consumeAsync, and complete the stage after the last use of the transaction");
+                throw TransactionThread.lateCall(
+                        "the transaction has ended with its handler; nothing more is committed."
+                                + " Use consumeAsync, and complete the stage after the last use of the transaction");
             }
             return call.get();
         } finally {

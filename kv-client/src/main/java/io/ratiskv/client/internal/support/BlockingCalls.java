@@ -1,6 +1,7 @@
 package io.ratiskv.client.internal.support;
 
 import io.ratiskv.client.KvException;
+import io.ratiskv.client.OutcomeUnknownException;
 import io.ratiskv.client.UnavailableException;
 import io.ratiskv.client.internal.cluster.Call;
 import java.util.List;
@@ -28,7 +29,10 @@ public final class BlockingCalls {
                     interrupted = true;
                     call.giveUp();
                 } catch (ExecutionException e) {
-                    throw forCaller(e.getCause());
+                    if (interrupted) {
+                        Thread.currentThread().interrupt();
+                    }
+                    throw withInterrupt(forCaller(e.getCause()));
                 }
             }
         } finally {
@@ -45,8 +49,8 @@ public final class BlockingCalls {
         } catch (InterruptedException e) {
             call.thenAccept(late);
             Thread.currentThread().interrupt();
-            throw new UnavailableException(
-                    "interrupted; if the lease is still granted, the client revokes it", List.of(), null);
+            throw withInterrupt(new UnavailableException(
+                    "interrupted; if the lease is still granted, the client revokes it", List.of(), null));
         } catch (ExecutionException e) {
             throw forCaller(e.getCause());
         }
@@ -72,13 +76,28 @@ public final class BlockingCalls {
         } catch (InterruptedException e) {
             steps.cancel(false);
             Thread.currentThread().interrupt();
-            throw new UnavailableException("interrupted; a change that has started continues", List.of(), null);
+            throw withInterrupt(
+                    new UnavailableException("interrupted; a change that has started continues", List.of(), null));
         } catch (ExecutionException e) {
             if (e.getCause() instanceof RuntimeException own && !(own instanceof KvException)) {
                 throw own; // Thrown by the caller's own listener.
             }
             throw forCaller(e.getCause());
         }
+    }
+
+    /** If this thread is interrupted, names that as the cause of an exception with which aborted calls end. */
+    public static RuntimeException withInterrupt(RuntimeException failure) {
+        if (Thread.currentThread().isInterrupted()
+                && (failure.getClass() == UnavailableException.class || failure instanceof OutcomeUnknownException)) {
+            // Several calls may share one exception.
+            synchronized (failure) {
+                if (failure.getCause() == null) {
+                    failure.initCause(new InterruptedException("the calling thread was interrupted"));
+                }
+            }
+        }
+        return failure;
     }
 
     public static RuntimeException forCaller(@Nullable Throwable cause) {

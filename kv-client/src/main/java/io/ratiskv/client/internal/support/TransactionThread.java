@@ -5,7 +5,10 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Warns, once for each transaction body in the application, if it reads or writes through the client instead. */
+/**
+ * Logs calls that miss their transaction: those after its end and, once for each body in the application, those that go
+ * through the client instead.
+ */
 public final class TransactionThread {
     /** The class of the body that the thread is running. */
     private static final ThreadLocal<@Nullable Class<?>> BODY = new ThreadLocal<>();
@@ -20,7 +23,7 @@ public final class TransactionThread {
     private TransactionThread() {}
 
     /** @param body null for the transaction's own calls */
-    public static <T> T run(@Nullable Class<?> body, Supplier<T> work) {
+    public static <T extends @Nullable Object> T run(@Nullable Class<?> body, Supplier<T> work) {
         Class<?> outer = BODY.get();
         BODY.set(body);
         try {
@@ -41,5 +44,16 @@ public final class TransactionThread {
                             + " Use the body's Transaction, or bind a typed view to it with in(tx).",
                     new Throwable("the call outside the transaction"));
         }
+    }
+
+    /** Logs and returns the refusal of a call, whose exception may otherwise end in a future that is never read. */
+    public static IllegalStateException lateCall(String message) {
+        IllegalStateException refusal = new IllegalStateException(message);
+        ClientLog.LOG.log(
+                Level.ERROR,
+                "A transaction was used after its end, and may have committed without this work. Its body must wait"
+                        + " for all its futures and threads, or return them to transactAwaiting or consumeAsync.",
+                refusal);
+        return refusal;
     }
 }

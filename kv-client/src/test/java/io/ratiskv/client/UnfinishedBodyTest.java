@@ -1,0 +1,173 @@
+package io.ratiskv.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.ratiskv.client.fake.FakeMember;
+import io.ratiskv.client.fake.FakeStore;
+import io.ratiskv.client.internal.support.ClientLog;
+import io.ratiskv.protocol.Request.BodyCase;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.logging.Logger;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** A transaction commits all the work of its body, or none. */
+class UnfinishedBodyTest {
+    private static final Executor SLOW = CompletableFuture.delayedExecutor(30, TimeUnit.MILLISECONDS);
+    private static final Duration SOON = Duration.ofSeconds(20);
+
+    private final FakeMember member = FakeMember.start(new FakeStore());
+    private final KvClient db =
+            KvClient.builder().endpoints(member.address()).deadline(SOON).build();
+    private final TypedKv<String, Long> numbers =
+            db.view(Codec.TEXT, Codec.DECIMAL).withPrefix("n/");
+
+    @AfterEach
+    void close() {
+        Thread.interrupted();
+        db.close();
+        member.close();
+    }
+
+    private static CompletableFuture<Long> slowRate() {
+        return CompletableFuture.supplyAsync(() -> 2L, SLOW);
+    }
+
+    @Test
+    void the_commit_waits_for_a_returned_stage_on_the_default_executor() {
+        assertThat(db.<CompletableFuture<Void>>transact(tx -> tx.getAsync("a")
+                        .thenRunAsync(() -> tx.add("n/to", slowRate().join()))))
+                .isCompleted();
+        assertThat(numbers.get("to")).contains(2L);
+    }
+
+    @Test
+    void a_returned_stage_that_depends_on_the_commit_does_not_delay_it() {
+        CompletableFuture<String> afterCommit = new CompletableFuture<>();
+        assertThat(db.async().withDeadline(Duration.ofMinutes(5)).transact(tx -> {
+                    tx.add("n/a", 1);
+                    return tx.getAsync("b").thenCompose(found -> afterCommit);
+                }))
+                .succeedsWithin(SOON);
+        assertThat(numbers.get("a")).contains(1L);
+    }
+
+    @Tag("extended")
+    @Test
+    void a_returned_stage_that_blocks_until_the_commit_does_not_fail_it() {
+        CompletableFuture<String> afterCommit = new CompletableFuture<>();
+        numbers.put("a", 0L);
+        try {
+            CompletableFuture<String> result = db.withDeadline(Duration.ofSeconds(4))
+                    .transact(tx -> {
+                        tx.add("n/a", 1);
+                        return tx.getAsync("b").thenApplyAsync(found -> afterCommit.join());
+                    });
+            assertThat(result).isNotDone();
+        } finally {
+            afterCommit.complete("");
+        }
+        assertThat(numbers.get("a")).contains(1L);
+    }
+
+    @Test
+    void a_returned_future_that_has_failed_fails_a_transaction_that_writes() {
+        RuntimeException failure = new IllegalStateException("no such account");
+        assertThatThrownBy(() -> db.transact(
+                        tx -> CompletableFuture.allOf(tx.getAsync("a")).thenRun(() -> {
+                            tx.add("n/from", -1);
+                            throw failure;
+                        })))
+                .isSameAs(failure);
+        assertThatThrownBy(() -> db.transact(tx -> {
+                    tx.add("n/from", -1);
+                    return CompletableFuture.failedStage(failure);
+                }))
+                .isSameAs(failure);
+        assertThat(member.seen(BodyCase.COMMIT)).isEmpty();
+        assertThat(db.<CompletableFuture<?>>transact(tx -> CompletableFuture.failedFuture(failure)))
+                .isCompletedExceptionally();
+    }
+
+    @Test
+    void an_awaiting_transaction_commits_the_work_of_any_executor_and_of_stages_that_it_does_not_return() {
+        long rate = db.transactAwaiting(tx -> slowRate().thenApply(found -> {
+            tx.add("n/returned", found);
+            tx.getAsync("a").thenRunAsync(() -> tx.add("n/other", 1), SLOW);
+            return found;
+        }));
+        assertThat(rate).isEqualTo(2);
+        assertThat(db.async().transactAwaiting(tx -> slowRate().thenAccept(found -> tx.add("n/returned", found))))
+                .succeedsWithin(SOON);
+        assertThat(numbers.getAll(List.of("returned", "other")).values()).containsExactly(4L, 1L);
+    }
+
+    @Test
+    void an_awaiting_transaction_commits_nothing_if_its_stage_fails_or_outlasts_the_deadline() {
+        assertThatThrownBy(() -> db.transactAwaiting(tx -> {
+                    tx.add("n/from", -1);
+                    return slowRate().thenApply(rate -> Math.multiplyExact(rate, Long.MAX_VALUE));
+                }))
+                .isInstanceOf(ArithmeticException.class);
+        assertThatThrownBy(() -> db.withDeadline(Duration.ofMillis(50)).transactAwaiting(tx -> {
+                    tx.add("n/from", -1);
+                    return new CompletableFuture<String>();
+                }))
+                .isInstanceOf(UnavailableException.class);
+        assertThat(member.seen(BodyCase.COMMIT)).isEmpty();
+    }
+
+    @Test
+    void an_interrupt_during_the_body_prevents_the_commit() {
+        assertThatThrownBy(() -> db.transactWithoutResult(tx -> {
+                    tx.add("n/from", -1);
+                    Thread.currentThread().interrupt();
+                }))
+                .isInstanceOf(UnavailableException.class)
+                .hasMessageContaining("body was interrupted")
+                .hasCauseInstanceOf(InterruptedException.class);
+        assertThat(Thread.interrupted()).isTrue();
+        assertThat(numbers.get("from")).isEmpty();
+    }
+
+    @Test
+    void a_late_write_or_update_is_logged_as_an_error() {
+        Transaction ended = db.transact(tx -> tx);
+        List<String> levels = new ArrayList<>();
+        Logger logger = Logger.getLogger(ClientLog.LOG.getName());
+        Thread own = Thread.currentThread();
+        logger.setFilter(entry -> !own.equals(Thread.currentThread())
+                || !levels.add(entry.getLevel().getName()));
+        try {
+            assertThatThrownBy(() -> ended.put("a", "1")).isInstanceOf(IllegalStateException.class);
+            assertThatThrownBy(() -> numbers.in(ended).update("a", n -> n + 1))
+                    .isInstanceOf(IllegalStateException.class);
+        } finally {
+            logger.setFilter(null);
+        }
+        assertThat(levels).containsExactly("SEVERE", "SEVERE");
+    }
+
+    @Test
+    void an_add_during_an_update_applies_to_the_new_value_and_the_function_runs_once() {
+        numbers.put("stored", 5L);
+        db.transactWithoutResult(tx -> {
+            for (String key : List.of("stored", "absent")) {
+                numbers.in(tx).update(key, 3L, n -> {
+                    CompletableFuture.runAsync(() -> numbers.in(tx).add(key, 1)).join();
+                    tx.add("n/runs", 1);
+                    return n * 10;
+                });
+                numbers.in(tx).update(key, n -> n + 100);
+            }
+        });
+        assertThat(numbers.getAll(List.of("stored", "absent", "runs")).values()).containsExactly(151L, 131L, 2L);
+    }
+}
