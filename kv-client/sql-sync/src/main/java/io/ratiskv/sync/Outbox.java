@@ -5,6 +5,7 @@ import io.ratiskv.client.KvClient;
 import io.ratiskv.client.KvException;
 import io.ratiskv.client.Message;
 import io.ratiskv.client.Origin;
+import io.ratiskv.client.internal.kv.LinearizableReads;
 import io.ratiskv.sync.internal.JobBlockedException;
 import io.ratiskv.sync.internal.job.JobMonitor;
 import io.ratiskv.sync.internal.job.JobThreads;
@@ -109,8 +110,9 @@ public final class Outbox implements AutoCloseable {
      * @throws SyncException if the tables are missing and cannot be created, or belong to another job
      */
     public static Outbox of(KvClient db, OutboxTable table) {
-        Outbox outbox = withoutRelay(db, table);
-        outbox.relay = RunningJob.start(db, table, new OutboxWorker(db, table.settings()));
+        KvClient store = LinearizableReads.of(db);
+        Outbox outbox = start(store, table);
+        outbox.relay = RunningJob.start(store, table, new OutboxWorker(store, table.settings()));
         return outbox;
     }
 
@@ -125,7 +127,7 @@ public final class Outbox implements AutoCloseable {
 
     /** Like {@link #withoutRelay(OutboxTable)}, but does not create tables that the store knows the outbox has had. */
     public static Outbox withoutRelay(KvClient db, OutboxTable table) {
-        return start(db, table);
+        return start(LinearizableReads.of(db), table);
     }
 
     private static Outbox start(@Nullable KvClient db, OutboxTable table) {

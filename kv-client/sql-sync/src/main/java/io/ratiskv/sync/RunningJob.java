@@ -4,7 +4,6 @@ import io.ratiskv.client.KvClient;
 import io.ratiskv.sync.internal.job.JobMonitor;
 import io.ratiskv.sync.internal.job.JobThreads;
 import io.ratiskv.sync.internal.job.Worker;
-import java.sql.SQLException;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -75,7 +74,10 @@ public final class RunningJob implements AutoCloseable {
                     pause = worker.step();
                     monitor.succeeded();
                     retryMillis = RETRY_MIN_MILLIS;
-                } catch (SQLException | RuntimeException | LinkageError | OutOfMemoryError e) {
+                } catch (InterruptedException e) {
+                    throw e;
+                } catch (Throwable e) {
+                    // The application's DataSource may throw anything.
                     worker.close();
                     if (closing.getCount() == 0) {
                         monitor.failedWhileClosing(e);

@@ -6,6 +6,7 @@ import io.ratiskv.client.Kv;
 import io.ratiskv.client.KvClient;
 import io.ratiskv.client.KvException;
 import io.ratiskv.client.PermissionDeniedException;
+import io.ratiskv.client.internal.kv.LinearizableReads;
 import io.ratiskv.sync.JobStatus.Remedy;
 import io.ratiskv.sync.internal.JobBlockedException;
 import io.ratiskv.sync.internal.capture.CaptureWorker;
@@ -94,7 +95,7 @@ public final class TableSync implements AutoCloseable {
 
     private TableSync(KvClient db, List<Job> defined) {
         this.defined = defined;
-        this.db = db;
+        this.db = LinearizableReads.of(db);
     }
 
     /** Returns an instance without jobs. Close it before the client and the pools. */
@@ -123,7 +124,7 @@ public final class TableSync implements AutoCloseable {
      * rows}. Until its relay has connected, a restored store answers as of the restored point. Needs no database.
      */
     public static boolean keepsRelayed(Kv db, String outbox) {
-        return OutboxWorker.hasKept(db, outbox);
+        return OutboxWorker.hasKept(LinearizableReads.of(db), outbox);
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.ratiskv.transactions;
 
+import io.ratiskv.client.internal.support.ApplicationCode;
 import java.lang.System.Logger.Level;
 import java.util.ArrayList;
 import java.util.List;
@@ -54,14 +55,12 @@ final class Callbacks {
                             + " not run, although it may have committed");
         }
         for (Consumer<TransactionOutcome> callback : due) {
-            try {
-                callback.accept(outcome);
-            } catch (Throwable failure) {
-                Transactions.LOG.log(
-                        Level.ERROR,
-                        "a callback of transaction " + id + " has failed; the outcome remains " + outcome,
-                        failure);
-            }
+            ApplicationCode.run(
+                    () -> callback.accept(outcome),
+                    failure -> Transactions.LOG.log(
+                            Level.ERROR,
+                            "a callback of transaction " + id + " has failed; the outcome remains " + outcome,
+                            failure));
         }
     }
 

@@ -7,6 +7,7 @@ import io.ratiskv.client.OutOfSpaceException;
 import io.ratiskv.client.Outcome;
 import io.ratiskv.client.Txn;
 import io.ratiskv.client.TxnResult;
+import io.ratiskv.client.internal.kv.BodyResult;
 import io.ratiskv.transactions.BranchFinisher.FinishResult;
 import io.ratiskv.transactions.internal.database.UnpreparableException;
 import io.ratiskv.transactions.internal.jdbc.Participant;
@@ -73,7 +74,8 @@ final class Coordinator implements AutoCloseable {
      * @throws TransactionException if it did not commit, or if the outcome is unknown
      */
     void commit(OpenTransaction t) {
-        if (!t.store().finish(Duration.ofMillis(t.context().deadlineMillis() - System.currentTimeMillis()))) {
+        if (!t.store()
+                .finish(Duration.ofMillis(t.context().deadlineMillis() - System.currentTimeMillis()), t.result())) {
             t.rollBack("it has timed out, or was interrupted, while it waited for a started read or its callback");
         }
         if (t.hasChangesElsewhere()) {
@@ -88,6 +90,11 @@ final class Coordinator implements AutoCloseable {
             parts.forEach(part -> commitOnePhase(t, part));
             t.unconfirmed().clear();
             return;
+        }
+        // A commit in one phase is a plain JDBC commit, which ignores interrupts.
+        if (t.wasInterrupted()) {
+            throw new RolledBackException(
+                    "transaction " + t.id() + " is rolled back: its block was interrupted", new InterruptedException());
         }
         checkNotRestored(t.context().id());
         prepare(t, parts);
@@ -190,6 +197,12 @@ final class Coordinator implements AutoCloseable {
             } catch (SQLException e) {
                 throw refused(t, used.getKey(), e);
             }
+        }
+        if (!parts.isEmpty() || t.hasChangesElsewhere()) {
+            BodyResult.failure(t.result()).ifPresent(failure -> {
+                throw new RolledBackException(
+                        "transaction " + t.id() + " is rolled back: its block has returned a failed future", failure);
+            });
         }
         if (parts.size() + t.calls().branches().size() > RemoteCalls.BRANCHES_MAX) {
             throw new RolledBackException(

@@ -1,5 +1,6 @@
 package io.ratiskv.transactions;
 
+import io.ratiskv.client.internal.support.ApplicationCode;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 
@@ -21,10 +22,7 @@ record GuardedMetrics(TransactionMetrics metrics) implements TransactionMetrics 
     }
 
     private static void guarded(Runnable report) {
-        try {
-            report.run();
-        } catch (RuntimeException e) {
-            Transactions.LOG.log(Level.WARNING, "a TransactionMetrics callback has failed", e);
-        }
+        ApplicationCode.run(
+                report::run, e -> Transactions.LOG.log(Level.WARNING, "a TransactionMetrics callback has failed", e));
     }
 }

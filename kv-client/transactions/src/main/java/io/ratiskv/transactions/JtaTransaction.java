@@ -127,7 +127,7 @@ abstract sealed class JtaTransaction implements Transaction, Enlistment.Terms, D
     public final void beforeCompletion() {
         try {
             synchronizations.beforeCompletion(() -> getStatus() == Status.STATUS_ACTIVE);
-        } catch (RuntimeException e) {
+        } catch (Exception e) {
             throw new RolledBackException("the transaction is rolled back, because a synchronization failed: " + e, e);
         }
     }

@@ -48,6 +48,8 @@ final class OpenTransaction implements GlobalTransaction, LocalScopes, Transacti
     private final long begunNanos = System.nanoTime();
     private volatile @Nullable String refusal;
     private boolean decided;
+    private @Nullable Object result;
+    private boolean wasInterrupted;
 
     /**
      * @param store null in a service that was called
@@ -197,6 +199,21 @@ final class OpenTransaction implements GlobalTransaction, LocalScopes, Transacti
     @Override
     public boolean hasChangesElsewhere() {
         return !calls.branches().isEmpty() || storeChanges() > 0;
+    }
+
+    /** Notes how the block has returned, which may show that its work is incomplete. */
+    void returned(@Nullable Object value, boolean interrupted) {
+        result = value;
+        wasInterrupted = interrupted;
+    }
+
+    @Nullable
+    Object result() {
+        return result;
+    }
+
+    boolean wasInterrupted() {
+        return wasInterrupted;
     }
 
     /** Notes that a decision has been requested from the store, so that no separate abort needs to be recorded. */

@@ -13,6 +13,7 @@ import io.ratiskv.client.Op;
 import io.ratiskv.client.Range;
 import io.ratiskv.client.RangeResult;
 import io.ratiskv.client.Settlement;
+import io.ratiskv.client.internal.support.TransactionThread;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -21,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Records what a transaction reads from the store, and buffers the writes that are applied with its decision. All reads
@@ -51,9 +53,9 @@ final class StoreWork extends AbstractTransaction {
      *
      * @throws RolledBackException if a read or its callback has failed unnoticed
      */
-    boolean finish(Duration timeout) {
+    boolean finish(Duration timeout, @Nullable Object result) {
         try {
-            return awaitStartedReads(timeout);
+            return awaitStartedReads(timeout, result);
         } catch (RuntimeException e) {
             throw new RolledBackException(
                     "the transaction is rolled back: a started read or its callback has failed: " + e, e);
@@ -155,7 +157,7 @@ final class StoreWork extends AbstractTransaction {
     @Override
     protected void beforeWrite(boolean isNewKey) {
         if (ended) {
-            throw new IllegalStateException("the transaction has ended; nothing more is committed");
+            throw TransactionThread.lateCall("the transaction has ended; nothing more is committed");
         }
         if (isNewKey) {
             requireRoomFor(1);

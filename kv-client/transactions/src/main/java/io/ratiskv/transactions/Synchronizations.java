@@ -1,5 +1,6 @@
 package io.ratiskv.transactions;
 
+import io.ratiskv.client.internal.support.ApplicationCode;
 import jakarta.transaction.Synchronization;
 import java.lang.System.Logger.Level;
 import java.util.ArrayList;
@@ -69,11 +70,10 @@ final class Synchronizations {
         List<Synchronization> due = List.copyOf(waiting);
         waiting.clear();
         for (Synchronization synchronization : due) {
-            try {
-                synchronization.afterCompletion(status);
-            } catch (RuntimeException | Error failure) {
-                Transactions.LOG.log(Level.ERROR, "a synchronization has failed after the completion", failure);
-            }
+            ApplicationCode.run(
+                    () -> synchronization.afterCompletion(status),
+                    failure -> Transactions.LOG.log(
+                            Level.ERROR, "a synchronization has failed after the completion", failure));
         }
     }
 }

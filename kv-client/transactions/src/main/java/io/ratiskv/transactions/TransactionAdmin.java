@@ -6,6 +6,7 @@ import io.ratiskv.client.KeyValue;
 import io.ratiskv.client.Kv;
 import io.ratiskv.client.KvClient;
 import io.ratiskv.client.Range;
+import io.ratiskv.client.internal.kv.LinearizableReads;
 import io.ratiskv.transactions.internal.records.Branches;
 import io.ratiskv.transactions.internal.records.Damage;
 import io.ratiskv.transactions.internal.records.Decision;
@@ -35,7 +36,7 @@ public final class TransactionAdmin {
     private final Keys keys;
 
     private TransactionAdmin(Kv store, Namespace namespace) {
-        this.store = store;
+        this.store = LinearizableReads.of(store);
         this.keys = new Keys(namespace);
     }
 

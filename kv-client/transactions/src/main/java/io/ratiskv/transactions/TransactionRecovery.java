@@ -3,6 +3,7 @@ package io.ratiskv.transactions;
 import io.ratiskv.client.InvalidArgumentException;
 import io.ratiskv.client.KeyValue;
 import io.ratiskv.client.KvClient;
+import io.ratiskv.client.internal.kv.LinearizableReads;
 import io.ratiskv.transactions.internal.database.Database;
 import io.ratiskv.transactions.internal.records.DatabaseLocation;
 import java.sql.Connection;
@@ -28,10 +29,10 @@ public final class TransactionRecovery {
 
     private TransactionRecovery(
             KvClient store, Namespace namespace, String name, DataSource source, boolean mustBeRegistered) {
-        this.store = store;
+        this.store = LinearizableReads.of(store);
         this.namespace = namespace;
         this.keys = new Keys(namespace);
-        String inbox = DatabaseName.location(store, keys, name)
+        String inbox = DatabaseName.location(this.store, keys, name)
                 .map(DatabaseLocation::getInbox)
                 .orElse(Transactions.INBOX);
         this.database = new Database(name, source, inbox, Transactions.Timing.DATABASE_TIMEOUT);
@@ -52,7 +53,7 @@ public final class TransactionRecovery {
     public static TransactionRecovery of(KvClient store, Namespace namespace, String name, DataSource source) {
         Keys keys = new Keys(namespace);
         BranchName.checkName("database", name);
-        if (store.get(keys.database(name)).isEmpty()) {
+        if (LinearizableReads.of(store).get(keys.database(name)).isEmpty()) {
             throw new InvalidArgumentException(
                     "database",
                     "no database is registered as '" + name + "'; the keys below " + keys.database("")

@@ -3,6 +3,7 @@ package io.ratiskv.transactions;
 import io.ratiskv.client.InvalidArgumentException;
 import io.ratiskv.client.KvClient;
 import io.ratiskv.client.KvException;
+import io.ratiskv.client.internal.kv.LinearizableReads;
 import io.ratiskv.transactions.RemoteCalls.Context;
 import io.ratiskv.transactions.internal.database.Database;
 import io.ratiskv.transactions.internal.deferred.Branch;
@@ -98,8 +99,8 @@ public final class Transactions implements AutoCloseable {
         }
     }
 
-    Transactions(KvClient store, Namespace namespace, String group, TransactionMetrics metrics, Timing timing) {
-        this.store = store;
+    Transactions(KvClient client, Namespace namespace, String group, TransactionMetrics metrics, Timing timing) {
+        this.store = LinearizableReads.of(client);
         this.group = new ServiceGroup(store, namespace, group);
         this.keys = new Keys(namespace);
         this.metrics = new GuardedMetrics(metrics);
@@ -472,7 +473,9 @@ public final class Transactions implements AutoCloseable {
         boolean ended = false;
         current.set(t);
         try {
+            boolean wasInterrupted = Thread.currentThread().isInterrupted();
             T result = work.call(t);
+            t.returned(result, !wasInterrupted && Thread.currentThread().isInterrupted());
             demarcation.beforeCompletion();
             demarcation.leave();
             current.remove();

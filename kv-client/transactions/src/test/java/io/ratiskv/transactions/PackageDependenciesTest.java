@@ -1,10 +1,17 @@
 package io.ratiskv.transactions;
 
+import static com.tngtech.archunit.base.DescribedPredicate.not;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
+import io.ratiskv.client.internal.kv.BodyResult;
+import io.ratiskv.client.internal.kv.LinearizableReads;
+import io.ratiskv.client.internal.support.ApplicationCode;
+import io.ratiskv.client.internal.support.TransactionThread;
 import io.ratiskv.testing.WithoutTests;
 import org.junit.jupiter.api.Test;
 
@@ -62,9 +69,17 @@ final class PackageDependenciesTest {
     void the_store_is_reached_through_the_clients_public_packages_only() {
         noClasses()
                 .should()
-                .dependOnClassesThat()
-                .resideInAnyPackage(
-                        "io.ratiskv.client.internal..", "io.ratiskv.protocol..", "io.netty..", "org.postgresql..")
+                .dependOnClassesThat(resideInAnyPackage(
+                                "io.ratiskv.client.internal..",
+                                "io.ratiskv.protocol..",
+                                "io.netty..",
+                                "org.postgresql..")
+                        // These utilities are shared by all libraries, and make no requests of their own.
+                        .and(not(belongToAnyOf(
+                                ApplicationCode.class,
+                                BodyResult.class,
+                                LinearizableReads.class,
+                                TransactionThread.class))))
                 .check(CLASSES);
     }
 }

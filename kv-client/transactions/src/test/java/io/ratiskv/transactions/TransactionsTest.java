@@ -4,18 +4,23 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.ratiskv.client.Consistency;
 import io.ratiskv.client.InvalidArgumentException;
 import io.ratiskv.client.KvClient;
 import io.ratiskv.client.LimitReachedException;
+import io.ratiskv.client.Range;
 import io.ratiskv.server.testing.EmbeddedMember;
 import io.ratiskv.transactions.RemoteCalls.Context;
+import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.sql.SQLTransientConnectionException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -147,5 +152,45 @@ final class TransactionsTest {
         }
         assertThat(db.get("never")).isEmpty();
         assertThat(db.get("later")).isPresent();
+    }
+
+    @Test
+    void a_block_that_returns_a_failed_future_or_is_interrupted_is_rolled_back() {
+        IOException failure = new IOException("no rate");
+        try (Transactions tx = Transactions.of(db, "shop")) {
+            assertThatThrownBy(() -> tx.call(t -> {
+                        t.put("half", "1");
+                        return CompletableFuture.failedFuture(failure);
+                    }))
+                    .isInstanceOf(RolledBackException.class)
+                    .hasCause(failure);
+            try {
+                assertThatThrownBy(() -> tx.run(t -> {
+                            t.put("half", "1");
+                            Thread.currentThread().interrupt();
+                        }))
+                        .isInstanceOf(RolledBackException.class)
+                        .hasMessageContaining("block was interrupted");
+            } finally {
+                Thread.interrupted();
+            }
+        }
+        assertThat(db.get("half")).isEmpty();
+    }
+
+    @Test
+    void the_reads_of_a_transaction_do_not_use_the_default_consistency_of_the_client() {
+        List<Range> reads = new CopyOnWriteArrayList<>();
+        KvClient recording = (KvClient) Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {KvClient.class}, (self, method, args) -> {
+                    if (args != null && args[0] instanceof Range range) {
+                        reads.add(range);
+                    }
+                    return method.invoke(db, args);
+                });
+        try (Transactions tx = Transactions.of(recording, "shop")) {
+            tx.run(t -> t.get("a"));
+        }
+        assertThat(reads).extracting(Range::consistency).containsOnly(Optional.of(Consistency.LINEARIZABLE));
     }
 }

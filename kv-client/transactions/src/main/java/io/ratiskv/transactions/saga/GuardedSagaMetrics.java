@@ -1,5 +1,6 @@
 package io.ratiskv.transactions.saga;
 
+import io.ratiskv.client.internal.support.ApplicationCode;
 import io.ratiskv.transactions.Namespace;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -24,10 +25,6 @@ record GuardedSagaMetrics(SagaMetrics metrics) implements SagaMetrics {
     }
 
     private static void guarded(Runnable report) {
-        try {
-            report.run();
-        } catch (RuntimeException | Error e) {
-            LOG.log(Level.WARNING, "a SagaMetrics callback has failed", e);
-        }
+        ApplicationCode.run(report::run, e -> LOG.log(Level.WARNING, "a SagaMetrics callback has failed", e));
     }
 }

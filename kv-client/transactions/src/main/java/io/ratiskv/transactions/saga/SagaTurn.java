@@ -1,11 +1,9 @@
 package io.ratiskv.transactions.saga;
 
 import io.ratiskv.client.Bytes;
-import io.ratiskv.client.Consistency;
 import io.ratiskv.client.Delivery;
 import io.ratiskv.client.DeliveryGoneException;
 import io.ratiskv.client.KeyValue;
-import io.ratiskv.client.Kv;
 import io.ratiskv.client.KvClient;
 import io.ratiskv.client.KvException;
 import io.ratiskv.client.Outcome;
@@ -55,8 +53,6 @@ final class SagaTurn<T> {
 
     private final KvClient db;
     private final SagaKeys keys;
-    /** Reads must not be stale, because an outdated record would overwrite the newest one. */
-    private final Kv newest;
 
     private final Restores restores;
     private final Saga<T> saga;
@@ -84,7 +80,6 @@ final class SagaTurn<T> {
             Delivery delivery) {
         this.db = db;
         this.keys = keys;
-        this.newest = db.withConsistency(Consistency.LINEARIZABLE);
         this.restores = restores;
         this.saga = saga;
         this.metrics = metrics;
@@ -107,7 +102,7 @@ final class SagaTurn<T> {
     }
 
     private void runStages() throws InterruptedException {
-        Optional<KeyValue> entry = newest.get(keys.record(id));
+        Optional<KeyValue> entry = db.get(keys.record(id));
         Optional<SagaRecord> found = entry.map(restores::record);
         if (found.isEmpty() || isObsolete(found.get())) {
             delivery.done();
@@ -116,7 +111,7 @@ final class SagaTurn<T> {
         if (!Names.WAKE_UP.equals(message.bodyText())) {
             notBeforeMillis = found.get().getDueMs();
         }
-        PendingInputs inputs = PendingInputs.read(keys, id, found.get(), newest::get);
+        PendingInputs inputs = PendingInputs.read(keys, id, found.get(), db::get);
         // The stored record decides, because a stop that a restore causes has yet to be committed.
         if (inputs.isEmpty()
                 && !Transitions.needsRunner(Names.parsed(entry.orElseThrow().value()))) {
@@ -147,7 +142,7 @@ final class SagaTurn<T> {
         if (message.deliveries() < DELIVERIES_MAX) {
             return false;
         }
-        Optional<KeyValue> entry = newest.get(keys.record(id));
+        Optional<KeyValue> entry = db.get(keys.record(id));
         Optional<SagaRecord> found = entry.map(restores::record).filter(record -> !isObsolete(record));
         if (found.isEmpty()) {
             return false;

@@ -5,13 +5,11 @@ import static java.util.Objects.requireNonNull;
 import com.google.protobuf.UnsafeByteOperations;
 import io.ratiskv.client.Bytes;
 import io.ratiskv.client.Compare;
-import io.ratiskv.client.Consistency;
 import io.ratiskv.client.Event;
 import io.ratiskv.client.History;
 import io.ratiskv.client.InvalidArgumentException;
 import io.ratiskv.client.KeyRange;
 import io.ratiskv.client.KeyValue;
-import io.ratiskv.client.Kv;
 import io.ratiskv.client.KvClient;
 import io.ratiskv.client.Put;
 import io.ratiskv.client.Range;
@@ -22,6 +20,7 @@ import io.ratiskv.client.TxnResult;
 import io.ratiskv.client.Watch;
 import io.ratiskv.client.WatchItem;
 import io.ratiskv.client.WatchStream;
+import io.ratiskv.client.internal.kv.LinearizableReads;
 import io.ratiskv.client.recipes.JdbcInbox;
 import io.ratiskv.transactions.GlobalTransaction;
 import io.ratiskv.transactions.Namespace;
@@ -71,7 +70,6 @@ public final class Sagas implements AutoCloseable {
 
     private final KvClient db;
     private final SagaKeys keys;
-    private final Kv newest;
     private final SagaMetrics metrics;
     private final Clock clock;
     private final TurnQueues queues;
@@ -89,9 +87,8 @@ public final class Sagas implements AutoCloseable {
     private record Uncommitted(String transaction, String saga) {}
 
     private Sagas(KvClient db, Namespace namespace, SagaMetrics metrics, Clock clock) {
-        this.db = requireNonNull(db, "db");
+        this.db = db;
         this.keys = new SagaKeys(requireNonNull(namespace, "namespace"));
-        this.newest = db.withConsistency(Consistency.LINEARIZABLE);
         this.metrics = new GuardedSagaMetrics(requireNonNull(metrics, "metrics"));
         this.clock = clock;
         this.queues = new TurnQueues(db);
@@ -111,7 +108,6 @@ public final class Sagas implements AutoCloseable {
     private Sagas(Sagas shared, Supplier<Optional<GlobalTransaction>> joined, Consumer<String> checkDualWrite) {
         this.db = shared.db;
         this.keys = shared.keys;
-        this.newest = shared.newest;
         this.metrics = shared.metrics;
         this.clock = shared.clock;
         this.queues = shared.queues;
@@ -144,7 +140,7 @@ public final class Sagas implements AutoCloseable {
 
     /** Like {@link #of(KvClient, Namespace)}, and reports to the given metrics. */
     public static Sagas of(KvClient db, Namespace namespace, SagaMetrics metrics) {
-        return new Sagas(db, namespace, metrics, Clock.systemUTC());
+        return new Sagas(LinearizableReads.of(requireNonNull(db, "db")), namespace, metrics, Clock.systemUTC());
     }
 
     /**
@@ -327,7 +323,7 @@ public final class Sagas implements AutoCloseable {
      */
     public SagaStatus status(String id) {
         checkCommitted(id);
-        return newest.get(keys.record(Names.checkedId(id)))
+        return db.get(keys.record(Names.checkedId(id)))
                 .map(entry -> SagaStatus.of(entry, restores.history()))
                 .orElseThrow(() -> new UnknownSagaException(id));
     }
@@ -490,7 +486,7 @@ public final class Sagas implements AutoCloseable {
     /** Returns all stuck sagas, in the order of their IDs. */
     public List<SagaStatus> stuck() {
         List<KeyValue> marks;
-        try (Stream<KeyValue> all = newest.scan(Range.prefix(keys.stuckPrefix()).withKeysOnly())) {
+        try (Stream<KeyValue> all = db.scan(Range.prefix(keys.stuckPrefix()).withKeysOnly())) {
             marks = all.limit(STUCK_LOOKUPS_MAX + 1).toList();
         }
         if (marks.size() > STUCK_LOOKUPS_MAX) {
@@ -501,7 +497,7 @@ public final class Sagas implements AutoCloseable {
         }
         return marks.stream()
                 .map(entry -> entry.keyText().substring(keys.stuckPrefix().length()))
-                .flatMap(id -> newest.get(keys.record(id)).stream())
+                .flatMap(id -> db.get(keys.record(id)).stream())
                 .map(entry -> SagaStatus.of(entry, restores.history()))
                 .toList();
     }
@@ -512,7 +508,7 @@ public final class Sagas implements AutoCloseable {
      */
     public Stream<SagaStatus> list() {
         History history = restores.history();
-        return newest.scan(Range.prefix(keys.recordPrefix())).map(entry -> SagaStatus.of(entry, history));
+        return db.scan(Range.prefix(keys.recordPrefix())).map(entry -> SagaStatus.of(entry, history));
     }
 
     /** Counts all sagas by definition, version and phase. It reads every record, as {@link #list} does. */
@@ -568,8 +564,7 @@ public final class Sagas implements AutoCloseable {
      * @see io.ratiskv.client.recipes.JdbcInbox#steps
      */
     public Optional<String> forgotten(String stepKey) {
-        return keys.idOfStepKey(stepKey)
-                .filter(id -> newest.get(keys.record(id)).isEmpty());
+        return keys.idOfStepKey(stepKey).filter(id -> db.get(keys.record(id)).isEmpty());
     }
 
     /**
@@ -581,7 +576,7 @@ public final class Sagas implements AutoCloseable {
     public Optional<String> forgotten(String stepKey, Instant changed) {
         long latestMillis = changed.plus(CLOCK_SKEW_MAX).toEpochMilli();
         return keys.idOfStepKey(stepKey)
-                .filter(id -> newest.get(keys.record(id))
+                .filter(id -> db.get(keys.record(id))
                         .map(entry -> Names.parsed(entry.value()).getStartedMs() > latestMillis)
                         .orElse(true));
     }
@@ -594,7 +589,7 @@ public final class Sagas implements AutoCloseable {
     public Optional<String> contradicted(JdbcInbox.Step step) {
         String name = step.key().substring(step.key().lastIndexOf('/') + 1);
         return keys.idOfStepKey(step.key())
-                .filter(id -> newest.get(keys.record(id))
+                .filter(id -> db.get(keys.record(id))
                         .filter(entry -> Transitions.isContradicted(Names.parsed(entry.value()), name, step.state()))
                         .isPresent());
     }

@@ -35,7 +35,7 @@ final class CacheValues {
             }
             types.learn(ValueType.of(value));
             return Optional.of(new CacheEntry(format.id(), false, clock.millis(), Bytes.of(format.encode(value))));
-        } catch (RuntimeException | LinkageError | StackOverflowError failure) {
+        } catch (Exception | LinkageError | StackOverflowError failure) {
             counters.failed(CacheFailure.UNWRITABLE, failure);
             return Optional.empty();
         }
@@ -54,7 +54,7 @@ final class CacheValues {
                 throw new IllegalArgumentException("no method of this cache returns a " + ValueType.of(value));
             }
             return Optional.of(new SimpleValueWrapper(value));
-        } catch (RuntimeException | LinkageError | StackOverflowError failure) {
+        } catch (Exception | LinkageError | StackOverflowError failure) {
             counters.failed(CacheFailure.UNREADABLE, failure);
             return Optional.empty();
         }

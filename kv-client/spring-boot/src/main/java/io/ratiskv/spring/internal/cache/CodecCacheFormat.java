@@ -42,7 +42,7 @@ final class CodecCacheFormat implements CacheFormat {
     public byte[] legacyNull() {
         try {
             return codec.encode(NullValue.INSTANCE);
-        } catch (RuntimeException unsupported) {
+        } catch (Exception unsupported) {
             // Release 0.2 could not cache null with this codec; this release does not read the payload of a null.
             return new byte[0];
         }

@@ -336,7 +336,7 @@ final class KvCache implements Cache {
     private @Nullable CacheKey keyOf(Object key) {
         try {
             return layout.keyOf(key);
-        } catch (RuntimeException | StackOverflowError failure) {
+        } catch (Exception | StackOverflowError failure) {
             counters.failed(CacheFailure.KEY, failure);
             return null;
         }
@@ -346,7 +346,7 @@ final class KvCache implements Cache {
     private Optional<CacheKey> legacyKeyOf(Object key) {
         try {
             return Optional.ofNullable(layout.legacyOnly(key));
-        } catch (RuntimeException | StackOverflowError failure) {
+        } catch (Exception | StackOverflowError failure) {
             counters.failed(CacheFailure.KEY, failure);
             return Optional.empty();
         }

@@ -1,5 +1,6 @@
 package io.ratiskv.spring.internal.config;
 
+import io.ratiskv.client.internal.support.ApplicationCode;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -199,12 +200,10 @@ final class BeanRefresher {
         Scope scope = context.getBeanFactory().getRegisteredScope(REFRESH_SCOPE);
         Method refreshAll = scope == null ? null : ClassUtils.getMethodIfAvailable(scope.getClass(), "refreshAll");
         if (refreshAll != null) {
-            try {
-                ReflectionUtils.invokeMethod(refreshAll, scope);
-            } catch (RuntimeException failure) {
-                // The scope has dropped its beans before it calls their destroy methods and its listeners.
-                LOG.error("A destroy method or a listener of the refresh scope failed", failure);
-            }
+            // The scope has dropped its beans before it calls their destroy methods and its listeners.
+            ApplicationCode.run(
+                    () -> ReflectionUtils.invokeMethod(refreshAll, scope),
+                    failure -> LOG.error("A destroy method or a listener of the refresh scope failed", failure));
         }
     }
 

@@ -1,5 +1,6 @@
 package io.ratiskv.spring.internal.config;
 
+import io.ratiskv.client.internal.support.ApplicationCode;
 import io.ratiskv.spring.KvConfig;
 import io.ratiskv.spring.KvConfigChangedEvent;
 import java.util.LinkedHashMap;
@@ -89,11 +90,10 @@ final class ImportedSettings implements KvConfig {
         accept(imports, revision);
         LOG.info("Applied the settings of revision {}; changed: {}", revision, changed);
         report(outdated);
-        try {
-            context.publishEvent(new KvConfigChangedEvent(this, changed));
-        } catch (RuntimeException failure) {
-            LOG.error("A listener of KvConfigChangedEvent failed; the settings remain applied", failure);
-        }
+        ApplicationCode.run(
+                () -> context.publishEvent(new KvConfigChangedEvent(this, changed)),
+                failure ->
+                        LOG.error("A listener of KvConfigChangedEvent failed; the settings remain applied", failure));
     }
 
     private void report(Map<String, String> outdated) {

@@ -2,6 +2,7 @@ package io.ratiskv.spring.internal.listener;
 
 import io.ratiskv.client.ReceivedMessage;
 import io.ratiskv.client.RetryLaterException;
+import io.ratiskv.client.internal.support.ApplicationCode;
 import io.ratiskv.spring.KvErrorHandler;
 import io.ratiskv.spring.KvListener;
 import java.util.Objects;
@@ -39,15 +40,13 @@ final class ListenerErrors {
         if (Thread.currentThread().isInterrupted() || isNoFailure(failure)) {
             return;
         }
-        KvErrorHandler.Action action;
-        try {
-            action = handler.handle(message, failure);
-        } catch (RetryLaterException later) {
-            throw later;
-        } catch (RuntimeException | Error own) {
+        KvErrorHandler.Action action = ApplicationCode.call(() -> handler.handle(message, failure), own -> {
+            if (own instanceof RetryLaterException later) {
+                throw later;
+            }
             LOG.error("The error handler has failed for message {}; the listener's failure applies", message.id(), own);
-            return;
-        }
+            return KvErrorHandler.Action.DEFAULT;
+        });
         if (action == KvErrorHandler.Action.DEAD_LETTER) {
             throw new DeadLetterException(failure);
         }

@@ -243,7 +243,7 @@ final class QueueListener implements Listener {
         BatchHandler handler = (messages, tx) -> {
             try {
                 listener.handle(messages, tx);
-            } catch (Exception | Error failure) {
+            } catch (Throwable failure) {
                 // The consumer splits a failed batch until the message that causes the failure is alone.
                 if (messages.size() == 1 && errors.isPresent()) {
                     ListenerErrors.consult(errors.get(), messages.get(0), failure);

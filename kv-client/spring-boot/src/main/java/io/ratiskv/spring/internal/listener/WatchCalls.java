@@ -4,6 +4,7 @@ import io.ratiskv.client.Event;
 import io.ratiskv.client.KvException;
 import io.ratiskv.client.WatchItem;
 import io.ratiskv.client.WatchListener;
+import io.ratiskv.client.internal.support.ApplicationCode;
 import io.ratiskv.spring.KvListener;
 import io.ratiskv.spring.internal.support.AsyncResults;
 import java.time.Duration;
@@ -59,10 +60,8 @@ final class WatchCalls implements WatchListener, AutoCloseable {
             if (!closed) {
                 // Does not wait: this is a thread of the client's executor, which the result may need in order to
                 // complete.
-                AsyncResults.follow(method.call(change.get()), this::failed);
+                ApplicationCode.run(() -> AsyncResults.follow(method.call(change.get()), this::failed), this::failed);
             }
-        } catch (Exception | Error theirs) {
-            failed(theirs);
         } finally {
             calling.unlock();
         }

@@ -2,6 +2,7 @@ package io.ratiskv.spring.internal.support;
 
 import io.ratiskv.client.KvException;
 import io.ratiskv.client.Outcome;
+import io.ratiskv.client.internal.support.ApplicationCode;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -187,11 +188,7 @@ public final class ManagedResources {
     }
 
     private static void close(AutoCloseable opened) {
-        try {
-            opened.close();
-        } catch (Exception e) {
-            LOG.error("Failed to close {}", opened, e);
-        }
+        ApplicationCode.run(opened::close, e -> LOG.error("Failed to close {}", opened, e));
     }
 
     public boolean isRunning() {

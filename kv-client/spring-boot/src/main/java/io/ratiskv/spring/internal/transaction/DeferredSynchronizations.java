@@ -1,5 +1,6 @@
 package io.ratiskv.spring.internal.transaction;
 
+import io.ratiskv.client.internal.support.ApplicationCode;
 import io.ratiskv.spring.KvTransactional;
 import io.ratiskv.transactions.GlobalTransaction;
 import io.ratiskv.transactions.TransactionOutcome;
@@ -118,10 +119,9 @@ final class DeferredSynchronizations implements TransactionSynchronization {
     }
 
     private void afterCommit(TransactionSynchronization synchronization) {
-        try {
-            synchronization.afterCommit();
-        } catch (RuntimeException | Error failure) {
-            LOG.error("An afterCommit callback has failed; transaction {} remains committed", global.id(), failure);
-        }
+        ApplicationCode.run(
+                synchronization::afterCommit,
+                failure -> LOG.error(
+                        "An afterCommit callback has failed; transaction {} remains committed", global.id(), failure));
     }
 }

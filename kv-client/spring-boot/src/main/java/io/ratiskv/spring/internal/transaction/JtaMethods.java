@@ -46,7 +46,7 @@ final class JtaMethods implements EmbeddedValueResolverAware {
         }
         try {
             body.call();
-        } catch (Exception | Error failure) {
+        } catch (Throwable failure) {
             rollBackAfter(failure, status);
             throw failure;
         }
