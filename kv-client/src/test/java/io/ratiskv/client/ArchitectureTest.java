@@ -9,6 +9,7 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noMethods;
 import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
+import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.junit.AnalyzeClasses;
@@ -19,9 +20,12 @@ import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.lang.ConditionEvents;
 import com.tngtech.archunit.lang.SimpleConditionEvent;
 import io.ratiskv.client.internal.BlockingKvClient;
+import io.ratiskv.client.internal.connection.threads.Callbacks;
+import io.ratiskv.client.internal.connection.threads.NioThread;
 import io.ratiskv.client.internal.support.ClientLog;
 import io.ratiskv.testing.WithoutTests;
 import java.util.Set;
+import java.util.regex.Pattern;
 
 /** Dependencies and conventions of the client. */
 @ArchTag("extended")
@@ -29,6 +33,9 @@ import java.util.Set;
 class ArchitectureTest {
     private static final String INTERNAL = "io.ratiskv.client.internal";
     private static final String CONNECTION = INTERNAL + ".connection";
+    private static final Pattern UNSIMULATED =
+            Pattern.compile("System\\.(nanoTime|currentTimeMillis)|ElapsedTime|ThreadLocalRandom|SplittableRandom"
+                    + "|\\.(schedule\\w*|sleep|parkNanos|orTimeout|completeOnTimeout|delayedExecutor)\\(");
 
     @ArchTest
     static final ArchRule only_connection_cluster_backup_and_access_use_protobuf = noClasses()
@@ -150,6 +157,20 @@ class ArchitectureTest {
             .doNotBelongToAnyOf(ClientLog.class)
             .should()
             .callMethod(System.class, "getLogger", String.class);
+
+    /** The simulation would not control any other source. {@code Callbacks} supervises real threads. */
+    @ArchTest
+    static final ArchRule connections_and_leases_take_time_timers_and_randomness_only_from_the_scheduler = noClasses()
+            .that(resideInAnyPackage(CONNECTION + "..", INTERNAL + ".lease")
+                    .or(JavaClass.Predicates.belongToAnyOf(BlockingKvClient.class)))
+            .and()
+            .doNotBelongToAnyOf(NioThread.class, Callbacks.class)
+            .should()
+            .accessTargetWhere(DescribedPredicate.describe(
+                    "it is a clock, a timer or an unseeded generator",
+                    access -> UNSIMULATED
+                            .matcher(access.getTarget().getFullName())
+                            .find()));
 
     @ArchTest
     static final ArchRule no_method_is_synchronized = noMethods().should().haveModifier(JavaModifier.SYNCHRONIZED);

@@ -73,9 +73,13 @@ public final class BlockingKvClient extends BlockingKv implements KvClient {
     }
 
     public static KvClient over(ClientSettings settings) {
+        return over(settings, new ConnectedCluster(settings));
+    }
+
+    public static KvClient over(ClientSettings settings, Cluster cluster) {
         return new BlockingKvClient(
                 settings,
-                new ConnectedCluster(settings),
+                cluster,
                 new CallOptions(
                         settings.deadline(),
                         settings.consistency(),
@@ -163,7 +167,7 @@ public final class BlockingKvClient extends BlockingKv implements KvClient {
 
     @Override
     public void close(Duration drain) {
-        long endNanos = System.nanoTime() + drain.toNanos();
+        long endNanos = cluster.scheduler().nanoTime() + drain.toNanos();
         // Consumers first: their handlers make calls.
         queues.close(drain);
         // Leases last: a write that was started under a lock must complete, or be known to be lost, before the next
@@ -173,8 +177,8 @@ public final class BlockingKvClient extends BlockingKv implements KvClient {
         cluster.close(left(endNanos));
     }
 
-    private static Duration left(long endNanos) {
-        return Duration.ofNanos(Math.max(0, endNanos - System.nanoTime()));
+    private Duration left(long endNanos) {
+        return Duration.ofNanos(Math.max(0, endNanos - cluster.scheduler().nanoTime()));
     }
 
     private record BlockingAdmin(Cluster cluster, CallOptions options) implements Admin {

@@ -34,6 +34,7 @@ import io.ratiskv.client.TxnResult;
 import io.ratiskv.client.Unrouted;
 import io.ratiskv.client.Watch;
 import io.ratiskv.client.WatchList;
+import io.ratiskv.client.internal.support.Scheduler;
 import io.ratiskv.protocol.AccessQueryRequest;
 import io.ratiskv.protocol.AccessQueryResponse;
 import io.ratiskv.protocol.AccessRequest;
@@ -229,6 +230,8 @@ public interface Cluster {
     void abandon(RequestId requestId);
 
     String identity();
+
+    Scheduler scheduler();
 
     /** Runs {@code task} on the network thread after a delay, unless the client is closed by then. */
     void after(long nanos, Runnable task);

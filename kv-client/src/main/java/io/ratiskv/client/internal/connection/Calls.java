@@ -60,7 +60,7 @@ final class Calls {
 
     private <T> Call<T> begin(CallOptions options, Begin<T> begin, boolean throughGate, @Nullable Throttle throttle) {
         Call<T> call = new Call<>();
-        long deadlineNanos = System.nanoTime() + options.deadline().toNanos();
+        long deadlineNanos = network.nanoTime() + options.deadline().toNanos();
         try {
             if (throughGate) {
                 gate.checkEarly(options.mayWait());

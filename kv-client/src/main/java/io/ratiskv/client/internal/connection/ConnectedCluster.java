@@ -69,7 +69,7 @@ import io.ratiskv.client.internal.connection.codec.Failure;
 import io.ratiskv.client.internal.connection.codec.QueueMessages;
 import io.ratiskv.client.internal.connection.codec.Requests;
 import io.ratiskv.client.internal.connection.codec.Responses;
-import io.ratiskv.client.internal.connection.retry.LiveNetwork;
+import io.ratiskv.client.internal.connection.retry.Network;
 import io.ratiskv.client.internal.connection.retry.ResponseSink;
 import io.ratiskv.client.internal.connection.retry.RetryPolicy;
 import io.ratiskv.client.internal.connection.retry.RetryingCall;
@@ -83,12 +83,15 @@ import io.ratiskv.client.internal.connection.session.UnknownOutcomeResolver;
 import io.ratiskv.client.internal.connection.session.UnresolvedWrites;
 import io.ratiskv.client.internal.connection.threads.CallersExecutor;
 import io.ratiskv.client.internal.connection.threads.ClientThreads;
+import io.ratiskv.client.internal.connection.threads.NetworkThread;
+import io.ratiskv.client.internal.connection.threads.NioThread;
 import io.ratiskv.client.internal.connection.transport.Dialer;
 import io.ratiskv.client.internal.connection.transport.Endpoint;
 import io.ratiskv.client.internal.connection.transport.Greeting;
 import io.ratiskv.client.internal.connection.transport.Tls;
 import io.ratiskv.client.internal.connection.watch.WatchMessages;
 import io.ratiskv.client.internal.connection.watch.Watches;
+import io.ratiskv.client.internal.support.Scheduler;
 import io.ratiskv.protocol.AccessQueryRequest;
 import io.ratiskv.protocol.AccessQueryResponse;
 import io.ratiskv.protocol.AccessRequest;
@@ -132,11 +135,9 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.SplittableRandom;
 import java.util.UUID;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -155,7 +156,7 @@ public final class ConnectedCluster implements Cluster {
     private final ClientThreads threads;
     private final Map<CallbackKind, Executor> callbacks = new EnumMap<>(CallbackKind.class);
     private final InFlightLimiter gate;
-    private final LiveNetwork network;
+    private final Network network;
     private final SessionKeeper keeper;
     private final UnresolvedWrites unresolved = new UnresolvedWrites();
     private final UnknownOutcomeResolver resolver;
@@ -167,10 +168,14 @@ public final class ConnectedCluster implements Cluster {
     private final AtomicBoolean closing = new AtomicBoolean();
 
     public ConnectedCluster(ClientSettings settings) {
-        this(settings, InetAddress::getAllByName, LiveCertificates.LOOK_EVERY);
+        this(settings, InetAddress::getAllByName, LiveCertificates.LOOK_EVERY, NioThread::new);
     }
 
-    ConnectedCluster(ClientSettings settings, Dialer.HostNames names, Duration certificatesReadEvery) {
+    public ConnectedCluster(
+            ClientSettings settings,
+            Dialer.HostNames names,
+            Duration certificatesReadEvery,
+            Function<String, NetworkThread> newThread) {
         List<Endpoint> endpoints =
                 settings.endpoints().stream().map(Endpoint::parse).distinct().toList();
         @Nullable Endpoint nearest = settings.nearest().map(Endpoint::parse).orElse(null);
@@ -178,19 +183,20 @@ public final class ConnectedCluster implements Cluster {
         @Nullable Tls tls = Tls.of(settings);
         this.settings = settings;
         this.identity = settings.identity().orElseGet(() -> "anonymous-" + UUID.randomUUID());
-        this.gate = new InFlightLimiter(settings.inFlightMax());
-        this.threads = new ClientThreads(settings.name());
-        Dialer dialer = new Dialer(
-                threads.loop(), threads.lookUps(), names, Greeting.hello(settings), settings.connectTimeout(), tls);
+        NetworkThread thread = newThread.apply(settings.name());
+        this.gate = new InFlightLimiter(settings.inFlightMax(), thread);
+        this.threads = new ClientThreads(settings.name(), thread);
+        Dialer dialer =
+                new Dialer(thread, threads.lookUps(), names, Greeting.hello(settings), settings.connectTimeout(), tls);
         if (tls != null) {
             threads.every(certificatesReadEvery, tls::renew);
         }
-        this.network = new LiveNetwork(
-                threads.loop(),
+        this.network = new Network(
+                thread,
                 new Members(
                         endpoints, nearest, settings.discovery().orElse(List::of), dialer, settings.attemptTimeout()),
-                new RetryPolicy(settings.attemptTimeout(), new SplittableRandom()),
-                Throttles.of(settings.throttling()),
+                new RetryPolicy(settings.attemptTimeout(), thread.random()),
+                Throttles.of(settings.throttling(), thread),
                 settings.rangeBytesMax());
         for (CallbackKind kind : CallbackKind.values()) {
             Executor own = threads.callbacks(kind);
@@ -200,7 +206,7 @@ public final class ConnectedCluster implements Cluster {
         this.turns = new Turns(settings.inFlightMax());
         this.watches = new Watches(network);
         SessionOpener opener = new SessionOpener(network, identity, settings.sessionRetention());
-        this.keeper = new SessionKeeper(identity, opener, unresolved, this::windowTight);
+        this.keeper = new SessionKeeper(identity, opener, unresolved, this::windowTight, thread);
         this.resolver = new UnknownOutcomeResolver(
                 network, identity, keeper, unresolved, settings.deadline().toNanos());
         this.calls = new Calls(threads, gate, network, keeper);
@@ -791,7 +797,7 @@ public final class ConnectedCluster implements Cluster {
             call.complete(unresolved.all());
         } else {
             // The keeper may go on opening the session for a call with a later deadline.
-            after(deadlineNanos - System.nanoTime(), () -> call.completeExceptionally(keeper.notOpenedInTime()));
+            after(deadlineNanos - network.nanoTime(), () -> call.completeExceptionally(keeper.notOpenedInTime()));
             keeper.withSession(
                     deadlineNanos,
                     session -> call.complete(unresolved.all()),
@@ -812,9 +818,14 @@ public final class ConnectedCluster implements Cluster {
     }
 
     @Override
+    public Scheduler scheduler() {
+        return network.thread();
+    }
+
+    @Override
     public void after(long nanos, Runnable task) {
         try {
-            threads.loop().schedule(task, Math.max(0, nanos), TimeUnit.NANOSECONDS);
+            scheduler().after(nanos, task);
         } catch (RejectedExecutionException closed) {
             // The client was closed in the meantime, so the task is dropped, as documented.
             return;
@@ -849,12 +860,12 @@ public final class ConnectedCluster implements Cluster {
             threads.awaitEnd(drain);
             return;
         }
-        long endNanos = System.nanoTime() + drain.toNanos();
+        long endNanos = network.nanoTime() + drain.toNanos();
         ClientClosedException reason = new ClientClosedException("the client was closed", Outcome.NOT_APPLIED, null);
         watches.endAll(reason);
         gate.shut(drain);
         if (settings.identity().isEmpty()) {
-            new SessionCloser(network, keeper).close(Duration.ofNanos(endNanos - System.nanoTime()));
+            new SessionCloser(network, keeper).close(Duration.ofNanos(endNanos - network.nanoTime()));
         }
         EventLoop loop = threads.loop();
         loop.execute(() -> {

@@ -4,8 +4,10 @@ import io.ratiskv.client.ClientClosedException;
 import io.ratiskv.client.Outcome;
 import io.ratiskv.client.OverloadedException;
 import io.ratiskv.client.UnavailableException;
+import io.ratiskv.client.internal.support.Scheduler;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
@@ -13,9 +15,12 @@ import java.util.concurrent.TimeUnit;
 final class InFlightLimiter {
     private final int max;
     private final Semaphore permits;
+    private final Scheduler scheduler;
+    private final CompletableFuture<Boolean> drained = new CompletableFuture<>();
     private volatile boolean shut;
 
-    InFlightLimiter(int max) {
+    InFlightLimiter(int max, Scheduler scheduler) {
+        this.scheduler = scheduler;
         this.max = max;
         this.permits = new Semaphore(max);
     }
@@ -46,7 +51,7 @@ final class InFlightLimiter {
         try {
             boolean entered = mayWait
                     ? permits.tryAcquire()
-                            || permits.tryAcquire(deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS)
+                            || permits.tryAcquire(deadlineNanos - scheduler.nanoTime(), TimeUnit.NANOSECONDS)
                     : permits.tryAcquire();
             if (!entered) {
                 checkOpen();
@@ -57,7 +62,7 @@ final class InFlightLimiter {
             throw new UnavailableException("interrupted while " + max + " calls were in flight", List.of(), null);
         }
         if (shut) {
-            permits.release();
+            leave();
             checkOpen();
         }
     }
@@ -68,17 +73,21 @@ final class InFlightLimiter {
 
     void leave() {
         permits.release();
+        checkDrained();
+    }
+
+    private void checkDrained() {
+        if (shut && permits.availablePermits() == max) {
+            drained.complete(true);
+        }
     }
 
     /** Rejects new calls, waits up to the timeout for those in flight, and returns whether they have ended. */
     boolean shut(Duration timeout) {
         shut = true;
+        checkDrained();
         try {
-            boolean empty = permits.tryAcquire(max, timeout.toNanos(), TimeUnit.NANOSECONDS);
-            if (empty) {
-                permits.release(max);
-            }
-            return empty;
+            return !Thread.currentThread().isInterrupted() && scheduler.await(drained, timeout.toNanos());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return false;

@@ -21,18 +21,13 @@ import io.ratiskv.client.internal.cluster.LeaseRef;
 import io.ratiskv.client.internal.support.BlockingCalls;
 import io.ratiskv.client.internal.support.ClientLog;
 import io.ratiskv.client.internal.support.Durations;
-import io.ratiskv.protocol.time.ElapsedTime;
+import io.ratiskv.client.internal.support.Scheduler;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
-import java.util.function.LongSupplier;
 
 /** Implements {@link Leases} with blocking calls, and owns the client's {@link LeaseKeeper}. */
 public final class ClientLeases implements Leases {
@@ -43,21 +38,18 @@ public final class ClientLeases implements Leases {
     private static final Duration REVOKE_MAX = Duration.ofSeconds(2);
 
     /** How often closing checks whether a lease is still in use. It polls because the end of a thread has no signal. */
-    private static final long USE_CHECK_MILLIS = 10;
+    private static final Duration USE_CHECK = Duration.ofMillis(10);
 
     private final Cluster cluster;
+    private final Scheduler scheduler;
     private final CallOptions options;
     private final LeaseKeeper keeper;
 
     public ClientLeases(Cluster cluster, CallOptions options) {
-        this(cluster, options, ElapsedTime::nanoTime);
-    }
-
-    /** @param clock monotonic nanoseconds, by which leases are renewed and expire */
-    ClientLeases(Cluster cluster, CallOptions options, LongSupplier clock) {
+        this.scheduler = cluster.scheduler();
         this.cluster = cluster;
         this.options = options;
-        this.keeper = new LeaseKeeper(new OfCluster(), clock, new SplittableRandom());
+        this.keeper = new LeaseKeeper(new OfCluster(), scheduler::elapsedNanos, scheduler.random());
         // Even a restored lease may have lost keys, such as that of a lock.
         cluster.onHistoryChange(keeper::loseAll);
     }
@@ -188,7 +180,7 @@ public final class ClientLeases implements Leases {
      * {@code drain} expire.
      */
     public void close(Duration drain) {
-        long endNanos = System.nanoTime() + drain.toNanos();
+        long endNanos = scheduler.nanoTime() + drain.toNanos();
         List<KeptLease> all = keeper.close();
         if (drain.isZero()) {
             // Writes may still be in flight, so not even a holder that unlocks may revoke its lease.
@@ -229,10 +221,10 @@ public final class ClientLeases implements Leases {
                 }
             }
             left = used;
-            if (!ending || endNanos - System.nanoTime() <= 0) {
+            if (!ending || endNanos - scheduler.nanoTime() <= 0) {
                 break;
             }
-            Thread.sleep(USE_CHECK_MILLIS);
+            scheduler.await(new CompletableFuture<>(), USE_CHECK.toNanos());
         }
         if (!left.isEmpty()) {
             ClientLog.LOG.log(
@@ -241,12 +233,8 @@ public final class ClientLeases implements Leases {
                             + "); others acquire them only after their time to live. Release them before closing");
         }
         CompletableFuture<Void> all = CompletableFuture.allOf(revoked.toArray(CompletableFuture[]::new));
-        try {
-            all.get(Math.min(CLOSE_MAX.toNanos(), endNanos - System.nanoTime()), TimeUnit.NANOSECONDS);
-        } catch (ExecutionException | TimeoutException late) {
-            // The remaining leases are gone already, or expire after their time to live.
-            return;
-        }
+        // A lease whose revocation fails or is late is gone already, or expires after its time to live.
+        scheduler.await(all, Math.min(CLOSE_MAX.toNanos(), endNanos - scheduler.nanoTime()));
     }
 
     private final class OfCluster implements LeaseKeeper.World {
@@ -261,7 +249,12 @@ public final class ClientLeases implements Leases {
                 // This also works while the client closes. The wait is short, because a caller that unlocks has
                 // finished its work.
                 Duration timeout = options.deadline().compareTo(REVOKE_MAX) < 0 ? options.deadline() : REVOKE_MAX;
-                BlockingCalls.awaitUnlessInterrupted(cluster.giveBackLease(lease, options.withDeadline(timeout)));
+                Call<RevokeResult> revoked = cluster.giveBackLease(lease, options.withDeadline(timeout));
+                if (scheduler.await(revoked, timeout.toNanos())) {
+                    BlockingCalls.await(revoked);
+                }
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
             } catch (LeaseNotFoundException
                     | UnavailableException
                     | OutcomeUnknownException

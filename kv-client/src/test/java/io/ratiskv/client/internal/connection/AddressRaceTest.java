@@ -14,6 +14,7 @@ import io.ratiskv.client.fake.FakeStore;
 import io.ratiskv.client.fake.SilentHost;
 import io.ratiskv.client.internal.cluster.CallOptions;
 import io.ratiskv.client.internal.cluster.Cluster;
+import io.ratiskv.client.internal.connection.threads.NioThread;
 import io.ratiskv.protocol.Request;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -119,7 +120,7 @@ class AddressRaceTest {
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty());
-        return new ConnectedCluster(settings, host -> addresses.clone(), Duration.ofHours(1));
+        return new ConnectedCluster(settings, host -> addresses.clone(), Duration.ofHours(1), NioThread::new);
     }
 
     private static InetAddress loopback(int last) throws IOException {

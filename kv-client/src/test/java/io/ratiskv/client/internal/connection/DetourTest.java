@@ -14,6 +14,7 @@ import io.ratiskv.client.fake.FakeStore;
 import io.ratiskv.client.fake.SilentHost;
 import io.ratiskv.client.internal.cluster.CallOptions;
 import io.ratiskv.client.internal.cluster.Cluster;
+import io.ratiskv.client.internal.connection.threads.NioThread;
 import io.ratiskv.protocol.Request;
 import io.ratiskv.protocol.Request.BodyCase;
 import io.ratiskv.protocol.Welcome;
@@ -272,7 +273,7 @@ class DetourTest {
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty());
-        Cluster client = new ConnectedCluster(settings, this::addresses, NEVER);
+        Cluster client = new ConnectedCluster(settings, this::addresses, NEVER, NioThread::new);
         clients.add(client);
         return client;
     }

@@ -9,6 +9,7 @@ import io.ratiskv.client.fake.FakeMember;
 import io.ratiskv.client.fake.FakeStore;
 import io.ratiskv.client.internal.cluster.CallOptions;
 import io.ratiskv.client.internal.cluster.Cluster;
+import io.ratiskv.client.internal.connection.threads.NioThread;
 import io.ratiskv.protocol.tls.LiveCertificates;
 import io.ratiskv.testing.tls.TestCertificates;
 import java.io.IOException;
@@ -77,6 +78,6 @@ class TlsRenewalTest {
                 Optional.empty(),
                 Optional.of(certificates),
                 Optional.empty());
-        return new ConnectedCluster(settings, InetAddress::getAllByName, Duration.ofHours(1));
+        return new ConnectedCluster(settings, InetAddress::getAllByName, Duration.ofHours(1), NioThread::new);
     }
 }

@@ -15,6 +15,7 @@ import io.ratiskv.client.fake.FakeStore;
 import io.ratiskv.client.fake.ManualClock;
 import io.ratiskv.client.fake.UntimedCluster;
 import io.ratiskv.client.internal.cluster.Cluster;
+import io.ratiskv.client.internal.support.Scheduler;
 import io.ratiskv.protocol.ErrorCode;
 import io.ratiskv.protocol.Request.BodyCase;
 import java.lang.reflect.InvocationTargetException;
@@ -148,11 +149,20 @@ class ClientLeasesTest {
 
     /** Returns leases with a keeper of their own, whose timers are those of the manual clock. */
     private ClientLeases leases() {
+        Scheduler manualTime = (Scheduler) Proxy.newProxyInstance(
+                Scheduler.class.getClassLoader(),
+                new Class<?>[] {Scheduler.class},
+                (self, method, args) -> method.getName().equals("elapsedNanos")
+                        ? clock.nanoTime()
+                        : method.invoke(cluster.scheduler(), args));
         Cluster manualTimers = (Cluster) Proxy.newProxyInstance(
                 Cluster.class.getClassLoader(), new Class<?>[] {Cluster.class}, (self, method, args) -> {
                     if (method.getName().equals("after")) {
                         clock.after((Long) args[0], (Runnable) args[1]);
                         return null;
+                    }
+                    if (method.getName().equals("scheduler")) {
+                        return manualTime;
                     }
                     try {
                         return method.invoke(cluster, args);
@@ -160,6 +170,6 @@ class ClientLeasesTest {
                         throw e.getCause();
                     }
                 });
-        return new ClientLeases(manualTimers, OPTIONS, clock::nanoTime);
+        return new ClientLeases(manualTimers, OPTIONS);
     }
 }

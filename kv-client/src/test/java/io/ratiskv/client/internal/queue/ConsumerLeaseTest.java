@@ -12,6 +12,7 @@ import io.ratiskv.client.internal.cluster.CallOptions;
 import io.ratiskv.client.internal.cluster.Cluster;
 import io.ratiskv.client.internal.cluster.ConsumerRef;
 import io.ratiskv.client.internal.lease.ClientLeases;
+import io.ratiskv.client.simulation.SimulatedThread;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -43,6 +44,9 @@ class ConsumerLeaseTest {
                             ((Runnable) arguments[1]).run();
                         }
                         return null;
+                    }
+                    case "scheduler" -> {
+                        return new SimulatedThread(1);
                     }
                     case "callbacks" -> {
                         return (Executor) Runnable::run;

@@ -46,7 +46,7 @@ final class Attempt implements Exchange {
     }
 
     long ageMillis() {
-        return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - askedNanos);
+        return TimeUnit.NANOSECONDS.toMillis(connection.scheduler().nanoTime() - askedNanos);
     }
 
     /** Returns whether nothing at all has arrived from the member while this response was due. */

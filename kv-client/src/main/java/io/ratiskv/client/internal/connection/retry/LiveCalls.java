@@ -1,10 +1,10 @@
 package io.ratiskv.client.internal.connection.retry;
 
-import io.netty.channel.EventLoop;
-import io.netty.util.concurrent.ScheduledFuture;
 import io.ratiskv.client.KvException;
+import io.ratiskv.client.internal.connection.threads.NetworkThread;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -18,20 +18,20 @@ public final class LiveCalls {
     /** The minimum time between two scans. Calls that time out together are woken together, up to this much late. */
     static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
-    private final EventLoop loop;
+    private final NetworkThread thread;
     private final List<RetryingCall> live = new ArrayList<>();
-    private @Nullable ScheduledFuture<?> timer;
+    private @Nullable Future<?> timer;
     private long timerNanos;
     private @Nullable KvException over;
 
-    LiveCalls(EventLoop loop) {
-        this.loop = loop;
+    LiveCalls(NetworkThread thread) {
+        this.thread = thread;
     }
 
     void add(RetryingCall call) {
         KvException reason = over;
         if (reason != null) {
-            loop.execute(() -> call.end(String.valueOf(reason.getMessage()), reason));
+            thread.loop().execute(() -> call.end(String.valueOf(reason.getMessage()), reason));
         }
         call.place = live.size();
         live.add(call);
@@ -52,7 +52,7 @@ public final class LiveCalls {
     /** Schedules a wake-up at {@link RetryingCall#wakeNanos}. */
     void wakes(RetryingCall call) {
         if (timer == null || call.wakeNanos - timerNanos < 0) {
-            setTimer(call.wakeNanos, System.nanoTime());
+            setTimer(call.wakeNanos, thread.nanoTime());
         }
     }
 
@@ -61,12 +61,12 @@ public final class LiveCalls {
             timer.cancel(false);
         }
         timerNanos = atNanos;
-        timer = loop.schedule(this::wakeDue, Math.max(0, atNanos - nowNanos), TimeUnit.NANOSECONDS);
+        timer = thread.after(atNanos - nowNanos, this::wakeDue);
     }
 
     private void wakeDue() {
         timer = null;
-        long now = System.nanoTime();
+        long now = thread.nanoTime();
         List<RetryingCall> due = new ArrayList<>();
         long earliest = Long.MAX_VALUE;
         for (RetryingCall call : live) {

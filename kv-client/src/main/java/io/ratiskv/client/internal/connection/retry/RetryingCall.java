@@ -150,7 +150,7 @@ public final class RetryingCall {
         if (!fitsHistory()) {
             return;
         }
-        long now = System.nanoTime();
+        long now = network.nanoTime();
         if (deadlineNanos - now <= 0) {
             end("no response within the deadline", network.members().failures().onlyWrongClusters(route));
             return;
@@ -298,7 +298,7 @@ public final class RetryingCall {
     }
 
     private long remainingNanos() {
-        return deadlineNanos - System.nanoTime();
+        return deadlineNanos - network.nanoTime();
     }
 
     /** Returns how long to wait for a response before also trying another member. */
@@ -310,7 +310,7 @@ public final class RetryingCall {
     }
 
     private void wakeIn(long nanos) {
-        wakeIn(nanos, System.nanoTime());
+        wakeIn(nanos, network.nanoTime());
     }
 
     private void wakeIn(long nanos, long now) {

@@ -1,9 +1,9 @@
 package io.ratiskv.client.internal.connection.retry;
 
 import io.ratiskv.client.Throttling;
+import io.ratiskv.client.internal.support.Scheduler;
 import io.ratiskv.protocol.Request;
 import java.util.Optional;
-import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,12 +11,10 @@ import org.jspecify.annotations.Nullable;
  * capacity for the other. Keep-alives, sessions, member queries and watches are never throttled.
  */
 public record Throttles(Throttle writes, Throttle reads) {
-    public static Throttles of(Optional<Throttling> settings) {
-        return new Throttles(throttle(settings.orElse(null)), throttle(settings.orElse(null)));
-    }
-
-    private static Throttle throttle(@Nullable Throttling settings) {
-        return new Throttle(settings, System::nanoTime, new SplittableRandom());
+    public static Throttles of(Optional<Throttling> settings, Scheduler scheduler) {
+        return new Throttles(
+                new Throttle(settings.orElse(null), scheduler::nanoTime, scheduler.random()),
+                new Throttle(settings.orElse(null), scheduler::nanoTime, scheduler.random()));
     }
 
     /** Returns the throttle for a kind of request; null if it is not throttled. */

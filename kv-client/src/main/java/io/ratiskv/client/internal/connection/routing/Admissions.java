@@ -93,12 +93,12 @@ final class Admissions {
     void retire(@Nullable Connection replaced, String reason) {
         if (replaced != null && !replaced.isClosed()) {
             retiring.add(replaced);
-            retire(replaced, reason, System.nanoTime() + RETIREMENT_MAX.toNanos());
+            retire(replaced, reason, dialer.nanoTime() + RETIREMENT_MAX.toNanos());
         }
     }
 
     private void retire(Connection replaced, String reason, long deadlineNanos) {
-        if (!replaced.isAdmitted() || replaced.isIdle() || System.nanoTime() - deadlineNanos >= 0) {
+        if (!replaced.isAdmitted() || replaced.isIdle() || dialer.nanoTime() - deadlineNanos >= 0) {
             retiring.remove(replaced);
             replaced.close(reason, null);
         } else {

@@ -42,7 +42,7 @@ final class Detour {
     private boolean awaited;
 
     private @Nullable Connection inUse;
-    private long pausedUntilNanos = System.nanoTime();
+    private long pausedUntilNanos;
     private String failure = "";
 
     /** @param configured whether the application has given the client this endpoint */
@@ -52,6 +52,7 @@ final class Detour {
         this.relays = relays;
         this.pool = pool;
         this.dialer = dialer;
+        this.pausedUntilNanos = dialer.nanoTime();
     }
 
     boolean isForeign() {
@@ -82,7 +83,7 @@ final class Detour {
     }
 
     private void tunnelIfBlocked(Connection direct) {
-        if (attempt != null || !reachability.isBlocked(direct) || System.nanoTime() - pausedUntilNanos < 0) {
+        if (attempt != null || !reachability.isBlocked(direct) || dialer.nanoTime() - pausedUntilNanos < 0) {
             return;
         }
         awaited = reachability.isBlockedAtOnce(direct);
@@ -120,7 +121,7 @@ final class Detour {
         inUse = connection;
         required = false;
         failure = "";
-        pausedUntilNanos = System.nanoTime();
+        pausedUntilNanos = dialer.nanoTime();
         if (connection.isTunnel()) {
             retryDirect(connection, null, 0);
         } else {
@@ -148,7 +149,7 @@ final class Detour {
         reachability.forgetFailures();
         // A foreign address has no other way to its member, which may be back at any moment.
         if (costly || (!isForeign() && !reason.isEmpty())) {
-            pausedUntilNanos = System.nanoTime() + PAUSE.toNanos();
+            pausedUntilNanos = dialer.nanoTime() + PAUSE.toNanos();
         }
         stop();
     }

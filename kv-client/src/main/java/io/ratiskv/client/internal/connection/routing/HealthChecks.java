@@ -154,7 +154,7 @@ public final class HealthChecks {
                 connection.health(Health.FAILING);
                 quickRounds = QUICK_ROUNDS;
                 redials = 0;
-                redialedNanos = System.nanoTime();
+                redialedNanos = dialer.nanoTime();
                 compare();
                 return;
             } else if (ofOther != Result.PASSED) {
@@ -173,10 +173,10 @@ public final class HealthChecks {
         private void redialIfShared() {
             Set<Endpoint> listed = Remotes.listedIn(HistoryPin.topologyOf(connection));
             boolean due =
-                    System.nanoTime() - redialedNanos >= REDIALS.delay(redials).toNanos();
+                    dialer.nanoTime() - redialedNanos >= REDIALS.delay(redials).toNanos();
             if (due && !listed.isEmpty() && !listed.contains(connection.endpoint())) {
                 redials++;
-                redialedNanos = System.nanoTime();
+                redialedNanos = dialer.nanoTime();
                 dialer.dial(connection.endpoint(), pool);
             }
         }
@@ -200,7 +200,7 @@ public final class HealthChecks {
     private final class Probe implements Exchange {
         private final Connection connection;
         private final Consumer<Result> then;
-        private final long askedNanos = System.nanoTime();
+        private final long askedNanos = dialer.nanoTime();
         private final Future<?> timer;
 
         Probe(Connection connection, Consumer<Result> then) {

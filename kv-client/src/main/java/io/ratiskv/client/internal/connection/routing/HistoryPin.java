@@ -123,7 +123,7 @@ public final class HistoryPin {
     }
 
     private Survey startSurvey() {
-        long now = System.nanoTime();
+        long now = dialer.nanoTime();
         if (!pinned.isEmpty()) {
             remotes.discover();
         }
@@ -132,7 +132,7 @@ public final class HistoryPin {
                 .map(Remote::connect)
                 .toList();
         // A host that crashes closes no connections.
-        asked.stream().filter(this::isOwn).forEach(connection -> connection.overdue(System.nanoTime() + 1));
+        asked.stream().filter(this::isOwn).forEach(connection -> connection.overdue(dialer.nanoTime() + 1));
         return new Survey(now, asked);
     }
 
@@ -147,7 +147,7 @@ public final class HistoryPin {
                     case ACCEPTED -> FIRST_GREETING_MAX;
                     case ANSWERED -> SURVEY_MAX;
                 };
-        return System.nanoTime() - running.startNanos() < limit.toNanos();
+        return dialer.nanoTime() - running.startNanos() < limit.toNanos();
     }
 
     private void checkLater() {

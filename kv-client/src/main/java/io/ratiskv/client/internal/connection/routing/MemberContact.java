@@ -1,13 +1,12 @@
 package io.ratiskv.client.internal.connection.routing;
 
-import io.netty.util.concurrent.Future;
 import io.ratiskv.client.internal.connection.transport.Connection;
 import io.ratiskv.client.internal.connection.transport.Dialer;
 import io.ratiskv.protocol.Topology;
 import io.ratiskv.protocol.retry.ExponentialBackoff;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -68,7 +67,7 @@ final class MemberContact {
         retries = 0;
         Duration left = SILENCE_MAX.minusNanos(connection.silentNanos());
         if (left.isNegative()) {
-            connection.overdue(System.nanoTime());
+            connection.overdue(dialer.nanoTime());
         }
         checkIn(left.isNegative() ? PING_TIMEOUT : left);
     }
@@ -98,7 +97,7 @@ final class MemberContact {
     }
 
     private void retryLater() {
-        checkIn(Duration.ofNanos(RETRIES.equalJitterNanos(retries++, ThreadLocalRandom.current())));
+        checkIn(Duration.ofNanos(RETRIES.equalJitterNanos(retries++, dialer.random())));
     }
 
     private void checkIn(Duration delay) {

@@ -8,9 +8,9 @@ import io.ratiskv.protocol.LeaderHint;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /** Chooses the member for each attempt, by the {@link State} of the endpoints. Thread: network. */
@@ -19,6 +19,7 @@ public final class Members {
     private final ConnectionPool pool;
     private final Remotes remotes;
     private final HealthChecks checks;
+    private final RandomGenerator random;
     private int turn;
 
     public Members(
@@ -28,6 +29,7 @@ public final class Members {
             Dialer dialer,
             Duration attemptTimeout) {
         this.nearest = nearest;
+        this.random = dialer.random();
         this.pool = new ConnectionPool(configured, nearest, discovery, dialer);
         this.remotes = pool.remotes;
         this.checks = new HealthChecks(pool, dialer, attemptTimeout, failing -> nextReady(Set.of(failing)));
@@ -123,7 +125,7 @@ public final class Members {
         List<Remote> ready = remotes.all().stream()
                 .filter(remote -> !asked.contains(remote.endpoint) && isReady(remote))
                 .toList();
-        return ready.isEmpty() ? null : ready.get(ThreadLocalRandom.current().nextInt(ready.size())).endpoint;
+        return ready.isEmpty() ? null : ready.get(random.nextInt(ready.size())).endpoint;
     }
 
     /** Not after a permanent error, such as a wrong password, which the other members would only repeat. */

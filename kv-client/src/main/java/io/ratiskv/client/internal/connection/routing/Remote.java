@@ -3,10 +3,10 @@ package io.ratiskv.client.internal.connection.routing;
 import io.ratiskv.client.ErrorDetail;
 import io.ratiskv.client.KvException;
 import io.ratiskv.client.internal.connection.transport.Connection;
+import io.ratiskv.client.internal.connection.transport.Dialer;
 import io.ratiskv.client.internal.connection.transport.Endpoint;
 import io.ratiskv.protocol.retry.ExponentialBackoff;
 import java.time.Duration;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** One endpoint, with the connection that calls use and its last failure. Thread: network. */
@@ -42,23 +42,26 @@ final class Remote {
     final Detour detour;
     Source source;
 
-    private final Supplier<Connection> dial;
+    private final Dialer dialer;
+    private final Connection.Observer pool;
     private @Nullable Connection connection;
     /** The failures since a member last responded at this endpoint. */
     private int failures;
 
-    private long coolUntilNanos = System.nanoTime();
+    private long coolUntilNanos;
     private @Nullable KvException fatal;
     private @Nullable KvException wrongHistory;
     private String lastFailure = "";
     private ErrorDetail detail = ErrorDetail.NONE;
     private long failedNanos;
 
-    Remote(Endpoint endpoint, Source source, Detour detour, Supplier<Connection> dial) {
+    Remote(Endpoint endpoint, Source source, Detour detour, Dialer dialer, Connection.Observer pool) {
         this.endpoint = endpoint;
         this.source = source;
         this.detour = detour;
-        this.dial = dial;
+        this.dialer = dialer;
+        this.pool = pool;
+        this.coolUntilNanos = dialer.nanoTime();
     }
 
     State state() {
@@ -84,13 +87,13 @@ final class Remote {
     }
 
     boolean mayDial() {
-        return connection == null && System.nanoTime() - coolUntilNanos >= 0;
+        return connection == null && dialer.nanoTime() - coolUntilNanos >= 0;
     }
 
     /** Returns the connection, opening one if necessary. */
     Connection connect() {
         if (connection == null) {
-            connection = dial.get();
+            connection = dialer.dial(endpoint, pool);
             detour.dialing(connection);
         }
         return connection;
@@ -105,7 +108,7 @@ final class Remote {
     void established(Connection welcomed) {
         connection = welcomed;
         failures = 0;
-        coolUntilNanos = System.nanoTime();
+        coolUntilNanos = dialer.nanoTime();
         lastFailure = "";
         fatal = null;
         detail = ErrorDetail.NONE;
@@ -122,7 +125,7 @@ final class Remote {
         fatal = permanent;
         lastFailure = reason;
         detail = closed.failure();
-        failedNanos = System.nanoTime();
+        failedNanos = dialer.nanoTime();
         if (!closed.wasWelcomed() || closed.isSuspect() || closed.refusal() != null) {
             coolUntilNanos = failedNanos + COOL_DOWN.delay(failures++).toNanos();
         }
@@ -156,7 +159,7 @@ final class Remote {
     /** Describes the last failure; null if the member has responded since and is not refused. */
     @Nullable
     String failure() {
-        long millis = Duration.ofNanos(System.nanoTime() - failedNanos).toMillis();
+        long millis = Duration.ofNanos(dialer.nanoTime() - failedNanos).toMillis();
         return lastFailure.isEmpty() ? refusal() : lastFailure + ", " + millis + " ms ago; no response since";
     }
 }

@@ -51,7 +51,7 @@ final class Remotes {
     private Remote add(Endpoint endpoint, Source source) {
         return known.computeIfAbsent(endpoint, unknown -> {
             Detour detour = new Detour(endpoint, source == Source.SETTINGS, relays, dialer, observer);
-            return new Remote(endpoint, source, detour, () -> dialer.dial(endpoint, observer));
+            return new Remote(endpoint, source, detour, dialer, observer);
         });
     }
 

@@ -1,6 +1,5 @@
 package io.ratiskv.client.internal.connection.routing;
 
-import io.netty.util.concurrent.Future;
 import io.ratiskv.client.KvException;
 import io.ratiskv.client.internal.connection.codec.Errors;
 import io.ratiskv.client.internal.connection.transport.Connection;
@@ -12,6 +11,7 @@ import io.ratiskv.protocol.ErrorCode;
 import io.ratiskv.protocol.Request;
 import io.ratiskv.protocol.Response;
 import io.ratiskv.protocol.TunnelRequest;
+import java.util.concurrent.Future;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -157,7 +157,7 @@ final class TunnelAttempt {
     /** Asks a relay whether it could open the tunnel. */
     private final class Probe implements Exchange {
         private final Connection relay;
-        private final long askedNanos = System.nanoTime();
+        private final long askedNanos = dialer.nanoTime();
 
         Probe(Connection relay) {
             this.relay = relay;

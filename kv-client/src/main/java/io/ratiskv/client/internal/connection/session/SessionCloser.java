@@ -11,7 +11,6 @@ import io.ratiskv.protocol.Request;
 import io.ratiskv.protocol.Response;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Closes the session of a client with a random identity, so that the cluster can discard it now. The session would also
@@ -42,8 +41,16 @@ public final class SessionCloser {
         long nanos = Math.min(TIMEOUT_MAX.toNanos(), Math.max(0, left.toNanos()));
         Call<Boolean> closed = new Call<>();
         network.loop().execute(() -> send(nanos, closed));
-        closed.completeOnTimeout(false, nanos + LATE_MAX.toNanos(), TimeUnit.NANOSECONDS)
-                .join();
+        // A task that closes its own client has been interrupted, and must still close the session.
+        boolean interrupted = Thread.interrupted();
+        try {
+            network.thread().await(closed, nanos + LATE_MAX.toNanos());
+        } catch (InterruptedException e) {
+            interrupted = true;
+        }
+        if (interrupted) {
+            Thread.currentThread().interrupt();
+        }
     }
 
     private void send(long nanos, Call<Boolean> closed) {
@@ -68,6 +75,6 @@ public final class SessionCloser {
                 closed.complete(false);
             }
         };
-        new RetryingCall(network, request, Route.LEADER, System.nanoTime() + nanos, () -> null, sink).start();
+        new RetryingCall(network, request, Route.LEADER, network.nanoTime() + nanos, () -> null, sink).start();
     }
 }

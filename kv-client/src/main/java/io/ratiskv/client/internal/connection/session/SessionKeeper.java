@@ -10,6 +10,7 @@ import io.ratiskv.client.internal.connection.codec.Errors;
 import io.ratiskv.client.internal.connection.codec.Failure;
 import io.ratiskv.client.internal.connection.codec.Responses;
 import io.ratiskv.client.internal.support.Overtaking;
+import io.ratiskv.client.internal.support.Scheduler;
 import io.ratiskv.protocol.ErrorCode;
 import io.ratiskv.protocol.OpenSessionResponse;
 import io.ratiskv.protocol.Renewals;
@@ -42,6 +43,7 @@ public final class SessionKeeper {
     private final SessionOpener opener;
     private final UnresolvedWrites unresolved;
     private final Runnable windowTight;
+    private final Scheduler scheduler;
     private final Deque<Write> waiting = new ArrayDeque<>();
     /** Writes that wait for storage space, without blocking other writes. */
     private final Set<Write> postponed = new LinkedHashSet<>();
@@ -65,7 +67,13 @@ public final class SessionKeeper {
     private record Visitor(long deadlineNanos, Consumer<Session> action, Consumer<Failure> failed) {}
 
     /** @param windowTight called when a write with an unknown outcome holds half of the window */
-    public SessionKeeper(String identity, SessionOpener opener, UnresolvedWrites unresolved, Runnable windowTight) {
+    public SessionKeeper(
+            String identity,
+            SessionOpener opener,
+            UnresolvedWrites unresolved,
+            Runnable windowTight,
+            Scheduler scheduler) {
+        this.scheduler = scheduler;
         this.identity = identity;
         this.opener = opener;
         this.unresolved = unresolved;
@@ -248,7 +256,7 @@ public final class SessionKeeper {
             return;
         }
         long latest = 0;
-        long now = System.nanoTime();
+        long now = scheduler.nanoTime();
         for (Write write : waiting) {
             latest = Math.max(latest, write.deadlineNanos() - now);
         }
@@ -295,7 +303,7 @@ public final class SessionKeeper {
 
     private void notOpened(Failure failure) {
         boolean fatal = failure.isFinal() || failure.own() != null;
-        long now = System.nanoTime();
+        long now = scheduler.nanoTime();
         // Only expired operations fail. Others may have joined since, with later deadlines.
         List<Visitor> ended = visitors.stream()
                 .filter(visitor -> fatal || visitor.deadlineNanos() - now <= 0)

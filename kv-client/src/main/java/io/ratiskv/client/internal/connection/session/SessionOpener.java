@@ -12,7 +12,6 @@ import io.ratiskv.protocol.Request;
 import io.ratiskv.protocol.Response;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -26,7 +25,7 @@ public final class SessionOpener {
     private final Network network;
     private final String identity;
     private final Duration retention;
-    private long instance = ThreadLocalRandom.current().nextLong();
+    private long instance;
     private @Nullable RetryingCall asking;
     private List<Tried> lastTried = List.of();
 
@@ -34,6 +33,7 @@ public final class SessionOpener {
         this.network = network;
         this.identity = identity;
         this.retention = retention;
+        renew();
     }
 
     boolean isAsking() {
@@ -44,7 +44,7 @@ public final class SessionOpener {
      * Makes the next request start a new incarnation, after which unapplied writes of older ones can never be applied.
      */
     void renew() {
-        instance = ThreadLocalRandom.current().nextLong();
+        instance = network.thread().random().nextLong();
     }
 
     /** Returns the members that the current or last request tried, with their failures. */

@@ -23,7 +23,6 @@ import io.ratiskv.protocol.ResolveResponse;
 import io.ratiskv.protocol.Response;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Determines the outcome of writes without causing any to be applied. If a write was not applied yet, it starts a new
@@ -98,7 +97,7 @@ public final class UnknownOutcomeResolver {
                 keeper.forgettable(oldest.get());
             }
         });
-        new Question(oldest.get(), System.nanoTime() + ownDeadlineNanos, call).begin();
+        new Question(oldest.get(), network.nanoTime() + ownDeadlineNanos, call).begin();
     }
 
     private final class Question {
@@ -114,9 +113,8 @@ public final class UnknownOutcomeResolver {
         }
 
         void begin() {
-            long nanos = Math.max(0, deadlineNanos - System.nanoTime());
-            var timer =
-                    network.loop().schedule(() -> fail("no response within the deadline"), nanos, TimeUnit.NANOSECONDS);
+            long nanos = Math.max(0, deadlineNanos - network.nanoTime());
+            var timer = network.thread().after(nanos, () -> fail("no response within the deadline"));
             call.whenComplete((resolution, failure) -> timer.cancel(false));
             if (keeper.isFenced()) {
                 ask();

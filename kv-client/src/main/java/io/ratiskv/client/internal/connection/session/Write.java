@@ -1,6 +1,5 @@
 package io.ratiskv.client.internal.connection.session;
 
-import io.netty.util.concurrent.ScheduledFuture;
 import io.ratiskv.client.KvException;
 import io.ratiskv.client.RequestId;
 import io.ratiskv.client.WriteResult;
@@ -16,7 +15,7 @@ import io.ratiskv.client.internal.connection.routing.Route;
 import io.ratiskv.protocol.Request;
 import io.ratiskv.protocol.Response;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,7 +32,7 @@ public final class Write implements ResponseSink {
     private final long retryMarginNanos;
     private final long historyChanges;
     private final Call<WriteResult> call;
-    private @Nullable ScheduledFuture<?> waitTimer;
+    private @Nullable Future<?> waitTimer;
     private @Nullable RetryingCall sending;
     private @Nullable Session session;
     private @Nullable RequestId id;
@@ -84,8 +83,8 @@ public final class Write implements ResponseSink {
 
     /** Starts the timer that enforces its deadline until it is sent. */
     void await() {
-        long nanos = Math.max(0, deadlineNanos - System.nanoTime());
-        waitTimer = network.loop().schedule(() -> keeper.expired(this), nanos, TimeUnit.NANOSECONDS);
+        long nanos = Math.max(0, deadlineNanos - network.nanoTime());
+        waitTimer = network.thread().after(nanos, () -> keeper.expired(this));
     }
 
     void send(Session through, RequestId newId) {
@@ -117,12 +116,12 @@ public final class Write implements ResponseSink {
     @Override
     public boolean postponed(Failure newRefusal, long retryAfterMs) {
         long nanos = network.policy().backOffNanos(postponements++, retryAfterMs);
-        if (session == null || id == null || deadlineNanos - System.nanoTime() <= nanos) {
+        if (session == null || id == null || deadlineNanos - network.nanoTime() <= nanos) {
             return false;
         }
         sending = null;
         refusal = newRefusal;
-        waitTimer = network.loop().schedule(() -> keeper.resume(this), nanos, TimeUnit.NANOSECONDS);
+        waitTimer = network.thread().after(nanos, () -> keeper.resume(this));
         keeper.postponed(this, session, id);
         return true;
     }

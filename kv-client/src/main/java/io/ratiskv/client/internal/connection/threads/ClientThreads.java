@@ -3,8 +3,6 @@ package io.ratiskv.client.internal.connection.threads;
 import static java.util.Objects.requireNonNull;
 
 import io.netty.channel.EventLoop;
-import io.netty.channel.SingleThreadIoEventLoop;
-import io.netty.channel.nio.NioIoHandler;
 import io.netty.util.concurrent.EventExecutor;
 import io.ratiskv.client.internal.cluster.CallbackKind;
 import java.time.Duration;
@@ -16,7 +14,6 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Owns the client's threads: the network thread, a pool for each kind of callback, threads for DNS lookups, and one
@@ -33,17 +30,8 @@ public final class ClientThreads {
     /** The maximum number of tasks that wait for the application's executor. The client's pool runs any beyond that. */
     static final int HAND_OVERS_MAX = 100_000;
 
-    static {
-        // Loading Netty's flight recorder events for buffers takes a sixth of the CPU time of a process that makes one
-        // call. The packaged client has its own copy of Netty, and this name is relocated with it.
-        if (System.getProperty("io.netty.jfr.enabled") == null) {
-            System.setProperty("io.netty.jfr.enabled", "false");
-        }
-    }
-
     private final EventLoop loop;
-    // The event loop creates it for its first task.
-    private volatile @Nullable Thread network;
+    private final NetworkThread network;
     private final Map<CallbackKind, GrowingPool> pools = new EnumMap<>(CallbackKind.class);
     private final Map<CallbackKind, Callbacks> callbacks = new EnumMap<>(CallbackKind.class);
 
@@ -54,18 +42,11 @@ public final class ClientThreads {
     private final ThreadPoolExecutor handOver;
     private final String handOverName;
 
-    public ClientThreads(String name) {
+    public ClientThreads(String name, NetworkThread network) {
         // Callbacks need the application's class loader, for example in a container with several applications.
         ClassLoader callers = Thread.currentThread().getContextClassLoader();
-        loop = new SingleThreadIoEventLoop(
-                null,
-                task -> {
-                    Thread thread = new Thread(task, name + "-net");
-                    thread.setDaemon(true);
-                    network = thread;
-                    return thread;
-                },
-                NioIoHandler.newFactory());
+        this.network = network;
+        loop = network.loop();
         lookUps = threads(name + "-lookup", LOOK_UPS_MAX, HAND_OVERS_MAX);
         handOverName = name + "-handover";
         handOver = threads(handOverName, 1, HAND_OVERS_MAX);
@@ -125,13 +106,12 @@ public final class ClientThreads {
     /** Runs a task periodically until the client is closed, on a thread that may block on file I/O. */
     public void every(Duration period, Runnable task) {
         try {
-            loop.schedule(
+            network.after(
+                    period.toNanos(),
                     () -> lookUps.execute(() -> {
                         task.run();
                         every(period, task);
-                    }),
-                    period.toNanos(),
-                    TimeUnit.NANOSECONDS);
+                    }));
         } catch (RejectedExecutionException closed) {
             // The client is closed, so this was the last run.
             return;
@@ -167,16 +147,12 @@ public final class ClientThreads {
         boolean interrupted = Thread.interrupted();
         try {
             if (!loop.inEventLoop()) {
-                loop.awaitTermination(timeout.toNanos(), TimeUnit.NANOSECONDS);
-                Thread ending = network;
-                if (ending != null) {
-                    ending.join(Math.max(1, timeout.toMillis()));
-                }
+                network.join(timeout);
             }
-            long endNanos = System.nanoTime() + timeout.toNanos();
+            long endNanos = network.nanoTime() + timeout.toNanos();
             for (GrowingPool pool : pools.values()) {
                 if (!inPool.get() && pool.isShutdown()) {
-                    pool.awaitTermination(endNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
+                    pool.awaitTermination(endNanos - network.nanoTime(), TimeUnit.NANOSECONDS);
                 }
             }
         } catch (InterruptedException e) {

@@ -5,8 +5,6 @@ import static io.ratiskv.client.internal.support.ClientLog.LOG;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelException;
 import io.netty.channel.ChannelOption;
-import io.netty.channel.EventLoop;
-import io.netty.util.concurrent.ScheduledFuture;
 import io.ratiskv.client.ErrorDetail;
 import io.ratiskv.client.KvException;
 import io.ratiskv.client.PermissionDeniedException;
@@ -24,7 +22,7 @@ import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.Future;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -44,7 +42,6 @@ public final class AddressRace implements Greeting.Observer {
 
     private final Connection connection;
     private final Hello hello;
-    private final EventLoop loop;
     private final Function<Greeting, Channel> open;
     private final Deque<InetSocketAddress> left;
     private final boolean hasSeveral;
@@ -53,18 +50,13 @@ public final class AddressRace implements Greeting.Observer {
     private @Nullable KvException fatal;
     private boolean mayGoBetter;
     private ErrorDetail detail = NOT_LISTENING;
-    private @Nullable ScheduledFuture<?> headStart;
+    private @Nullable Future<?> headStart;
 
     /** @param open starts connecting to a greeting's address */
     AddressRace(
-            Connection connection,
-            Hello hello,
-            EventLoop loop,
-            List<InetSocketAddress> addresses,
-            Function<Greeting, Channel> open) {
+            Connection connection, Hello hello, List<InetSocketAddress> addresses, Function<Greeting, Channel> open) {
         this.connection = connection;
         this.hello = hello;
-        this.loop = loop;
         this.open = open;
         this.left = new ArrayDeque<>(addresses);
         this.hasSeveral = addresses.size() > 1;
@@ -82,7 +74,7 @@ public final class AddressRace implements Greeting.Observer {
         Greeting greeting = new Greeting(connection.firstHop(), left.remove(), hello, this);
         running.put(greeting, open.apply(greeting));
         if (!left.isEmpty()) {
-            headStart = loop.schedule(this::next, HEAD_START.toNanos(), TimeUnit.NANOSECONDS);
+            headStart = connection.scheduler().after(HEAD_START.toNanos(), this::next);
         }
     }
 

@@ -7,6 +7,7 @@ import io.ratiskv.client.ErrorDetail;
 import io.ratiskv.client.KvException;
 import io.ratiskv.client.internal.connection.codec.DecodedRange;
 import io.ratiskv.client.internal.support.Overtaking;
+import io.ratiskv.client.internal.support.Scheduler;
 import io.ratiskv.protocol.CancelRequest;
 import io.ratiskv.protocol.ErrorCode;
 import io.ratiskv.protocol.LeaderHint;
@@ -83,6 +84,36 @@ public final class Connection extends ChannelInboundHandlerAdapter {
         BYPASSED
     }
 
+    /** What the connection may send. A closed connection keeps the phase that it has reached. */
+    private enum Phase {
+        /** It waits for the member's welcome. */
+        CONNECTING,
+        /** The member waits for this process to hash a password or fetch a token. */
+        LOGGING_IN,
+        /** It sends only the exchanges that need no admission. */
+        WELCOMED,
+        /** It sends all exchanges. */
+        ADMITTED
+    }
+
+    /** Whether the member has sent anything since a response became overdue. */
+    private enum Liveness {
+        RESPONSIVE,
+        /** It has not, and no ping is in flight, as before the welcome. */
+        SILENT,
+        /** It has not, and a ping is in flight. */
+        PINGED,
+        /** It has, but the ping is still in flight. */
+        RESUMED
+    }
+
+    private enum Input {
+        IDLE,
+        /** Responses arrive in batches, and the clock is read only for the first of each. */
+        IN_BATCH
+    }
+
+    private final Scheduler scheduler;
     private final Endpoint endpoint;
     private final @Nullable Endpoint relay;
     private final Observer observer;
@@ -92,35 +123,29 @@ public final class Connection extends ChannelInboundHandlerAdapter {
 
     private final OpenExchanges open = new OpenExchanges(HELLO_ID);
     private Runnable stopDialling = () -> {};
-    private boolean hasOtherAddresses;
+    private long silenceMaxNanos = SILENCE_MAX_NANOS;
     private @Nullable ChannelHandlerContext context;
     private @Nullable FrameWriter frames;
     private Limits limits = Limits.UNKNOWN;
     private @Nullable Topology topology;
-    private LeaderHint leaderHint = LeaderHint.getDefaultInstance();
-    private String memberId = "";
+    private Welcome welcome = Welcome.getDefaultInstance();
     private Health health = Health.SERVING;
-    private boolean admitted;
+    private Phase phase = Phase.CONNECTING;
+    private Liveness liveness = Liveness.RESPONSIVE;
+    private Input input = Input.IDLE;
     private @Nullable String refusal;
-    private boolean ready;
-    private boolean cancelsReads;
-    private boolean opensTunnels;
     private Progress progress = Progress.NONE;
     private ErrorDetail failure = ErrorDetail.NONE;
     private boolean metOverload;
-    private boolean loggingIn;
     private boolean closed;
     private int streams;
-    private long receivedNanos = System.nanoTime();
-    /** Responses arrive in batches, and the clock is read only for the first of each. */
-    private boolean reading;
-
-    private boolean suspect;
-    private boolean asking;
-    private long askedNanos;
+    private long receivedNanos;
+    private long pingedNanos;
 
     /** @param relay the endpoint through which the connection is tunneled; null for a direct connection */
-    Connection(Endpoint endpoint, @Nullable Endpoint relay, Observer observer) {
+    Connection(Endpoint endpoint, @Nullable Endpoint relay, Observer observer, Scheduler scheduler) {
+        this.scheduler = scheduler;
+        this.receivedNanos = scheduler.nanoTime();
         this.endpoint = endpoint;
         this.relay = relay;
         this.observer = observer;
@@ -129,6 +154,10 @@ public final class Connection extends ChannelInboundHandlerAdapter {
     /** @param stop called if the connection is closed before it is established */
     void dialledBy(Runnable stop) {
         stopDialling = stop;
+    }
+
+    public Scheduler scheduler() {
+        return scheduler;
     }
 
     public Endpoint endpoint() {
@@ -146,7 +175,7 @@ public final class Connection extends ChannelInboundHandlerAdapter {
 
     /** Returns whether the member has announced that it opens tunnels to other members. */
     public boolean opensTunnels() {
-        return opensTunnels;
+        return welcome.getOpensTunnels();
     }
 
     public Progress progress() {
@@ -193,7 +222,7 @@ public final class Connection extends ChannelInboundHandlerAdapter {
 
     /** Returns the member's name; empty before its welcome. */
     public String memberId() {
-        return memberId;
+        return welcome.getMemberId();
     }
 
     public Health health() {
@@ -216,29 +245,31 @@ public final class Connection extends ChannelInboundHandlerAdapter {
     }
 
     public boolean wasWelcomed() {
-        return ready;
+        return phase == Phase.WELCOMED || phase == Phase.ADMITTED;
     }
 
     /** Returns whether the member is waiting for this process to hash a password or fetch a token. */
     boolean isLoggingIn() {
-        return loggingIn;
+        return phase == Phase.LOGGING_IN;
     }
 
     void loggingIn(boolean now) {
-        loggingIn = now;
+        if (!wasWelcomed()) {
+            phase = now ? Phase.LOGGING_IN : Phase.CONNECTING;
+        }
         // Time spent in this process does not count as silence of the member.
-        receivedNanos = System.nanoTime();
+        receivedNanos = scheduler.nanoTime();
     }
 
     /** Records that a member has completed a step that precedes the welcome, such as the TLS handshake. */
     void advanced() {
         progressed(Progress.ANSWERED);
-        receivedNanos = System.nanoTime();
+        receivedNanos = scheduler.nanoTime();
     }
 
     /** Queues an exchange. Its outcome is reported later, never from within this call. */
     public void send(Exchange exchange) {
-        boolean mustWait = !admitted && exchange.needsAdmission();
+        boolean mustWait = !isAdmitted() && exchange.needsAdmission();
         Overtaking.add(mustWait ? held : waiting, exchange, Exchange::isUrgent);
         if (mustWait && refusal != null && context != null) {
             context.executor().execute(() -> {
@@ -246,7 +277,7 @@ public final class Connection extends ChannelInboundHandlerAdapter {
                     returnHeld(refusal);
                 }
             });
-        } else if (ready) {
+        } else if (wasWelcomed()) {
             writeWaiting();
         }
     }
@@ -258,11 +289,11 @@ public final class Connection extends ChannelInboundHandlerAdapter {
 
     /** Returns the leader that the welcome has named. */
     public LeaderHint leaderHint() {
-        return leaderHint;
+        return welcome.getLeader();
     }
 
     public boolean isAdmitted() {
-        return admitted;
+        return phase == Phase.ADMITTED;
     }
 
     /** Returns why only exchanges that need no admission are sent; null unless the connection is refused. */
@@ -272,7 +303,7 @@ public final class Connection extends ChannelInboundHandlerAdapter {
 
     /** Sends all exchanges from now on. This cannot be undone. */
     public void admit() {
-        admitted = true;
+        phase = Phase.ADMITTED;
         refusal = null;
         waiting.addAll(held);
         held.clear();
@@ -304,7 +335,7 @@ public final class Connection extends ChannelInboundHandlerAdapter {
      */
     public void cancel(Exchange read, long requestId) {
         FrameWriter writer = frames;
-        if (cancelsReads && writer != null && open.get(requestId) == read) {
+        if (welcome.getCancelsReads() && writer != null && open.get(requestId) == read) {
             // The response to this is dropped, like any response without an open exchange.
             writer.write(Outgoing.of(
                     open.nextId(),
@@ -320,13 +351,16 @@ public final class Connection extends ChannelInboundHandlerAdapter {
      * pinged. A member that is busy with a long response replies, and a host that is gone does not.
      */
     public void overdue(long dueSinceNanos) {
-        if (suspect || (ready && receivedNanos - dueSinceNanos >= 0)) {
+        if (isSuspect() || (wasWelcomed() && receivedNanos - dueSinceNanos >= 0)) {
             return;
         }
-        suspect = true;
-        if (ready && !closed && !asking) {
-            asking = true;
-            askedNanos = System.nanoTime();
+        if (liveness == Liveness.RESUMED) {
+            liveness = Liveness.PINGED;
+        } else if (!wasWelcomed() || closed) {
+            liveness = Liveness.SILENT;
+        } else {
+            liveness = Liveness.PINGED;
+            pingedNanos = scheduler.nanoTime();
             send(new Ping());
         }
     }
@@ -336,10 +370,9 @@ public final class Connection extends ChannelInboundHandlerAdapter {
      * immediately.
      */
     public boolean isGone() {
-        return suspect
-                && asking
-                && System.nanoTime() - askedNanos > PING_NANOS
-                && (hasOtherAddresses || silentNanos() > SILENCE_MAX_NANOS);
+        return liveness == Liveness.PINGED
+                && scheduler.nanoTime() - pingedNanos > PING_NANOS
+                && silentNanos() > silenceMaxNanos;
     }
 
     /** A host that crashes closes no connections, and its member may already be back at another address. */
@@ -372,27 +405,39 @@ public final class Connection extends ChannelInboundHandlerAdapter {
 
         @Override
         public void response(Response response) {
-            asking = false;
+            pingEnded();
         }
 
         @Override
         public void refused(KvException reason) {
-            asking = false;
+            pingEnded();
         }
 
         @Override
         public void lost(String reason, boolean sent) {
-            asking = false;
+            pingEnded();
         }
     }
 
-    /** Returns whether a ping is outstanding. Any incoming data clears this. */
+    private void pingEnded() {
+        liveness = isSuspect() ? Liveness.SILENT : Liveness.RESPONSIVE;
+    }
+
+    private void dataArrived() {
+        receivedNanos = scheduler.nanoTime();
+        liveness = switch (liveness) {
+            case RESPONSIVE, SILENT -> Liveness.RESPONSIVE;
+            case PINGED, RESUMED -> Liveness.RESUMED;
+        };
+    }
+
+    /** Returns whether the member has sent nothing since a response became overdue. */
     public boolean isSuspect() {
-        return suspect;
+        return liveness == Liveness.SILENT || liveness == Liveness.PINGED;
     }
 
     public long silentNanos() {
-        return System.nanoTime() - receivedNanos;
+        return scheduler.nanoTime() - receivedNanos;
     }
 
     /** Closes the connection and fails all its exchanges. */
@@ -429,28 +474,23 @@ public final class Connection extends ChannelInboundHandlerAdapter {
     }
 
     /** Takes over the channel after the member's welcome. */
-    void made(Response welcome, boolean otherAddresses) {
-        hasOtherAddresses = otherAddresses;
-        receivedNanos = System.nanoTime();
-        suspect = false;
-        ready = true;
-        limits = Limits.of(welcome.getWelcome());
-        cancelsReads = welcome.getWelcome().getCancelsReads();
-        opensTunnels = welcome.getWelcome().getOpensTunnels();
+    void made(Response greeting, boolean otherAddresses) {
+        welcome = greeting.getWelcome();
+        silenceMaxNanos = otherAddresses ? 0 : SILENCE_MAX_NANOS;
+        dataArrived();
+        phase = Phase.WELCOMED;
+        limits = Limits.of(welcome);
         progressed(Progress.ANSWERED);
-        memberId = welcome.getWelcome().getMemberId();
-        leaderHint = welcome.getWelcome().getLeader();
-        topology = welcome.getWelcome().hasTopology() ? welcome.getWelcome().getTopology() : null;
+        topology = welcome.hasTopology() ? welcome.getTopology() : null;
         observer.welcomed(this);
         writeWaiting();
     }
 
     @Override
     public void channelRead(ChannelHandlerContext from, Object message) {
-        if (!reading) {
-            reading = true;
-            receivedNanos = System.nanoTime();
-            suspect = false;
+        if (input != Input.IN_BATCH) {
+            input = Input.IN_BATCH;
+            dataArrived();
         }
         if (closed) {
             return;
@@ -474,7 +514,7 @@ public final class Connection extends ChannelInboundHandlerAdapter {
 
     @Override
     public void channelReadComplete(ChannelHandlerContext from) {
-        reading = false;
+        input = Input.IDLE;
     }
 
     private void received(long id, Response response) {

@@ -4,17 +4,16 @@ import static io.ratiskv.client.internal.connection.threads.ClientThreads.runUnl
 
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelFactory;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.ConnectTimeoutException;
 import io.netty.channel.EventLoop;
-import io.netty.channel.socket.SocketChannel;
-import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.util.NetUtil;
-import io.netty.util.concurrent.Future;
 import io.ratiskv.client.Login;
+import io.ratiskv.client.internal.connection.threads.NetworkThread;
 import io.ratiskv.protocol.Hello;
 import io.ratiskv.protocol.LoginRequest;
 import java.net.InetAddress;
@@ -24,10 +23,12 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.Random;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,6 +41,7 @@ public final class Dialer {
         InetAddress[] addresses(String host) throws UnknownHostException;
     }
 
+    private final NetworkThread thread;
     private final EventLoop loop;
     private final Executor lookUps;
     private final HostNames names;
@@ -49,8 +51,10 @@ public final class Dialer {
     private final @Nullable Tokens tokens;
 
     /** @param tls null for unencrypted connections */
-    public Dialer(EventLoop loop, Executor lookUps, HostNames names, Hello hello, Duration timeout, @Nullable Tls tls) {
-        this.loop = loop;
+    public Dialer(
+            NetworkThread thread, Executor lookUps, HostNames names, Hello hello, Duration timeout, @Nullable Tls tls) {
+        this.thread = thread;
+        this.loop = thread.loop();
         this.lookUps = lookUps;
         this.names = names;
         this.hello = hello;
@@ -58,19 +62,19 @@ public final class Dialer {
         this.tls = tls;
         Supplier<String> token =
                 tls == null ? null : tls.login().map(Login::token).orElse(null);
-        this.tokens = token == null ? null : new Tokens(token, Tokens.SUPPLIER_TIMEOUT, lookUps);
+        this.tokens = token == null ? null : new Tokens(token, Tokens.SUPPLIER_TIMEOUT, lookUps, thread);
     }
 
     /**
      * Starts connecting. The connection accepts exchanges immediately, and is closed if it is not established in time.
      */
     public Connection dial(Endpoint endpoint, Connection.Observer observer) {
-        return dial(new Connection(endpoint, null, observer));
+        return dial(new Connection(endpoint, null, observer, thread));
     }
 
     /** Like {@link #dial(Endpoint, Connection.Observer)}, through a tunnel that the member at {@code relay} opens. */
     public Connection tunnel(Endpoint endpoint, Endpoint relay, Connection.Observer observer) {
-        return dial(new Connection(endpoint, relay, observer));
+        return dial(new Connection(endpoint, relay, observer, thread));
     }
 
     /** Returns the time after which an attempt to connect is given up. */
@@ -78,14 +82,22 @@ public final class Dialer {
         return timeout;
     }
 
+    public long nanoTime() {
+        return thread.nanoTime();
+    }
+
+    public RandomGenerator random() {
+        return thread.random();
+    }
+
     /** Runs a task on the network thread after a delay, unless the client is closed by then. */
     public Future<?> after(Duration delay, Runnable task) {
-        return loop.schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS);
+        return thread.after(delay.toNanos(), task);
     }
 
     private Connection dial(Connection connection) {
         // One timeout covers lookup, connect and greeting. It restarts after a TLS handshake.
-        loop.schedule(() -> giveUp(connection), timeout.toNanos(), TimeUnit.NANOSECONDS);
+        thread.after(timeout.toNanos(), () -> giveUp(connection));
         byte @Nullable [] literal =
                 NetUtil.createByteArrayFromIpAddressString(connection.firstHop().host());
         if (literal != null && tls == null) {
@@ -103,10 +115,10 @@ public final class Dialer {
         long leftNanos = timeout.toNanos() - connection.silentNanos();
         if (connection.isLoggingIn()) {
             // The delay is in this process, and the member has its own timeout.
-            loop.schedule(() -> giveUp(connection), timeout.toNanos(), TimeUnit.NANOSECONDS);
+            thread.after(timeout.toNanos(), () -> giveUp(connection));
         } else if (leftNanos > 0) {
             // The member has done the expensive part. If thousands of clients reconnected now, none would get through.
-            loop.schedule(() -> giveUp(connection), leftNanos, TimeUnit.NANOSECONDS);
+            thread.after(leftNanos, () -> giveUp(connection));
         } else {
             connection.close("no greeting within " + timeout.toMillis() + " ms", null);
         }
@@ -123,7 +135,7 @@ public final class Dialer {
                 try {
                     List<InetAddress> all = Arrays.asList(
                             literal == null ? names.addresses(host) : new InetAddress[] {address(literal)});
-                    Collections.shuffle(all);
+                    Collections.shuffle(all, new Random(random().nextLong()));
                     runUnlessClosed(loop, () -> connect(connection, all));
                 } catch (UnknownHostException e) {
                     runUnlessClosed(
@@ -140,21 +152,21 @@ public final class Dialer {
                 .map(address ->
                         new InetSocketAddress(address, connection.firstHop().port()))
                 .toList();
-        new AddressRace(connection, hello, loop, all, greeting -> open(connection, greeting)).start();
+        new AddressRace(connection, hello, all, greeting -> open(connection, greeting)).start();
     }
 
     private Channel open(Connection connection, Greeting greeting) {
         Bootstrap bootstrap = new Bootstrap()
                 .group(loop)
-                .channel(NioSocketChannel.class)
+                .channelFactory((ChannelFactory<Channel>) thread::newChannel)
                 // The addresses are already resolved, and Netty's resolver would leave a thread behind for a second.
                 .disableResolver()
                 .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) timeout.toMillis())
                 .option(ChannelOption.TCP_NODELAY, true)
                 .option(ChannelOption.SO_KEEPALIVE, true)
-                .handler(new ChannelInitializer<SocketChannel>() {
+                .handler(new ChannelInitializer<Channel>() {
                     @Override
-                    protected void initChannel(SocketChannel channel) {
+                    protected void initChannel(Channel channel) {
                         if (tls != null) {
                             channel.pipeline().addLast(tls.handler(greeting.member(), connection::advanced));
                         }

@@ -105,14 +105,14 @@ final class TokenLogin extends ChannelInboundHandlerAdapter implements Exchange 
     private boolean accept(LoginResponse login) {
         accepted = offered;
         lastProblem = "";
-        expiryNanos = System.nanoTime() + MILLISECONDS.toNanos(login.getRemainingMs());
+        expiryNanos = connection.scheduler().nanoTime() + MILLISECONDS.toNanos(login.getRemainingMs());
         return tokens.accept(accepted, login.getUser(), expiryNanos);
     }
 
     private void renewLater() {
-        long third = NANOSECONDS.toMillis(expiryNanos - System.nanoTime()) / 3;
+        long third = NANOSECONDS.toMillis(expiryNanos - connection.scheduler().nanoTime()) / 3;
         long pause = Math.max(PAUSE_MILLIS_MIN, Math.min(PAUSE_MILLIS_MAX, third));
-        channel.eventLoop().schedule(this::renew, pause, MILLISECONDS);
+        connection.scheduler().after(MILLISECONDS.toNanos(pause), this::renew);
     }
 
     private void renew() {

@@ -1,10 +1,12 @@
 package io.ratiskv.client.internal.connection.transport;
 
+import io.ratiskv.client.internal.support.Scheduler;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -33,12 +35,14 @@ final class Tokens {
     private final Supplier<String> supplier;
     private final Duration timeout;
     private final Executor mayWait;
+    private final Scheduler scheduler;
     private CompletableFuture<String> fetching = CompletableFuture.completedFuture("");
     private @Nullable String accepted;
     private long expiryNanos;
     private String user = "";
 
-    Tokens(Supplier<String> supplier, Duration timeout, Executor mayWait) {
+    Tokens(Supplier<String> supplier, Duration timeout, Executor mayWait, Scheduler scheduler) {
+        this.scheduler = scheduler;
         this.supplier = supplier;
         this.timeout = timeout;
         this.mayWait = mayWait;
@@ -47,8 +51,9 @@ final class Tokens {
     /** Calls the supplier, or joins a call in progress that has not timed out. */
     CompletableFuture<String> fetch() {
         if (fetching.isDone()) {
-            fetching = CompletableFuture.supplyAsync(this::call, mayWait)
-                    .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS);
+            CompletableFuture<String> started = CompletableFuture.supplyAsync(this::call, mayWait);
+            scheduler.after(timeout.toNanos(), () -> started.completeExceptionally(new TimeoutException()));
+            fetching = started;
         }
         return fetching;
     }
@@ -74,7 +79,7 @@ final class Tokens {
 
     @Nullable
     String reusable() {
-        return expiryNanos - System.nanoTime() > REUSE_NANOS_MIN ? accepted : null;
+        return expiryNanos - scheduler.nanoTime() > REUSE_NANOS_MIN ? accepted : null;
     }
 
     /** Stops reusing a token that a member has refused. */

@@ -2,7 +2,6 @@ package io.ratiskv.client.internal.connection.watch;
 
 import static io.ratiskv.client.internal.support.ClientLog.LOG;
 
-import io.netty.util.concurrent.ScheduledFuture;
 import io.ratiskv.client.ClientClosedException;
 import io.ratiskv.client.CompactedException;
 import io.ratiskv.client.KvException;
@@ -26,6 +25,7 @@ import java.lang.System.Logger.Level;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -74,7 +74,7 @@ final class ResumingWatch implements WatchAttempt.Observer, WatchBuffer.Source {
     private final AtomicBoolean creditSoon = new AtomicBoolean();
     private volatile boolean waitsForConsumer;
     private @Nullable WatchAttempt current;
-    private @Nullable ScheduledFuture<?> timer;
+    private @Nullable Future<?> timer;
     private @Nullable Error tooMany;
     // The leader when the member was chosen. A watch that prefers the leader moves once for each new one.
     private @Nullable Endpoint knownLeader;
@@ -240,7 +240,7 @@ final class ResumingWatch implements WatchAttempt.Observer, WatchBuffer.Source {
 
     private void wakeIn(long nanos, Runnable action) {
         cancelTimer();
-        timer = network.loop().schedule(action, Math.max(0, nanos), TimeUnit.NANOSECONDS);
+        timer = network.thread().after(nanos, action);
     }
 
     private void cancelTimer() {
@@ -324,7 +324,7 @@ final class ResumingWatch implements WatchAttempt.Observer, WatchBuffer.Source {
     }
 
     private void checkTurnLater() {
-        network.loop().schedule(this::checkTurn, TURN_SILENCE_NANOS, TimeUnit.NANOSECONDS);
+        network.thread().after(TURN_SILENCE_NANOS, this::checkTurn);
     }
 
     private void checkTurn() {
@@ -489,7 +489,7 @@ final class ResumingWatch implements WatchAttempt.Observer, WatchBuffer.Source {
     }
 
     private void returnCreditSoon() {
-        network.loop().schedule(this::returnCreditIfPaused, CREDIT_PAUSE_NANOS, TimeUnit.NANOSECONDS);
+        network.thread().after(CREDIT_PAUSE_NANOS, this::returnCreditIfPaused);
     }
 
     /** A member with a smaller window than expected waits for this credit, because the quarter is never reached. */

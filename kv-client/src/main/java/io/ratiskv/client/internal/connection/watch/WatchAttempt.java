@@ -5,6 +5,7 @@ import io.ratiskv.client.internal.connection.transport.Connection;
 import io.ratiskv.client.internal.connection.transport.Endpoint;
 import io.ratiskv.client.internal.connection.transport.Exchange;
 import io.ratiskv.client.internal.connection.transport.Outgoing;
+import io.ratiskv.client.internal.support.Scheduler;
 import io.ratiskv.protocol.Error;
 import io.ratiskv.protocol.Request;
 import io.ratiskv.protocol.Response;
@@ -38,7 +39,8 @@ final class WatchAttempt implements Exchange {
     private final WatchRequest template;
     private final int openMillis;
     private final Observer observer;
-    private final long askedNanos = System.nanoTime();
+    private final Scheduler scheduler;
+    private final long askedNanos;
     private final AtomicLong consumed = new AtomicLong();
     private long requestId;
     private boolean created;
@@ -47,8 +49,8 @@ final class WatchAttempt implements Exchange {
     // Whether another control request must follow the current one.
     private boolean moreToSend;
     private boolean progressWanted;
-    private long receivedNanos = askedNanos;
-    private long deliveredNanos = askedNanos;
+    private long receivedNanos;
+    private long deliveredNanos;
     private long pingedNanos;
     private boolean pinged;
 
@@ -57,6 +59,10 @@ final class WatchAttempt implements Exchange {
         this.template = template;
         this.openMillis = openMillis;
         this.observer = observer;
+        this.scheduler = connection.scheduler();
+        this.askedNanos = scheduler.nanoTime();
+        this.receivedNanos = askedNanos;
+        this.deliveredNanos = askedNanos;
     }
 
     void start() {
@@ -93,17 +99,17 @@ final class WatchAttempt implements Exchange {
     }
 
     long silentNanos() {
-        return System.nanoTime() - receivedNanos;
+        return scheduler.nanoTime() - receivedNanos;
     }
 
     /** Returns the time since the last frame of this watch, regardless of other traffic from the member. */
     long idleNanos() {
-        return System.nanoTime() - deliveredNanos;
+        return scheduler.nanoTime() - deliveredNanos;
     }
 
     /** Returns how long the control request in flight has waited for its response; 0 if there is none. */
     long unansweredNanos() {
-        return asking == null ? 0 : System.nanoTime() - asking.madeNanos;
+        return asking == null ? 0 : scheduler.nanoTime() - asking.madeNanos;
     }
 
     boolean isPinged() {
@@ -113,7 +119,7 @@ final class WatchAttempt implements Exchange {
     /** Asks for a progress mark. */
     void ping() {
         pinged = true;
-        pingedNanos = System.nanoTime();
+        pingedNanos = scheduler.nanoTime();
         requestProgress();
     }
 
@@ -206,7 +212,7 @@ final class WatchAttempt implements Exchange {
     }
 
     private void noteArrival() {
-        receivedNanos = System.nanoTime();
+        receivedNanos = scheduler.nanoTime();
         pinged = false;
     }
 
@@ -231,7 +237,7 @@ final class WatchAttempt implements Exchange {
     /** A control request for the watch. */
     private final class Question implements Exchange {
         private final WatchControlRequest message;
-        private final long madeNanos = System.nanoTime();
+        private final long madeNanos = scheduler.nanoTime();
 
         Question(long bytes, boolean progress) {
             message = WatchControlRequest.newBuilder()

@@ -5,6 +5,7 @@ import io.ratiskv.client.KvException;
 import io.ratiskv.client.Outcome;
 import io.ratiskv.client.WatchItem;
 import io.ratiskv.client.internal.cluster.WatchCall;
+import io.ratiskv.client.internal.support.Scheduler;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Optional;
@@ -31,6 +32,7 @@ final class WatchBuffer implements WatchCall {
     private final ReentrantLock lock = new ReentrantLock();
     private final Deque<Waiting> waiting = new ArrayDeque<>();
     private final Runnable ready;
+    private final Scheduler scheduler;
     private volatile @Nullable Source source;
     private volatile @Nullable KvException end;
     private volatile @Nullable KvException trouble;
@@ -45,7 +47,8 @@ final class WatchBuffer implements WatchCall {
      * @param ready called whenever the watch may have an item or may have ended, usually on the network thread; must
      *     not block
      */
-    WatchBuffer(Runnable ready) {
+    WatchBuffer(Runnable ready, Scheduler scheduler) {
+        this.scheduler = scheduler;
         this.ready = ready;
     }
 
@@ -59,7 +62,7 @@ final class WatchBuffer implements WatchCall {
                 revision = bookmark(next.item());
                 if (measuring && next.item() instanceof WatchItem.Progress) {
                     measuring = false;
-                    lagNanos = System.nanoTime() - measuredSinceNanos;
+                    lagNanos = scheduler.nanoTime() - measuredSinceNanos;
                 }
             }
         } finally {
@@ -113,7 +116,7 @@ final class WatchBuffer implements WatchCall {
      * duration of the current one if that is longer. Starts the next measurement.
      */
     long lagNanos() {
-        long nowNanos = System.nanoTime();
+        long nowNanos = scheduler.nanoTime();
         long lastNanos;
         lock.lock();
         try {

@@ -33,7 +33,7 @@ public final class Watches {
     public WatchCall open(Watch asked, long minRevision, Runnable ready) {
         Watch watch = asked.minRevision(Math.max(asked.minRevision(), minRevision));
         WatchMessages.check(watch);
-        WatchBuffer call = new WatchBuffer(ready);
+        WatchBuffer call = new WatchBuffer(ready, network.thread());
         ResumingWatch resuming = new ResumingWatch(network, watch, events, incomplete, call, live::remove);
         call.start(resuming);
         try {

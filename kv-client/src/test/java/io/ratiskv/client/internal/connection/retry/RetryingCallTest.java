@@ -1,16 +1,14 @@
 package io.ratiskv.client.internal.connection.retry;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
-import io.netty.channel.EventLoop;
-import io.netty.channel.embedded.EmbeddedChannel;
 import io.ratiskv.client.UnavailableException.Tried;
 import io.ratiskv.client.internal.connection.codec.Failure;
 import io.ratiskv.client.internal.connection.routing.Members;
 import io.ratiskv.client.internal.connection.routing.Route;
 import io.ratiskv.client.internal.connection.transport.Dialer;
 import io.ratiskv.client.internal.connection.transport.Endpoint;
+import io.ratiskv.client.simulation.SimulatedThread;
 import io.ratiskv.protocol.Hello;
 import io.ratiskv.protocol.Request;
 import io.ratiskv.protocol.Response;
@@ -26,11 +24,10 @@ class RetryingCallTest {
     private static final Endpoint ONE = Endpoint.parse("one.example:7101");
     private static final Endpoint TWO = Endpoint.parse("two.example:7101");
 
-    private final EmbeddedChannel channel = new EmbeddedChannel();
-    private final EventLoop loop = channel.eventLoop();
+    private final SimulatedThread time = new SimulatedThread(1);
     // Lookups never finish, so a dialed endpoint stays silent until the test closes the connection.
     private final Dialer dialer = new Dialer(
-            loop, lookUp -> {}, InetAddress::getAllByName, Hello.getDefaultInstance(), Duration.ofMinutes(1), null);
+            time, lookUp -> {}, InetAddress::getAllByName, Hello.getDefaultInstance(), Duration.ofMinutes(1), null);
     private final Members members = new Members(List.of(ONE, TWO), null, List::of, dialer, Duration.ofMinutes(1));
     private final List<Failure> failures = new ArrayList<>();
 
@@ -39,7 +36,7 @@ class RetryingCallTest {
         members.connection(ONE).close("cannot connect: Connection refused", null);
         members.connection(TWO).close("no such host: two.example", null);
 
-        call(System.nanoTime()).start();
+        call(time.nanoTime()).start();
 
         assertThat(failures).hasSize(1);
         List<Tried> tried = failures.get(0).tried();
@@ -50,7 +47,7 @@ class RetryingCallTest {
 
     @Test
     void an_expired_call_does_not_list_members_that_were_never_contacted() {
-        call(System.nanoTime()).start();
+        call(time.nanoTime()).start();
 
         assertThat(failures).hasSize(1);
         assertThat(failures.get(0).tried()).isEmpty();
@@ -61,14 +58,14 @@ class RetryingCallTest {
         members.connection(ONE).close("cannot connect: Connection refused", null);
         members.connection(ONE);
 
-        assertThat(call(System.nanoTime()).tried())
+        assertThat(call(time.nanoTime()).tried())
                 .singleElement()
                 .satisfies(tried -> assertThat(tried.failure()).contains("Connection refused"));
     }
 
     @Test
     void a_pending_call_lists_the_member_that_has_not_responded_yet() {
-        RetryingCall call = call(System.nanoTime() + Duration.ofMinutes(1).toNanos());
+        RetryingCall call = call(time.nanoTime() + Duration.ofMinutes(1).toNanos());
         call.start();
 
         assertThat(call.tried()).singleElement().satisfies(tried -> {
@@ -80,15 +77,11 @@ class RetryingCallTest {
     @Test
     void a_call_with_an_earlier_deadline_times_out_before_calls_that_started_earlier() {
         Network network = network();
-        call(network, System.nanoTime() + Duration.ofMinutes(1).toNanos()).start();
-        call(network, System.nanoTime() + Duration.ofMillis(5).toNanos()).start();
+        call(network, time.nanoTime() + Duration.ofMinutes(1).toNanos()).start();
+        call(network, time.nanoTime() + Duration.ofMillis(5).toNanos()).start();
         assertThat(failures).isEmpty();
 
-        // The first one's time is a minute.
-        await().pollInSameThread().atMost(Duration.ofSeconds(10)).until(() -> {
-            channel.runScheduledPendingTasks();
-            return !failures.isEmpty();
-        });
+        time.run(Duration.ofMillis(6).toNanos());
         assertThat(failures).hasSize(1);
     }
 
@@ -112,11 +105,11 @@ class RetryingCallTest {
     }
 
     private Network network() {
-        return new LiveNetwork(
-                loop,
+        return new Network(
+                time,
                 members,
                 new RetryPolicy(Duration.ofSeconds(1), new SplittableRandom(1)),
-                Throttles.of(Optional.empty()),
+                Throttles.of(Optional.empty(), time),
                 1);
     }
 }

@@ -1,13 +1,12 @@
 package io.ratiskv.client.internal.connection.routing;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
-import io.netty.channel.embedded.EmbeddedChannel;
 import io.ratiskv.client.KvException;
 import io.ratiskv.client.PermissionDeniedException;
 import io.ratiskv.client.internal.connection.transport.Dialer;
 import io.ratiskv.client.internal.connection.transport.Endpoint;
+import io.ratiskv.client.simulation.SimulatedThread;
 import io.ratiskv.protocol.Hello;
 import io.ratiskv.protocol.LeaderHint;
 import java.net.InetAddress;
@@ -23,15 +22,11 @@ class MembersTest {
     private static final Endpoint TWO = Endpoint.parse("two.example:7101");
     private static final Endpoint THREE = Endpoint.parse("three.example:7101");
 
+    private final SimulatedThread time = new SimulatedThread(1);
     private final List<Runnable> lookUps = new ArrayList<>();
     // Lookups never finish, so a dialed endpoint stays silent until the test closes the connection.
     private final Dialer dialer = new Dialer(
-            new EmbeddedChannel().eventLoop(),
-            lookUps::add,
-            InetAddress::getAllByName,
-            Hello.getDefaultInstance(),
-            Duration.ofMinutes(1),
-            null);
+            time, lookUps::add, InetAddress::getAllByName, Hello.getDefaultInstance(), Duration.ofMinutes(1), null);
     private final Members members =
             new Members(List.of(ONE, TWO, THREE), null, List::of, dialer, Duration.ofMinutes(1));
 
@@ -41,11 +36,8 @@ class MembersTest {
         lookUps.clear();
 
         Set<Endpoint> asked = new HashSet<>();
-        await().pollInterval(Duration.ofMillis(1)).until(() -> {
-            asked.add(members.choose(Route.ANY, Set.of()));
-            asked.add(members.draw(Set.of()));
-            return !lookUps.isEmpty();
-        });
+        time.run(Duration.ofSeconds(1).toNanos());
+        asked.add(members.draw(Set.of()));
         for (int i = 0; i < 30; i++) {
             asked.add(members.choose(Route.ANY, Set.of()));
         }
@@ -57,7 +49,7 @@ class MembersTest {
     @Test
     void an_unresponsive_member_is_chosen_when_no_other_is_left() {
         members.connection(ONE);
-        members.connection(ONE).overdue(System.nanoTime());
+        members.connection(ONE).overdue(time.nanoTime());
 
         assertThat(members.draw(Set.of(TWO, THREE))).isNull();
         assertThat(members.choose(Route.ANY, Set.of(TWO, THREE))).isEqualTo(ONE);
@@ -65,8 +57,7 @@ class MembersTest {
 
     @Test
     void a_member_whose_connection_is_overdue_is_avoided() {
-        members.connection(ONE)
-                .overdue(System.nanoTime() - Duration.ofSeconds(1).toNanos());
+        members.connection(ONE).overdue(time.nanoTime() - Duration.ofSeconds(1).toNanos());
 
         assertThat(members.choose(Route.ANY, Set.of(TWO))).isEqualTo(THREE);
     }

@@ -2,12 +2,12 @@ package io.ratiskv.client.internal.connection.routing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.netty.channel.embedded.EmbeddedChannel;
 import io.ratiskv.client.internal.connection.transport.Connection;
 import io.ratiskv.client.internal.connection.transport.Connection.Progress;
 import io.ratiskv.client.internal.connection.transport.Dialer;
 import io.ratiskv.client.internal.connection.transport.Endpoint;
 import io.ratiskv.client.internal.connection.transport.PendingConnections;
+import io.ratiskv.client.simulation.SimulatedThread;
 import io.ratiskv.protocol.Hello;
 import java.net.InetAddress;
 import java.time.Duration;
@@ -25,7 +25,7 @@ class ReachabilityTest {
             null,
             List::of,
             new Dialer(
-                    new EmbeddedChannel().eventLoop(),
+                    new SimulatedThread(1),
                     lookUp -> {},
                     InetAddress::getAllByName,
                     Hello.getDefaultInstance(),

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 final class ClientThreadsTest {
     @Test
     void callbacks_beyond_the_limit_wait_for_a_thread_of_their_own_kind() throws Exception {
-        ClientThreads threads = new ClientThreads("test");
+        ClientThreads threads = new ClientThreads("test", new NioThread("test"));
         Executor listeners = threads.callbacks(CallbackKind.LISTENER);
         Semaphore end = new Semaphore(0);
         try {
@@ -39,7 +39,7 @@ final class ClientThreadsTest {
         ClassLoader before = current.getContextClassLoader();
         try (URLClassLoader application = new URLClassLoader(new URL[0], before)) {
             current.setContextClassLoader(application);
-            ClientThreads threads = new ClientThreads("test");
+            ClientThreads threads = new ClientThreads("test", new NioThread("test"));
             current.setContextClassLoader(before);
             try {
                 CompletableFuture<ClassLoader> used = CompletableFuture.supplyAsync(
