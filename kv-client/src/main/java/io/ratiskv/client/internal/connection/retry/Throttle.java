@@ -4,7 +4,8 @@ import io.ratiskv.client.OverloadedException;
 import io.ratiskv.client.Throttling;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.locks.ReentrantLock;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -19,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * throttling stops as soon as members have rejected nothing for a fifth of the window, because growing by the
  * multiplier in each window would take seconds.
  *
- * <p>Thread: any.
+ * <p>Thread: any. It takes no lock, because asynchronous calls enter it on the event loops of applications.
  */
 public final class Throttle {
     static final int SLICES = 10;
@@ -38,34 +39,20 @@ public final class Throttle {
     private final LongSupplier nanoTime;
     private final RandomGenerator random;
     private final long beganNanos;
-    private final ReentrantLock lock = new ReentrantLock();
-    private final Counts[] slices = new Counts[SLICES];
-    private final Counts all = new Counts();
-    private long slice;
+    private final AtomicReferenceArray<Counts> slices = new AtomicReferenceArray<>(SLICES);
+    private volatile long refusedSlice = -RECENT_SLICES;
     private volatile long retryAfterMs;
 
-    /** The call counts of one time slice, or of all slices. */
-    private static final class Counts {
-        private long asked;
-        private long held;
-        private long refused;
-
-        void subtract(Counts other) {
-            asked -= other.asked;
-            held -= other.held;
-            refused -= other.refused;
-        }
-
-        void clear() {
-            asked = 0;
-            held = 0;
-            refused = 0;
+    /** The call counts of one time slice. */
+    private record Counts(long slice, AtomicLong asked, AtomicLong held, AtomicLong refused) {
+        Counts(long slice) {
+            this(slice, new AtomicLong(), new AtomicLong(), new AtomicLong());
         }
     }
 
     /**
      * @param settings null to disable throttling
-     * @param random need not be thread-safe
+     * @param random must be thread-safe
      */
     Throttle(@Nullable Throttling settings, LongSupplier nanoTime, RandomGenerator random) {
         this.settings = settings;
@@ -74,7 +61,7 @@ public final class Throttle {
         this.random = random;
         this.beganNanos = nanoTime.getAsLong();
         for (int i = 0; i < SLICES; i++) {
-            slices[i] = new Counts();
+            slices.set(i, new Counts(i));
         }
     }
 
@@ -94,63 +81,40 @@ public final class Throttle {
     }
 
     private boolean isHeld(double multiplier) {
-        lock.lock();
-        try {
-            advance();
-            boolean held = isRefusingNow() && random.nextDouble() < shareHeld(multiplier);
-            Counts now = now();
-            if (held) {
-                now.held++;
-                all.held++;
-            } else {
-                now.asked++;
-                all.asked++;
-            }
-            return held;
-        } finally {
-            lock.unlock();
-        }
+        Counts now = now();
+        boolean held =
+                now.slice() - refusedSlice < RECENT_SLICES && random.nextDouble() < shareHeld(now.slice(), multiplier);
+        (held ? now.held() : now.asked()).incrementAndGet();
+        return held;
     }
 
-    private boolean isRefusingNow() {
-        for (long recent = Math.max(0, slice - RECENT_SLICES + 1); recent <= slice; recent++) {
-            if (slices[(int) (recent % SLICES)].refused > 0) {
-                return true;
+    private double shareHeld(long slice, double multiplier) {
+        long wanted = 0;
+        long taken = 0;
+        for (int i = 0; i < SLICES; i++) {
+            Counts counts = slices.get(i);
+            if (slice - counts.slice() < SLICES) {
+                wanted += counts.asked().get() + counts.held().get();
+                taken += counts.asked().get() - counts.refused().get();
             }
         }
-        return false;
-    }
-
-    private double shareHeld(double multiplier) {
-        double wanted = Math.max(1, all.asked + all.held);
-        double taken = Math.max(0, all.asked - all.refused);
-        return Math.min(HELD_MAX, (wanted - multiplier * taken - FREE) / wanted);
+        return Math.min(HELD_MAX, (wanted - multiplier * Math.max(0, taken) - FREE) / Math.max(1, wanted));
     }
 
     /** Records that a call ended with {@code OVERLOADED}, with the member's retry delay or 0 for none. */
     void refused(long newRetryAfterMs) {
-        lock.lock();
-        try {
-            advance();
-            now().refused++;
-            all.refused++;
-            retryAfterMs = newRetryAfterMs;
-        } finally {
-            lock.unlock();
-        }
+        Counts now = now();
+        now.refused().incrementAndGet();
+        retryAfterMs = newRetryAfterMs;
+        refusedSlice = now.slice();
     }
 
     private Counts now() {
-        return slices[(int) (slice % SLICES)];
-    }
-
-    private void advance() {
-        long current = (nanoTime.getAsLong() - beganNanos) / sliceNanos;
-        for (long passed = Math.max(slice, current - SLICES) + 1; passed <= current; passed++) {
-            Counts oldest = slices[(int) (passed % SLICES)];
-            all.subtract(oldest);
-            oldest.clear();
-        }
-        slice = Math.max(slice, current);
+        long slice = (nanoTime.getAsLong() - beganNanos) / sliceNanos;
+        int place = (int) (slice % SLICES);
+        Counts counts = slices.get(place);
+        return counts.slice() >= slice
+                ? counts
+                : slices.updateAndGet(place, old -> old.slice() >= slice ? old : new Counts(slice));
     }
 }

@@ -8,7 +8,13 @@ import io.ratiskv.client.Outcome;
 import io.ratiskv.client.OverloadedException;
 import io.ratiskv.client.Throttling;
 import java.time.Duration;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.Random;
 import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.LongSupplier;
 import org.junit.jupiter.api.Test;
 
 /** A hundred steps of 10 ms are a window; time passes only here. */
@@ -94,6 +100,22 @@ class ThrottleTest {
             assertThatCode(off::enter).doesNotThrowAnyException();
             off.refused(0);
         }
+    }
+
+    @Test
+    void a_caller_does_not_wait_for_another_that_is_descheduled_inside_the_throttle() {
+        Queue<Runnable> meanwhile = new ConcurrentLinkedQueue<>();
+        LongSupplier clock = () -> {
+            Optional.ofNullable(meanwhile.poll()).ifPresent(Runnable::run);
+            return 0;
+        };
+        Throttle shared = new Throttle(new Throttling(1.2, Duration.ofSeconds(1)), clock, new Random(1));
+        meanwhile.add(
+                () -> assertThat(CompletableFuture.runAsync(shared::enter)).succeedsWithin(Duration.ofSeconds(20)));
+
+        shared.enter();
+
+        assertThat(meanwhile).isEmpty();
     }
 
     /** One call every so many steps, each of them refused. */
