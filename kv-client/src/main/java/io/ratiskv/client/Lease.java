@@ -78,8 +78,9 @@ public interface Lease extends AutoCloseable {
     default void onClientClose(Supplier<Use> use) {}
 
     /**
-     * Revokes the lease, which deletes its keys immediately. If that fails within the client's deadline, the keys are
-     * deleted when the lease expires. An interrupted thread does not wait for the revocation.
+     * Revokes the lease, which deletes its keys immediately. The caller waits for at most two seconds, and not at all
+     * if it is interrupted. The client then goes on trying in the background. If the revocation
+     * fails, the keys are deleted when the lease expires.
      */
     @Override
     void close();

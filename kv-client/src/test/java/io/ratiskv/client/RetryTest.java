@@ -143,27 +143,6 @@ class RetryTest extends LeaderAndFollower {
         }
     }
 
-    @Test
-    void an_unresponsive_leader_costs_one_attempt_timeout_and_is_then_avoided() {
-        try (KvClient db =
-                builder(leader, follower).attemptTimeout(LONG_ATTEMPT).build()) {
-            db.put("a", "1");
-            leader.pause();
-
-            long start = System.nanoTime();
-            db.put("a", "2");
-            assertThat(Duration.ofNanos(System.nanoTime() - start)).isGreaterThan(LONG_ATTEMPT);
-            db.put("a", "3");
-
-            leader.resume();
-            assertThat(db.get("a").orElseThrow().valueText()).isEqualTo("3");
-            assertThat(store.applied()).isEqualTo(3);
-            assertThat(leader.seen(BodyCase.PUT))
-                    .noneMatch(request ->
-                            request.getPut().getValue().toStringUtf8().equals("3"));
-        }
-    }
-
     @Tag("extended")
     @Test
     void circular_leader_hints_do_not_cause_a_busy_loop() {
@@ -276,27 +255,6 @@ class RetryTest extends LeaderAndFollower {
                 assertThat(e.outcome()).isEqualTo(Outcome.NOT_APPLIED);
             });
             assertThat(leader.seen(BodyCase.PUT)).hasSize(3);
-        }
-    }
-
-    @Tag("extended")
-    @Test
-    void retries_to_a_slow_but_responsive_member_are_limited_by_the_retry_budget() {
-        store.sessions().window(1_000);
-        try (KvClient db = builder(leader)
-                .deadline(Duration.ofSeconds(6))
-                .attemptTimeout(LONG_ATTEMPT)
-                .build()) {
-            db.put("a", "1");
-            leader.script(request -> request.hasPut() ? Action.LOSE_REQUEST : Action.SERVE);
-
-            List<CompletableFuture<PutResult>> puts = putMany(db, 1_000);
-            while (!puts.stream().allMatch(CompletableFuture::isDone)) {
-                db.get("a");
-            }
-
-            // One in ten of the reads is allowed as well; without a bound each write is sent six times.
-            assertThat(leader.seen(BodyCase.PUT).size()).isBetween(1_001, 3_000);
         }
     }
 

@@ -5,6 +5,7 @@ import io.ratiskv.client.Lease;
 import io.ratiskv.client.Outcome;
 import io.ratiskv.client.UnavailableException;
 import io.ratiskv.client.internal.cluster.LeaseRef;
+import io.ratiskv.client.internal.lease.KeptLease;
 import io.ratiskv.client.internal.lease.LeaseKeeper;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -74,7 +75,7 @@ final class MemoryProcess implements LeaseKeeper.World {
     }
 
     @Override
-    public CompletableFuture<List<Duration>> keepAlive(List<LeaseRef> leases, Duration deadline) {
+    public CompletableFuture<List<Duration>> keepAlive(List<LeaseRef> leases, Duration deadline, Duration grace) {
         return cut
                 ? CompletableFuture.failedFuture(new UnavailableException("no member responds", List.of(), null))
                 : CompletableFuture.completedFuture(leases.stream()
@@ -83,7 +84,7 @@ final class MemoryProcess implements LeaseKeeper.World {
     }
 
     @Override
-    public void revoke(LeaseRef lease) {
+    public void revoke(KeptLease lease) {
         if (!cut) {
             store.endLease(lease.id());
         }

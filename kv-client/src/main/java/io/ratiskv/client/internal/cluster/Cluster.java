@@ -34,7 +34,6 @@ import io.ratiskv.client.TxnResult;
 import io.ratiskv.client.Unrouted;
 import io.ratiskv.client.Watch;
 import io.ratiskv.client.WatchList;
-import io.ratiskv.client.internal.support.Scheduler;
 import io.ratiskv.protocol.AccessQueryRequest;
 import io.ratiskv.protocol.AccessQueryResponse;
 import io.ratiskv.protocol.AccessRequest;
@@ -151,7 +150,12 @@ public interface Cluster {
      * Renews up to 1,000 leases, and returns the time to live of each in the same order; zero for one that does not
      * exist. Ignores the limit on calls in flight.
      */
-    Call<List<Duration>> keepLeasesAlive(List<LeaseRef> leases, CallOptions options);
+    default Call<List<Duration>> keepLeasesAlive(List<LeaseRef> leases, CallOptions options) {
+        return keepLeasesAlive(leases, options, Duration.ZERO);
+    }
+
+    /** @param grace how long after the deadline, which ends the retries, a response is still accepted */
+    Call<List<Duration>> keepLeasesAlive(List<LeaseRef> leases, CallOptions options, Duration grace);
 
     Call<RevokeResult> revokeLease(LeaseRef lease, CallOptions options);
 

@@ -28,6 +28,7 @@ import io.ratiskv.client.internal.connection.threads.ClientThreads;
 import io.ratiskv.client.internal.support.TransactionThread;
 import io.ratiskv.protocol.Request;
 import io.ratiskv.protocol.Response;
+import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.RejectedExecutionException;
@@ -134,7 +135,7 @@ final class Calls {
         return begin(
                 options,
                 (call, deadlineNanos) ->
-                        asking(body, route, new Answering<>(decode, call), call, deadlineNanos, options),
+                        asking(body, route, new Answering<>(decode, call), call, deadlineNanos, options)::start,
                 true,
                 null);
     }
@@ -158,7 +159,7 @@ final class Calls {
                     call.complete(noted.apply(answer.results()));
                 }
             };
-            return asking(body, route, answering, call, deadlineNanos, options);
+            return asking(body, route, answering, call, deadlineNanos, options)::start;
         };
         return begin(options, reading, true, network.throttles().reads());
     }
@@ -166,15 +167,23 @@ final class Calls {
     /** Like {@link #ask}, but ignores the limit on calls in flight. */
     <T> Call<T> askUnlimited(
             Consumer<Request.Builder> body, Route route, Function<List<Response>, T> decode, CallOptions options) {
-        return begin(
-                options,
-                (call, deadlineNanos) ->
-                        asking(body, route, new Answering<>(decode, call), call, deadlineNanos, options),
-                false,
-                null);
+        return askUnlimited(body, route, decode, options, Duration.ZERO);
     }
 
-    private <T> Runnable asking(
+    /** @param grace how long after the deadline, which ends the retries, a response is still accepted */
+    <T> Call<T> askUnlimited(
+            Consumer<Request.Builder> body,
+            Route route,
+            Function<List<Response>, T> decode,
+            CallOptions options,
+            Duration grace) {
+        Begin<T> begin = (call, deadlineNanos) ->
+                asking(body, route, new Answering<>(decode, call), call, deadlineNanos, options)
+                        .withGrace(grace.toNanos())::start;
+        return begin(options, begin, false, null);
+    }
+
+    private <T> RetryingCall asking(
             Consumer<Request.Builder> body,
             Route route,
             Answering<T> answering,
@@ -185,7 +194,7 @@ final class Calls {
                 network, build(options, body, call, call), route, deadlineNanos, () -> null, answering);
         options.historyChanges().ifPresent(asking::madeAfter);
         call.onGiveUp(() -> runUnlessClosed(threads.loop(), () -> asking.end("aborted by the caller", null)));
-        return asking::start;
+        return asking;
     }
 
     /** Completes the call with the response. */

@@ -60,6 +60,7 @@ import io.ratiskv.client.internal.cluster.LeaseRef;
 import io.ratiskv.client.internal.cluster.Page;
 import io.ratiskv.client.internal.cluster.QueueChange;
 import io.ratiskv.client.internal.cluster.ReservationClaim;
+import io.ratiskv.client.internal.cluster.Scheduler;
 import io.ratiskv.client.internal.cluster.Taken;
 import io.ratiskv.client.internal.cluster.Topic;
 import io.ratiskv.client.internal.cluster.Turns;
@@ -91,7 +92,6 @@ import io.ratiskv.client.internal.connection.transport.Greeting;
 import io.ratiskv.client.internal.connection.transport.Tls;
 import io.ratiskv.client.internal.connection.watch.WatchMessages;
 import io.ratiskv.client.internal.connection.watch.Watches;
-import io.ratiskv.client.internal.support.Scheduler;
 import io.ratiskv.protocol.AccessQueryRequest;
 import io.ratiskv.protocol.AccessQueryResponse;
 import io.ratiskv.protocol.AccessRequest;
@@ -522,7 +522,7 @@ public final class ConnectedCluster implements Cluster {
 
     /** Ignores the limit on calls in flight: leases must not expire because the application is busy. */
     @Override
-    public Call<List<Duration>> keepLeasesAlive(List<LeaseRef> leases, CallOptions options) {
+    public Call<List<Duration>> keepLeasesAlive(List<LeaseRef> leases, CallOptions options, Duration grace) {
         return calls.askUnlimited(
                 request -> request.setLeaseKeepAlive(keepAliveRequest(leases)),
                 Route.LEADER,
@@ -538,7 +538,8 @@ public final class ConnectedCluster implements Cluster {
                     }
                     return ttls.stream().map(Duration::ofMillis).toList();
                 },
-                options);
+                options,
+                grace);
     }
 
     @Override

@@ -4,7 +4,7 @@ import io.ratiskv.client.ClientClosedException;
 import io.ratiskv.client.Outcome;
 import io.ratiskv.client.OverloadedException;
 import io.ratiskv.client.UnavailableException;
-import io.ratiskv.client.internal.support.Scheduler;
+import io.ratiskv.client.internal.cluster.Scheduler;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

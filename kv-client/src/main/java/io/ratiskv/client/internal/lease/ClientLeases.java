@@ -18,10 +18,10 @@ import io.ratiskv.client.internal.cluster.CallOptions;
 import io.ratiskv.client.internal.cluster.CallbackKind;
 import io.ratiskv.client.internal.cluster.Cluster;
 import io.ratiskv.client.internal.cluster.LeaseRef;
+import io.ratiskv.client.internal.cluster.Scheduler;
 import io.ratiskv.client.internal.support.BlockingCalls;
 import io.ratiskv.client.internal.support.ClientLog;
 import io.ratiskv.client.internal.support.Durations;
-import io.ratiskv.client.internal.support.Scheduler;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -34,8 +34,11 @@ public final class ClientLeases implements Leases {
     // Revoking leases on close is best effort, because they would expire anyway.
     private static final Duration CLOSE_MAX = Duration.ofSeconds(1);
 
-    /** A lease that is not revoked within this time expires instead. */
-    private static final Duration REVOKE_MAX = Duration.ofSeconds(2);
+    /** How long a caller waits for a revocation. It is short, because a caller that unlocks has finished its work. */
+    private static final Duration REVOKE_WAIT_MAX = Duration.ofSeconds(2);
+
+    /** How long after the client's deadline a revocation may occupy the session's window. */
+    private static final Duration REVOKE_EXTRA_MAX = Duration.ofMinutes(1);
 
     /** How often closing checks whether a lease is still in use. It polls because the end of a thread has no signal. */
     private static final Duration USE_CHECK = Duration.ofMillis(10);
@@ -109,7 +112,19 @@ public final class ClientLeases implements Leases {
 
     /** Revokes a lease that no caller received, so that it does not block others until it expires. */
     private void giveBack(GrantResult unwanted) {
-        cluster.giveBackLease(LeaseRef.of(unwanted), options);
+        release(LeaseRef.of(unwanted), unwanted.ttl(), options.deadline());
+    }
+
+    /**
+     * Revokes a lease, and goes on trying while it would block others. This also works while the client closes.
+     *
+     * @param timeout applies instead if a late revocation could end another lease with this id
+     */
+    private Call<RevokeResult> release(LeaseRef lease, Duration ttl, Duration timeout) {
+        // Leases do not age during an election, which the client's deadline is meant to outlast.
+        Duration useful = options.deadline().plus(ttl.compareTo(REVOKE_EXTRA_MAX) < 0 ? ttl : REVOKE_EXTRA_MAX);
+        Duration deadline = LeaseKeeper.isUnambiguous(lease) ? useful : timeout;
+        return cluster.giveBackLease(lease, options.withDeadline(deadline));
     }
 
     /** Like {@link Lease#close}, without blocking. */
@@ -117,7 +132,7 @@ public final class ClientLeases implements Leases {
         boolean revocable = lease.isRevocable();
         lease.abandon();
         if (revocable) {
-            cluster.giveBackLease(lease.ref(), options);
+            release(lease.ref(), lease.ttl(), options.deadline());
         }
     }
 
@@ -239,17 +254,16 @@ public final class ClientLeases implements Leases {
 
     private final class OfCluster implements LeaseKeeper.World {
         @Override
-        public CompletableFuture<List<Duration>> keepAlive(List<LeaseRef> leases, Duration deadline) {
-            return cluster.keepLeasesAlive(leases, options.withDeadline(deadline));
+        public CompletableFuture<List<Duration>> keepAlive(List<LeaseRef> leases, Duration deadline, Duration grace) {
+            return cluster.keepLeasesAlive(leases, options.withDeadline(deadline), grace);
         }
 
         @Override
-        public void revoke(LeaseRef lease) {
+        public void revoke(KeptLease lease) {
             try {
-                // This also works while the client closes. The wait is short, because a caller that unlocks has
-                // finished its work.
-                Duration timeout = options.deadline().compareTo(REVOKE_MAX) < 0 ? options.deadline() : REVOKE_MAX;
-                Call<RevokeResult> revoked = cluster.giveBackLease(lease, options.withDeadline(timeout));
+                Duration timeout =
+                        options.deadline().compareTo(REVOKE_WAIT_MAX) < 0 ? options.deadline() : REVOKE_WAIT_MAX;
+                Call<RevokeResult> revoked = release(lease.ref(), lease.ttl(), timeout);
                 if (scheduler.await(revoked, timeout.toNanos())) {
                     BlockingCalls.await(revoked);
                 }

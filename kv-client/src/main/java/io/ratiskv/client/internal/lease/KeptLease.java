@@ -31,7 +31,9 @@ public final class KeptLease implements Lease {
     private final OrderedTasks later;
     private final ReentrantLock lock = new ReentrantLock();
     private final List<Listener> listeners = new ArrayList<>();
-    private boolean asking;
+    /** When the latest renewal was sent. Earlier ones may still be in flight. */
+    private long askedNanos;
+
     private long dueNanos;
     private volatile Supplier<Use> use = () -> Use.NONE;
 
@@ -143,7 +145,7 @@ public final class KeptLease implements Lease {
         boolean revocable = isRevocable();
         abandon();
         if (revocable) {
-            keeper.revoke(ref);
+            keeper.revoke(this);
         }
     }
 
@@ -155,7 +157,7 @@ public final class KeptLease implements Lease {
             return switch (term.state()) {
                 case ALIVE, AT_RISK -> true;
                 // The store may still have it, but an id that the application chose may belong to another lease by now.
-                case LOST -> ref.isExact() || ref.id() >= LeaseKeeper.GIVEN_IDS_FROM;
+                case LOST -> LeaseKeeper.isUnambiguous(ref);
                 case CLOSED -> false;
             };
         } finally {
@@ -230,17 +232,17 @@ public final class KeptLease implements Lease {
         lock.lock();
         try {
             long changes = term.changesNanos();
-            return asking || dueNanos - changes > 0 ? changes : dueNanos;
+            return dueNanos - changes > 0 ? changes : dueNanos;
         } finally {
             lock.unlock();
         }
     }
 
-    /** Returns whether a renewal is due by then; false while one is in flight. */
+    /** Returns whether a renewal is due by then. */
     boolean isDue(long thenNanos) {
         lock.lock();
         try {
-            return !asking && !term.isOver() && thenNanos - dueNanos >= 0;
+            return !term.isOver() && thenNanos - dueNanos >= 0;
         } finally {
             lock.unlock();
         }
@@ -256,10 +258,12 @@ public final class KeptLease implements Lease {
         }
     }
 
-    void asks() {
+    /** Records a keep-alive, and when to send the next if it has no response by then. */
+    void asks(long sentNanos, long againNanos) {
         lock.lock();
         try {
-            asking = true;
+            askedNanos = sentNanos;
+            dueNanos = againNanos;
         } finally {
             lock.unlock();
         }
@@ -269,7 +273,6 @@ public final class KeptLease implements Lease {
     void answered(long sentNanos, Duration ttl) {
         lock.lock();
         try {
-            asking = false;
             advance();
             // A different time to live means that the id was granted again after this lease ended.
             if (!ttl.equals(ttl()) && !term.isOver()) {
@@ -278,7 +281,9 @@ public final class KeptLease implements Lease {
                 return;
             }
             term.extend(sentNanos);
-            dueNanos = keeper.dueNanos(term);
+            if (sentNanos == askedNanos) {
+                dueNanos = keeper.dueNanos(term);
+            }
             advance();
         } finally {
             unlockAndNotify();
@@ -286,11 +291,12 @@ public final class KeptLease implements Lease {
     }
 
     /** Records a failed keep-alive, and when to retry it. */
-    void unanswered(long againNanos) {
+    void unanswered(long sentNanos, long againNanos) {
         lock.lock();
         try {
-            asking = false;
-            dueNanos = againNanos;
+            if (sentNanos == askedNanos) {
+                dueNanos = againNanos;
+            }
         } finally {
             lock.unlock();
         }

@@ -18,13 +18,14 @@ import java.util.random.RandomGenerator;
 /**
  * Keeps the leases of one client alive. It wakes when the first lease has used a third of its time to live, and renews
  * all leases that are nearly due in batches. It retries with jitter until the store responds or the lease expires. The
- * store limits the number of leases of each session.
+ * next renewal does not wait for a late response, which still counts when it arrives. The store limits the number of
+ * leases of each session.
  *
  * <p>Thread-safe and non-blocking.
  */
 public final class LeaseKeeper {
     /** The cluster assigns ids from this value on, and never reuses them. */
-    static final long GIVEN_IDS_FROM = 1L << 32;
+    private static final long GIVEN_IDS_FROM = 1L << 32;
 
     /** The maximum number of ids in one request. */
     static final int BATCH_MAX = 1_000;
@@ -37,6 +38,9 @@ public final class LeaseKeeper {
 
     private static final long CALL_MIN_NANOS = Duration.ofMillis(50).toNanos();
     private static final long CALL_MAX_NANOS = Duration.ofSeconds(10).toNanos();
+    /** By default, members respond to every request within this time. */
+    private static final long GRACE_MAX_NANOS = Duration.ofMinutes(1).toNanos();
+
     private static final long RETRY_MIN_NANOS = Duration.ofMillis(5).toNanos();
     private static final long RETRY_MAX_NANOS = Duration.ofMillis(250).toNanos();
     // Leases that are nearly due are renewed too, so that over time all share the same batches.
@@ -45,11 +49,15 @@ public final class LeaseKeeper {
 
     /** The services that it needs from the client. */
     public interface World {
-        /** Renews leases, and returns the time to live of each; zero for one that does not exist. */
-        CompletableFuture<List<Duration>> keepAlive(List<LeaseRef> leases, Duration deadline);
+        /**
+         * Renews leases, and returns the time to live of each; zero for one that does not exist.
+         *
+         * @param grace how long after the deadline, which ends the retries, a response is still accepted
+         */
+        CompletableFuture<List<Duration>> keepAlive(List<LeaseRef> leases, Duration deadline, Duration grace);
 
         /** Revokes a lease, on a best-effort basis. */
-        void revoke(LeaseRef lease);
+        void revoke(KeptLease lease);
 
         /** Runs {@code task} after a delay, unless the client is closed by then. */
         void after(long nanos, Runnable task);
@@ -79,10 +87,15 @@ public final class LeaseKeeper {
     }
 
     /** A batch that was sent. */
-    private record Batch(List<KeptLease> leases, long sentNanos, Duration deadline) {
+    private record Batch(List<KeptLease> leases, long sentNanos, Duration deadline, Duration grace) {
         List<LeaseRef> refs() {
             return leases.stream().map(KeptLease::ref).toList();
         }
+    }
+
+    /** Returns whether the reference can never name a later lease. */
+    static boolean isUnambiguous(LeaseRef lease) {
+        return lease.isExact() || lease.id() >= GIVEN_IDS_FROM;
     }
 
     long nanoTime() {
@@ -132,7 +145,7 @@ public final class LeaseKeeper {
         }
     }
 
-    void revoke(LeaseRef lease) {
+    void revoke(KeptLease lease) {
         world.revoke(lease);
     }
 
@@ -187,7 +200,6 @@ public final class LeaseKeeper {
         List<KeptLease> batch = new ArrayList<>();
         for (KeptLease lease : leases.values()) {
             if (lease.isDue(now + lease.ttlNanos() / TOGETHER_FRACTION)) {
-                lease.asks();
                 batch.add(lease);
             }
             if (batch.size() == BATCH_MAX) {
@@ -204,7 +216,13 @@ public final class LeaseKeeper {
     private static Batch batch(List<KeptLease> leases, long now) {
         long shortest = leases.stream().mapToLong(KeptLease::ttlNanos).min().orElse(CALL_MAX_NANOS);
         long nanos = Math.min(CALL_MAX_NANOS, Math.max(CALL_MIN_NANOS, shortest / INTERVAL_FRACTION));
-        return new Batch(leases, now, Duration.ofNanos(nanos));
+        long longest = leases.stream().mapToLong(KeptLease::ttlNanos).max().orElse(0);
+        leases.forEach(lease -> lease.asks(now, now + nanos));
+        return new Batch(
+                leases,
+                now,
+                Duration.ofNanos(nanos),
+                Duration.ofNanos(Math.max(0, Math.min(GRACE_MAX_NANOS, longest - nanos))));
     }
 
     private void awaitNext(long now) {
@@ -233,7 +251,7 @@ public final class LeaseKeeper {
     }
 
     private void send(Batch batch) {
-        world.keepAlive(batch.refs(), batch.deadline()).whenComplete((ttls, failure) -> {
+        world.keepAlive(batch.refs(), batch.deadline(), batch.grace()).whenComplete((ttls, failure) -> {
             if (failure == null) {
                 for (int i = 0; i < ttls.size(); i++) {
                     batch.leases().get(i).answered(batch.sentNanos(), ttls.get(i));
@@ -252,7 +270,7 @@ public final class LeaseKeeper {
         long now = nanoTime();
         for (KeptLease lease : batch.leases()) {
             long pause = Math.max(RETRY_MIN_NANOS, Math.min(RETRY_MAX_NANOS, lease.ttlNanos() / 20));
-            lease.unanswered(now + pause / 2 + random.nextLong(pause / 2));
+            lease.unanswered(batch.sentNanos(), now + pause / 2 + random.nextLong(pause / 2));
         }
     }
 }

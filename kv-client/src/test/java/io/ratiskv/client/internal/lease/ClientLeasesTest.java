@@ -15,7 +15,7 @@ import io.ratiskv.client.fake.FakeStore;
 import io.ratiskv.client.fake.ManualClock;
 import io.ratiskv.client.fake.UntimedCluster;
 import io.ratiskv.client.internal.cluster.Cluster;
-import io.ratiskv.client.internal.support.Scheduler;
+import io.ratiskv.client.internal.cluster.Scheduler;
 import io.ratiskv.protocol.ErrorCode;
 import io.ratiskv.protocol.Request.BodyCase;
 import java.lang.reflect.InvocationTargetException;

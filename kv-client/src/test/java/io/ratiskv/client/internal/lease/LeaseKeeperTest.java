@@ -42,15 +42,15 @@ class LeaseKeeperTest {
         private long nanos = Long.MAX_VALUE - Duration.ofSeconds(1).toNanos();
 
         @Override
-        public CompletableFuture<List<Duration>> keepAlive(List<LeaseRef> leases, Duration deadline) {
+        public CompletableFuture<List<Duration>> keepAlive(List<LeaseRef> leases, Duration deadline, Duration grace) {
             Asked request = new Asked(leases.stream().map(LeaseRef::id).toList(), deadline, new CompletableFuture<>());
             asked.add(request);
             return request.answer();
         }
 
         @Override
-        public void revoke(LeaseRef lease) {
-            revoked.add(lease);
+        public void revoke(KeptLease lease) {
+            revoked.add(lease.ref());
         }
 
         @Override
@@ -137,9 +137,10 @@ class LeaseKeeperTest {
         world.pass(Duration.ofSeconds(1));
         // Sent by now; the response takes 1.3 s.
         world.pass(Duration.ofMillis(1_300));
-        world.answerLast();
+
+        world.asked.get(0).answer().complete(List.of(TTL));
         assertThat(lease.remaining()).isBetween(Duration.ofMillis(1_590), Duration.ofMillis(1_700));
-        // So it is due again immediately.
+        // The next renewal has not waited for it, and is not sent again.
         world.pass(Duration.ofMillis(2));
         assertThat(world.asked).hasSize(2);
     }
@@ -159,11 +160,11 @@ class LeaseKeeperTest {
         world.pass(Duration.ofSeconds(2));
         world.stall(Duration.ofSeconds(1));
         // Sent 2 s ago, and the response was read too late: by the store's clock the lease is valid for another second.
-        world.answerLast();
+        world.asked.get(0).answer().complete(List.of(TTL));
         assertThat(lease.state()).isEqualTo(LOST);
         world.pass(Duration.ofMinutes(1));
         assertThat(lease.state()).isEqualTo(LOST);
-        assertThat(world.asked).hasSize(1);
+        assertThat(world.asked).hasSize(2);
     }
 
     @Test

@@ -6,7 +6,9 @@ import io.ratiskv.client.internal.connection.transport.Connection;
 import io.ratiskv.client.internal.connection.transport.Endpoint;
 import io.ratiskv.client.internal.connection.transport.Exchange;
 import io.ratiskv.client.internal.connection.transport.Outgoing;
+import io.ratiskv.protocol.Request;
 import io.ratiskv.protocol.Response;
+import io.ratiskv.protocol.StatusRequest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -17,16 +19,25 @@ import java.util.concurrent.TimeUnit;
  * <p>Thread: network.
  */
 final class Attempt implements Exchange {
+    private static final Request STATUS =
+            Request.newBuilder().setStatus(StatusRequest.getDefaultInstance()).build();
+
     private final RetryingCall call;
+    private final boolean inquiry;
     private final Connection connection;
     private final long askedNanos;
     private final List<Response> frames = new ArrayList<>(1);
+    private long awaitedNanos;
+    private boolean late;
     private long bytes;
     private boolean written;
     private long requestId;
     private long parts;
 
-    Attempt(RetryingCall call, Connection connection, long nowNanos) {
+    /** @param inquiry whether it only asks the member who leads, instead of sending the request */
+    Attempt(RetryingCall call, Connection connection, long nowNanos, boolean inquiry) {
+        this.inquiry = inquiry;
+        this.awaitedNanos = nowNanos;
         this.call = call;
         this.connection = connection;
         this.askedNanos = nowNanos;
@@ -45,27 +56,43 @@ final class Attempt implements Exchange {
         return written;
     }
 
+    boolean isInquiry() {
+        return inquiry;
+    }
+
+    long ageNanos() {
+        return connection.scheduler().nanoTime() - askedNanos;
+    }
+
     long ageMillis() {
-        return TimeUnit.NANOSECONDS.toMillis(connection.scheduler().nanoTime() - askedNanos);
+        return TimeUnit.NANOSECONDS.toMillis(ageNanos());
+    }
+
+    /** Records a timeout, and returns whether it is the first. */
+    boolean timedOut() {
+        boolean first = !late;
+        late = true;
+        return first;
+    }
+
+    boolean isLate() {
+        return late;
+    }
+
+    /** Starts another wait for the response, during which the member must show again that it runs. */
+    void awaitAgain(long nowNanos) {
+        awaitedNanos = nowNanos;
     }
 
     /** Returns whether nothing at all has arrived from the member while this response was due. */
     boolean isMemberSilent() {
-        connection.overdue(askedNanos);
+        connection.overdue(awaitedNanos);
         return connection.isSuspect();
     }
 
     /** Returns the number of non-final frames received so far, including progress reports. */
     long parts() {
         return parts;
-    }
-
-    /**
-     * Returns whether another attempt on this connection would only duplicate this one, which is still queued or is
-     * receiving its response.
-     */
-    boolean isInFlightOn(Connection other) {
-        return connection == other && (!written || parts > 0);
     }
 
     /** Withdraws the attempt, whose response is no longer needed. */
@@ -79,9 +106,14 @@ final class Attempt implements Exchange {
 
     @Override
     public Outgoing request(long id) {
-        written = true;
+        written = !inquiry;
         requestId = id;
-        return call.copy(id);
+        return inquiry ? Outgoing.of(id, STATUS) : call.copy(id);
+    }
+
+    @Override
+    public int requestBytes() {
+        return inquiry ? 0 : call.requestBytes();
     }
 
     @Override
@@ -97,6 +129,10 @@ final class Attempt implements Exchange {
     @Override
     public void response(Response response) {
         if (call.isOver()) {
+            return;
+        }
+        if (inquiry) {
+            call.inquired(this, response.getStatus());
             return;
         }
         if (response.hasError()) {
@@ -138,6 +174,6 @@ final class Attempt implements Exchange {
 
     @Override
     public void lost(String reason, boolean sent) {
-        call.lost(this, reason, sent);
+        call.lost(this, reason, sent && !inquiry);
     }
 }

@@ -12,30 +12,37 @@ import io.ratiskv.client.internal.connection.routing.Route;
 import io.ratiskv.client.internal.connection.transport.Connection;
 import io.ratiskv.client.internal.connection.transport.Endpoint;
 import io.ratiskv.client.internal.connection.transport.Outgoing;
+import io.ratiskv.client.internal.connection.transport.Repetitions;
 import io.ratiskv.protocol.Error;
 import io.ratiskv.protocol.ErrorCode;
+import io.ratiskv.protocol.Member;
 import io.ratiskv.protocol.QuotaErrors;
 import io.ratiskv.protocol.Renewals;
 import io.ratiskv.protocol.Request;
 import io.ratiskv.protocol.Response;
+import io.ratiskv.protocol.StatusResponse;
 import io.ratiskv.protocol.WriteId;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Sends one call to member after member until one responds or the deadline passes. An attempt that times out stays open
- * while the call also tries another member, or the leader again if it responds to other calls, and the first response
- * wins. The call backs off after each round over all candidates. Of several attempts of a scan, only the one that is
- * furthest ahead is kept, and the others are cancelled.
+ * while the call also tries another member, and the first response wins. A member that already has the request gets it
+ * again only as {@code Repetitions} permits. The call backs off after each round over all candidates. Of several attempts
+ * of a scan, only the one that is furthest ahead is kept, and the others are cancelled.
  *
  * <p>Thread: network.
  */
 public final class RetryingCall {
+    /** From this size on, sending a request in vain costs more than a round trip that avoids it. */
+    private static final int LARGE_BYTES = 16 * 1024;
+
     private final Network network;
     private Request template;
     private final Route route;
@@ -58,6 +65,7 @@ public final class RetryingCall {
     private long madeAfterChanges;
 
     private final long begunAfterChanges;
+    private long graceNanos;
     private long comeBackAfterMs;
     private int silences;
     private int rounds;
@@ -88,6 +96,12 @@ public final class RetryingCall {
     /** Declares that the request's revisions were read when the client had changed its history this often. */
     public RetryingCall madeAfter(long historyChanges) {
         madeAfterChanges = historyChanges;
+        return this;
+    }
+
+    /** Accepts the response to an earlier attempt for this long after the deadline. */
+    public RetryingCall withGrace(long nanos) {
+        graceNanos = nanos;
         return this;
     }
 
@@ -152,13 +166,14 @@ public final class RetryingCall {
         }
         long now = network.nanoTime();
         if (deadlineNanos - now <= 0) {
-            end("no response within the deadline", network.members().failures().onlyWrongClusters(route));
+            expire(now);
             return;
         }
         if (lastError != null && !isUnsure() && !sink.isWorthRetrying(deadlineNanos - now)) {
             end("the deadline leaves no time to retry", null);
             return;
         }
+        withdraw(Attempt::isInquiry);
         Endpoint endpoint = network.members().choose(route, askedThisRound);
         if (endpoint == null) {
             noneLeft();
@@ -169,17 +184,69 @@ public final class RetryingCall {
         // A timeout that grows at a failed member would keep the call there long after the others have a new leader.
         boolean lastResort = route.only() == null && network.members().isLastResort(endpoint);
         long timeout = lastResort ? network.policy().timeoutNanos(0, deadlineNanos - now) : timeoutNanos();
-        Attempt inFlight = inFlightOn(connection, lastResort);
-        if (inFlight != null) {
+        Attempt inFlight = open.isEmpty() ? null : inFlightOn(connection, lastResort, now);
+        if (inFlight == null) {
+            send(new Attempt(this, connection, now, needsInquiry(endpoint)), timeout, now);
+        } else {
             current = inFlight;
-            wakeIn(timeout, now);
-            return;
+            inFlight.awaitAgain(now);
+            wakeIn(Math.min(timeout, network.policy().attemptNanos(0)), now);
         }
-        Attempt attempt = new Attempt(this, connection, now);
+    }
+
+    private void expire(long now) {
+        if (deadlineNanos + graceNanos - now > 0 && isUnsure()) {
+            withdraw(attempt -> !attempt.isWritten());
+            current = null;
+            wakeNanos = deadlineNanos + graceNanos;
+            network.calls().wakes(this);
+        } else {
+            end("no response within the deadline", network.members().failures().onlyWrongClusters(route));
+        }
+    }
+
+    private void withdraw(Predicate<Attempt> unwanted) {
+        for (int i = open.size() - 1; i >= 0; i--) {
+            if (unwanted.test(open.get(i))) {
+                open.remove(i).withdraw();
+            }
+        }
+    }
+
+    /** A large write is not uploaded to a member just to be redirected. */
+    private boolean needsInquiry(Endpoint endpoint) {
+        return requestBytes() >= LARGE_BYTES
+                && writeId.get() != null
+                && network.members().count() > 1
+                && !endpoint.equals(network.members().leader().leader());
+    }
+
+    /** Sends the request to the member that has responded, unless that names another as the leader. */
+    void inquired(Attempt inquiry, StatusResponse status) {
+        for (Member member : status.getMembersList()) {
+            if (member.getId().equals(status.getLeaderId()) && !member.getId().equals(status.getMemberId())) {
+                Error.Builder redirect =
+                        Error.newBuilder().setCode(ErrorCode.NOT_LEADER).setMessage("the leader is " + member.getId());
+                redirect.getLeaderBuilder().setClientAddress(member.getClientAddress());
+                refused(inquiry, redirect.build());
+                return;
+            }
+        }
+        open.remove(inquiry);
+        if (current == inquiry && fitsHistory()) {
+            long now = network.nanoTime();
+            send(new Attempt(this, inquiry.connection(), now, false), timeoutNanos(), now);
+        }
+    }
+
+    private void send(Attempt attempt, long timeout, long now) {
+        Connection connection = attempt.connection();
         open.add(attempt);
         current = attempt;
         connection.send(attempt);
-        sink.sent();
+        if (!attempt.isInquiry()) {
+            sink.sent();
+        }
         if (template.hasTake() || template.hasReservation()) {
             network.members().checks().monitor(connection);
         }
@@ -227,14 +294,40 @@ public final class RetryingCall {
     }
 
     /** Returns the open attempt that another one on this connection would only duplicate, if there is one. */
-    private @Nullable Attempt inFlightOn(Connection connection, boolean lastResort) {
-        for (Attempt attempt : open) {
-            if ((lastResort && attempt.connection() == connection && connection.isSuspect())
-                    || ((isScan() || template.hasReservation()) && attempt.isInFlightOn(connection))) {
-                return attempt;
-            }
+    private @Nullable Attempt inFlightOn(Connection connection, boolean lastResort, long now) {
+        List<Attempt> sent = openOn(connection);
+        if (sent.isEmpty()) {
+            return null;
         }
-        return null;
+        Attempt latest = sent.get(sent.size() - 1);
+        boolean inTransit = !latest.isWritten() || latest.parts() > 0 || connection.isReceiving();
+        return inTransit || (lastResort && connection.isSuspect()) || !tryRepeat(sent, now) ? latest : null;
+    }
+
+    private boolean tryRepeat(List<Attempt> sent, long now) {
+        Attempt original = sent.get(0);
+        Repetitions repetitions = original.connection().repetitions();
+        if (repetitions.losesFrames() && network.retries().take()) {
+            return true;
+        }
+        boolean affordable =
+                requestBytes() < LARGE_BYTES || (sent.size() == 1 && original.ageNanos() > deadlineNanos - now);
+        return affordable && repetitions.tryTest(original, original.ageNanos(), now);
+    }
+
+    private List<Attempt> openOn(Connection connection) {
+        return open.stream()
+                .filter(attempt -> attempt.connection() == connection)
+                .toList();
+    }
+
+    /** Tells the connections whether the timeouts of this call were due to a lost frame or to slow members. */
+    private void learnFrom(Attempt answered) {
+        if (openOn(answered.connection()).indexOf(answered) > 0) {
+            answered.connection().repetitions().overtaken();
+        } else if (answered.isLate() && !template.hasTake()) {
+            open.forEach(attempt -> attempt.connection().repetitions().late(answered.ageNanos(), network.nanoTime()));
+        }
     }
 
     private void noneLeft() {
@@ -330,12 +423,8 @@ public final class RetryingCall {
                 wakeIn(timeoutNanos());
                 return;
             }
-            silences++;
+            silences += silent.timedOut() ? 1 : 0;
             doubt(silent);
-            if (remainingNanos() > 0 && isOnlySlow(silent) && !network.retries().take()) {
-                wakeIn(timeoutNanos());
-                return;
-            }
             current = null;
             overdue(silent);
         }
@@ -408,9 +497,13 @@ public final class RetryingCall {
         return Renewals.include(template);
     }
 
+    int requestBytes() {
+        return template.getSerializedSize();
+    }
+
     /** Returns the request for one attempt, with the remaining time. */
     Outgoing copy(long requestId) {
-        long millis = TimeUnit.NANOSECONDS.toMillis(remainingNanos());
+        long millis = TimeUnit.NANOSECONDS.toMillis(remainingNanos() + graceNanos);
         int deadlineMs = (int) Math.max(1, Math.min(millis, Integer.MAX_VALUE));
         return new Outgoing(requestId, deadlineMs, writeId.get(), template);
     }
@@ -433,12 +526,7 @@ public final class RetryingCall {
      * An attempt that has stalled further ahead stays open until this one overtakes it, because it may still continue.
      */
     private void withdrawThoseBehind(Attempt ahead) {
-        for (Attempt other : List.copyOf(open)) {
-            if (other.parts() < ahead.parts()) {
-                open.remove(other);
-                other.withdraw();
-            }
-        }
+        withdraw(other -> other.parts() < ahead.parts());
         if (current == null || !open.contains(current)) {
             current = ahead;
         }
@@ -449,11 +537,10 @@ public final class RetryingCall {
             failFinally(null, Errors.answerTooLarge(bytes, network.answerBytesMax()));
             return;
         }
-        open.remove(attempt);
         if (isLeadersWork()) {
             network.members().leader().proven(attempt.endpoint());
         }
-        succeeded();
+        succeeded(attempt);
         sink.answered(frames);
     }
 
@@ -462,8 +549,7 @@ public final class RetryingCall {
         if (over || !template.hasRange() || answer.bytes() > network.answerBytesMax()) {
             return false;
         }
-        open.remove(attempt);
-        succeeded();
+        succeeded(attempt);
         sink.found(answer);
         return true;
     }
@@ -532,7 +618,11 @@ public final class RetryingCall {
         }
     }
 
-    private void succeeded() {
+    private void succeeded(Attempt attempt) {
+        if (silences > 0) {
+            learnFrom(attempt);
+        }
+        open.remove(attempt);
         if (lastError != null && isRateLimited(lastError)) {
             network.retries().succeededWithinRate();
         }

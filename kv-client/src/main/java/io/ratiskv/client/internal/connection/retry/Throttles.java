@@ -1,7 +1,7 @@
 package io.ratiskv.client.internal.connection.retry;
 
 import io.ratiskv.client.Throttling;
-import io.ratiskv.client.internal.support.Scheduler;
+import io.ratiskv.client.internal.cluster.Scheduler;
 import io.ratiskv.protocol.Request;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;

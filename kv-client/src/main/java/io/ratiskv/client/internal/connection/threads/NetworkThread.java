@@ -2,7 +2,7 @@ package io.ratiskv.client.internal.connection.threads;
 
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
-import io.ratiskv.client.internal.support.Scheduler;
+import io.ratiskv.client.internal.cluster.Scheduler;
 import java.time.Duration;
 
 /** The thread that runs a client's timers and sockets. Thread-safe. */

@@ -5,9 +5,9 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.codec.DecoderException;
 import io.ratiskv.client.ErrorDetail;
 import io.ratiskv.client.KvException;
+import io.ratiskv.client.internal.cluster.Scheduler;
 import io.ratiskv.client.internal.connection.codec.DecodedRange;
 import io.ratiskv.client.internal.support.Overtaking;
-import io.ratiskv.client.internal.support.Scheduler;
 import io.ratiskv.protocol.CancelRequest;
 import io.ratiskv.protocol.ErrorCode;
 import io.ratiskv.protocol.LeaderHint;
@@ -44,6 +44,8 @@ public final class Connection extends ChannelInboundHandlerAdapter {
     private static final long PING_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
     // A member keeps its connections during a short pause, such as a garbage collection.
     private static final long SILENCE_MAX_NANOS = TimeUnit.SECONDS.toNanos(3);
+    // The operating system hides the progress of an upload, so the client allows for a link of 1 Mbit/s.
+    private static final long UPLOAD_NANOS_PER_BYTE = 8_000;
 
     /** Receives the events of a connection on behalf of the connection pool. */
     public interface Observer {
@@ -107,12 +109,6 @@ public final class Connection extends ChannelInboundHandlerAdapter {
         RESUMED
     }
 
-    private enum Input {
-        IDLE,
-        /** Responses arrive in batches, and the clock is read only for the first of each. */
-        IN_BATCH
-    }
-
     private final Scheduler scheduler;
     private final Endpoint endpoint;
     private final @Nullable Endpoint relay;
@@ -122,6 +118,7 @@ public final class Connection extends ChannelInboundHandlerAdapter {
     private final Deque<Exchange> held = new ArrayDeque<>();
 
     private final OpenExchanges open = new OpenExchanges(HELLO_ID);
+    private final Repetitions repetitions = new Repetitions();
     private Runnable stopDialling = () -> {};
     private long silenceMaxNanos = SILENCE_MAX_NANOS;
     private @Nullable ChannelHandlerContext context;
@@ -132,7 +129,6 @@ public final class Connection extends ChannelInboundHandlerAdapter {
     private Health health = Health.SERVING;
     private Phase phase = Phase.CONNECTING;
     private Liveness liveness = Liveness.RESPONSIVE;
-    private Input input = Input.IDLE;
     private @Nullable String refusal;
     private Progress progress = Progress.NONE;
     private ErrorDetail failure = ErrorDetail.NONE;
@@ -141,6 +137,10 @@ public final class Connection extends ChannelInboundHandlerAdapter {
     private int streams;
     private long receivedNanos;
     private long pingedNanos;
+    /** How long the ping may be queued behind a large request. */
+    private long uploadNanos;
+    /** Responses arrive in batches, and the clock is read only for the first of each. */
+    private boolean reading;
 
     /** @param relay the endpoint through which the connection is tunneled; null for a direct connection */
     Connection(Endpoint endpoint, @Nullable Endpoint relay, Observer observer, Scheduler scheduler) {
@@ -214,6 +214,16 @@ public final class Connection extends ChannelInboundHandlerAdapter {
     /** Returns whether no exchange other than a stream is waiting for a response. */
     public boolean isIdle() {
         return waiting.isEmpty() && held.isEmpty() && open.size() <= streams;
+    }
+
+    /** Returns whether a part of a frame has arrived, behind which other responses may be queued. */
+    public boolean isReceiving() {
+        ResponseDecoder decoder = context == null ? null : context.pipeline().get(ResponseDecoder.class);
+        return decoder != null && decoder.hasPartialFrame();
+    }
+
+    public Repetitions repetitions() {
+        return repetitions;
     }
 
     public boolean hasExchanges() {
@@ -361,6 +371,11 @@ public final class Connection extends ChannelInboundHandlerAdapter {
         } else {
             liveness = Liveness.PINGED;
             pingedNanos = scheduler.nanoTime();
+            uploadNanos = UPLOAD_NANOS_PER_BYTE
+                    * open.all().stream()
+                            .mapToLong(Exchange::requestBytes)
+                            .max()
+                            .orElse(0);
             send(new Ping());
         }
     }
@@ -372,7 +387,7 @@ public final class Connection extends ChannelInboundHandlerAdapter {
     public boolean isGone() {
         return liveness == Liveness.PINGED
                 && scheduler.nanoTime() - pingedNanos > PING_NANOS
-                && silentNanos() > silenceMaxNanos;
+                && silentNanos() > Math.max(silenceMaxNanos, uploadNanos);
     }
 
     /** A host that crashes closes no connections, and its member may already be back at another address. */
@@ -488,8 +503,8 @@ public final class Connection extends ChannelInboundHandlerAdapter {
 
     @Override
     public void channelRead(ChannelHandlerContext from, Object message) {
-        if (input != Input.IN_BATCH) {
-            input = Input.IN_BATCH;
+        if (!reading) {
+            reading = true;
             dataArrived();
         }
         if (closed) {
@@ -514,7 +529,11 @@ public final class Connection extends ChannelInboundHandlerAdapter {
 
     @Override
     public void channelReadComplete(ChannelHandlerContext from) {
-        input = Input.IDLE;
+        if (!reading && isReceiving()) {
+            // On a narrow link, one frame can take longer than any timeout.
+            dataArrived();
+        }
+        reading = false;
     }
 
     private void received(long id, Response response) {
@@ -562,6 +581,7 @@ public final class Connection extends ChannelInboundHandlerAdapter {
     }
 
     private void ended(Exchange exchange) {
+        repetitions.ended(exchange);
         streams -= exchange.isStream() ? 1 : 0;
     }
 

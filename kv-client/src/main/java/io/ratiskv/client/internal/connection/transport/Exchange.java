@@ -19,6 +19,11 @@ public interface Exchange {
         return true;
     }
 
+    /** Returns the size of the request, if that can be large. */
+    default int requestBytes() {
+        return 0;
+    }
+
     /** Receives a frame of the response, which is the last unless it {@code continues}. */
     void response(Response response);
 

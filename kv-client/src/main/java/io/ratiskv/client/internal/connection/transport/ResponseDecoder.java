@@ -48,6 +48,10 @@ final class ResponseDecoder extends ByteToMessageDecoder {
         }
     }
 
+    boolean hasPartialFrame() {
+        return actualReadableBytes() > 0;
+    }
+
     private Object message(byte[] body) throws IOException {
         DecodedRange found = DecodedRange.read(body);
         if (found != null) {

@@ -1,6 +1,6 @@
 package io.ratiskv.client.internal.connection.transport;
 
-import io.ratiskv.client.internal.support.Scheduler;
+import io.ratiskv.client.internal.cluster.Scheduler;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;

@@ -1,11 +1,11 @@
 package io.ratiskv.client.internal.connection.watch;
 
 import io.ratiskv.client.KvException;
+import io.ratiskv.client.internal.cluster.Scheduler;
 import io.ratiskv.client.internal.connection.transport.Connection;
 import io.ratiskv.client.internal.connection.transport.Endpoint;
 import io.ratiskv.client.internal.connection.transport.Exchange;
 import io.ratiskv.client.internal.connection.transport.Outgoing;
-import io.ratiskv.client.internal.support.Scheduler;
 import io.ratiskv.protocol.Error;
 import io.ratiskv.protocol.Request;
 import io.ratiskv.protocol.Response;

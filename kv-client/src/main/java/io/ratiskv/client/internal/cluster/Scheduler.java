@@ -1,4 +1,4 @@
-package io.ratiskv.client.internal.support;
+package io.ratiskv.client.internal.cluster;
 
 import java.util.concurrent.Future;
 import java.util.random.RandomGenerator;
