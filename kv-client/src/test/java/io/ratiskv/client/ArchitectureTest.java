@@ -33,9 +33,10 @@ import java.util.regex.Pattern;
 class ArchitectureTest {
     private static final String INTERNAL = "io.ratiskv.client.internal";
     private static final String CONNECTION = INTERNAL + ".connection";
-    private static final Pattern UNSIMULATED = Pattern.compile(
-            "System\\.(nanoTime|currentTimeMillis)|ElapsedTime|ThreadLocalRandom|SplittableRandom"
-                    + "|\\.(schedule(At\\w+|With\\w+)?|sleep|parkNanos|orTimeout|completeOnTimeout|delayedExecutor)\\(");
+    private static final Pattern UNSIMULATED =
+            Pattern.compile("System\\.(nanoTime|currentTimeMillis)|ElapsedTime|ThreadLocalRandom|SplittableRandom"
+                    + "|\\.(schedule(At\\w+|With\\w+)?|sleep|parkNanos"
+                    + "|orTimeout|completeOnTimeout|delayedExecutor)\\(");
 
     @ArchTest
     static final ArchRule only_connection_cluster_backup_and_access_use_protobuf = noClasses()

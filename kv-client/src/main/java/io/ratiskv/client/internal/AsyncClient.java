@@ -43,7 +43,6 @@ import io.ratiskv.client.internal.kv.AsyncTransaction;
 import io.ratiskv.client.internal.kv.BatchRead;
 import io.ratiskv.client.internal.kv.PageSize;
 import io.ratiskv.client.internal.lease.ClientLeases;
-import io.ratiskv.client.internal.lease.KeptLease;
 import io.ratiskv.client.internal.queue.ClientAsyncQueues;
 import io.ratiskv.client.internal.queue.QueueBounds;
 import io.ratiskv.client.internal.support.AsyncCalls;
@@ -279,13 +278,7 @@ final class AsyncClient implements AsyncKvClient {
     private final class Leasing implements AsyncLeases {
         @Override
         public CompletableFuture<Lease> grant(Duration ttl) {
-            return handedOver(leases.grantLater(ttl, options), this::drop);
-        }
-
-        /** Revokes a lease that no caller received. If this fails, the lease expires. */
-        private void drop(KeptLease unwanted) {
-            unwanted.abandon();
-            cluster.giveBackLease(unwanted.ref(), options);
+            return handedOver(leases.grantLater(ttl, options), leases::giveBackLater);
         }
 
         @Override

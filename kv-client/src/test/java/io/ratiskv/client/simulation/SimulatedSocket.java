@@ -21,7 +21,7 @@ import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.nio.ByteBuffer;
 
-/** A connection to a simulated member. It delivers bytes in order, with the delay and the bandwidth of the cluster's links. */
+/** A connection to a simulated member. It delivers bytes in order, with the cluster's delay and bandwidth. */
 final class SimulatedSocket extends AbstractChannel {
     private static final int SEGMENT_BYTES = 8 * 1024;
 

@@ -42,7 +42,7 @@ import java.util.concurrent.Executor;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/** One run of the real client against a {@link SimulatedCluster}. It checks the promises that hold under every fault. */
+/** One run of the real client against a {@link SimulatedCluster}. It checks what must hold under every fault. */
 final class Simulation {
     static final long DEADLINE = 10 * SECOND;
 

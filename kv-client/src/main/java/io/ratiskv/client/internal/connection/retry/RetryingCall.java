@@ -34,8 +34,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Sends one call to member after member until one responds or the deadline passes. An attempt that times out stays open
  * while the call also tries another member, and the first response wins. A member that already has the request gets it
- * again only as {@code Repetitions} permits. The call backs off after each round over all candidates. Of several attempts
- * of a scan, only the one that is furthest ahead is kept, and the others are cancelled.
+ * again only as {@code Repetitions} permits. The call backs off after each round over all candidates. Of several
+ * attempts of a scan, only the one that is furthest ahead is kept, and the others are cancelled.
  *
  * <p>Thread: network.
  */

@@ -36,7 +36,7 @@ public final class Repetitions {
         return losesFrames;
     }
 
-    /** Makes an exchange the tested one until it ends, unless another one is, or the member is known to be this slow. */
+    /** Tests an exchange until it ends, unless another is being tested or the member is known to be this slow. */
     public boolean tryTest(Exchange original, long ageNanos, long nowNanos) {
         boolean expected = nowNanos - measuredNanos < MEMORY_NANOS && ageNanos < 2 * latencyNanos;
         if (expected || (tested != null && tested != original)) {
