@@ -29,10 +29,8 @@ import io.ratiskv.client.Resolution;
 import io.ratiskv.client.RevisionTimes;
 import io.ratiskv.client.StateHash;
 import io.ratiskv.client.Watch;
-import io.ratiskv.client.WatchHandle;
 import io.ratiskv.client.WatchItem;
 import io.ratiskv.client.WatchList;
-import io.ratiskv.client.WatchListener;
 import io.ratiskv.client.WatchStream;
 import io.ratiskv.client.internal.access.ClusterAccess;
 import io.ratiskv.client.internal.backup.ArchiveRequests;
@@ -46,7 +44,6 @@ import io.ratiskv.client.internal.lease.ClientLeases;
 import io.ratiskv.client.internal.queue.ClientQueues;
 import io.ratiskv.client.internal.support.BlockingCalls;
 import io.ratiskv.client.internal.watch.BlockingWatchStream;
-import io.ratiskv.client.internal.watch.ListeningWatch;
 import io.ratiskv.client.internal.watch.WatchSubscription;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -121,11 +118,6 @@ public final class BlockingKvClient extends BlockingKv implements KvClient {
     }
 
     @Override
-    public WatchHandle watch(Watch watch, WatchListener listener) {
-        return new ListeningWatch(cluster, watch, options, listener);
-    }
-
-    @Override
     public Flow.Publisher<WatchItem> publish(Watch watch) {
         return WatchSubscription.publisher(cluster, watch, options);
     }
@@ -142,7 +134,7 @@ public final class BlockingKvClient extends BlockingKv implements KvClient {
 
     @Override
     public Resolution resolve(RequestId requestId) {
-        return await(cluster.resolve(requestId, options));
+        return BlockingCalls.awaitAfterInterrupt(cluster.resolve(requestId, options));
     }
 
     @Override

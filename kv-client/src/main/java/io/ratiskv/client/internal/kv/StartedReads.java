@@ -112,7 +112,7 @@ public final class StartedReads {
      *
      * <p>If the body's result is one of the stages, this also waits for functions on the default executor. Another
      * executor or future may proceed only after the commit, and so is not awaited. Even such a function may be waiting
-     * for the commit, so that wait ends after half of the timeout. Only {@link BodyResult.Awaited} waits for everything.
+     * for the commit, so that wait ends after half of the timeout. Only {@link BodyResult.Awaited} waits for all.
      */
     public boolean finish(Duration timeout, @Nullable Object result) {
         long endNanos = System.nanoTime() + timeout.toNanos();

@@ -7,11 +7,15 @@ import io.ratiskv.client.internal.cluster.Call;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Waits for calls on behalf of the blocking API, and rethrows their failures on the caller's thread. */
 public final class BlockingCalls {
+
+    /** Enough for a healthy cluster to respond, and short enough not to hold up a shutdown. */
+    private static final long INTERRUPTED_WAIT_MILLIS = 500;
 
     private BlockingCalls() {}
 
@@ -40,6 +44,16 @@ public final class BlockingCalls {
                 Thread.currentThread().interrupt();
             }
         }
+    }
+
+    /** Like {@link #await}, but a thread that is already interrupted waits briefly, so that its retries do not spin. */
+    public static <T> T awaitAfterInterrupt(Call<T> call) {
+        if (Thread.currentThread().isInterrupted()) {
+            call.handle((value, failure) -> true)
+                    .completeOnTimeout(false, INTERRUPTED_WAIT_MILLIS, TimeUnit.MILLISECONDS)
+                    .join();
+        }
+        return await(call);
     }
 
     /** Like {@link #await}, but after an interrupt the call continues and {@code late} receives its result. */
