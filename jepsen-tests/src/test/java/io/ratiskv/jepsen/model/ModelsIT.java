@@ -30,6 +30,8 @@ class ModelsIT {
 
     @ParameterizedTest
     @CsvSource({
+        "election, AHEAD=1",
+        "election, AHEAD=3 WRITE=8",
         "founding, WIPES=1",
         "members, N=2 FOUNDERS=1 CHANGES=2",
         "members, N=3 FOUNDERS=3 CHANGES=2 TERMS=2",
@@ -58,6 +60,8 @@ class ModelsIT {
 
     @ParameterizedTest
     @CsvSource({
+        "election, RESETS, now|attempts",
+        "election, RIVALS AHEAD=3 WRITE=8, candidate",
         "founding, ONE_ROUND WIPES=1, group",
         "members, KNOWN_ONLY CHANGES=2 TERMS=1 WIPES=0, electsLeader",
         "members, MUTE N=2 FOUNDERS=1 CHANGES=2, electsLeader",
