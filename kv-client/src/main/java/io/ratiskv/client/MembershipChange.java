@@ -48,7 +48,7 @@ public record MembershipChange(Kind kind, Member member) {
         return new MembershipChange(Kind.REPLACE, new Member(name, raftAddress, clientAddress));
     }
 
-    /** Returns a change that transfers leadership to this member. */
+    /** Returns a change that transfers leadership to this member, which gets up to a minute to catch up first. */
     public static MembershipChange moveLeader(String name) {
         return new MembershipChange(Kind.MOVE_LEADER, new Member(name, "", ""));
     }

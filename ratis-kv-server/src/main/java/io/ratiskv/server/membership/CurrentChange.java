@@ -4,6 +4,7 @@ import io.ratiskv.protocol.MembershipRequest;
 import io.ratiskv.server.membership.MembershipRefused.Reason;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -26,12 +27,13 @@ final class CurrentChange {
     /**
      * The most recently started change.
      *
+     * @param awaited the member that must catch up first
      * @param handsOver whether this is an attempt to transfer leadership
      */
     record Change(
             MembershipRequest asked,
             String what,
-            @Nullable GroupMember newcomer,
+            @Nullable GroupMember awaited,
             boolean handsOver,
             CompletableFuture<Void> end) {}
 
@@ -53,7 +55,7 @@ final class CurrentChange {
             change = null;
             boolean again = last.asked.equals(request) && last.end.isCompletedExceptionally();
             failedHandOvers = again && last.handsOver ? failedHandOvers + 1 : 0;
-            if (!again || (last.handsOver && failedHandOvers < HAND_OVERS_MAX)) {
+            if (!again || (last.handsOver && failedHandOvers < HAND_OVERS_MAX && !hasTimedOut(last.end))) {
                 return null;
             }
             failedHandOvers = 0;
@@ -76,20 +78,21 @@ final class CurrentChange {
     void start(
             MembershipRequest request,
             String what,
-            @Nullable GroupMember newcomer,
+            @Nullable GroupMember awaited,
             Supplier<CompletableFuture<Void>> step) {
-        start(request, what, newcomer, false, step);
+        start(request, what, awaited, false, step);
     }
 
     /** Starts an attempt to transfer leadership. */
-    void startHandOver(MembershipRequest request, String what, Supplier<CompletableFuture<Void>> step) {
-        start(request, what, null, true, step);
+    void startHandOver(
+            MembershipRequest request, String what, GroupMember target, Supplier<CompletableFuture<Void>> step) {
+        start(request, what, target, true, step);
     }
 
     private void start(
             MembershipRequest request,
             String what,
-            @Nullable GroupMember newcomer,
+            @Nullable GroupMember awaited,
             boolean handsOver,
             Supplier<CompletableFuture<Void>> step) {
         synchronized (lock) {
@@ -104,7 +107,7 @@ final class CurrentChange {
             }
             LOG.info("Begun: {}.", what);
             CompletableFuture<Void> end = step.get();
-            change = new Change(request, what, newcomer, handsOver, end);
+            change = new Change(request, what, awaited, handsOver, end);
             end.whenComplete((ok, failure) -> {
                 if (failure == null) {
                     LOG.info("Done: {}.", what);
@@ -113,6 +116,12 @@ final class CurrentChange {
                 }
             });
         }
+    }
+
+    /** The wait for a target that does not catch up is not repeated. */
+    private static boolean hasTimedOut(CompletableFuture<Void> failed) {
+        return failed.handle((ok, failure) -> cause(failure) instanceof TimeoutException)
+                .join();
     }
 
     private static String reasonOf(CompletableFuture<Void> failed) {

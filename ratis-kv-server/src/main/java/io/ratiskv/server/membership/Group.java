@@ -44,7 +44,7 @@ public interface Group {
      */
     CompletableFuture<Void> change(List<GroupMember> from, List<GroupMember> to);
 
-    /** Transfers leadership. Fails if the target does not become leader in time. */
+    /** Transfers leadership. Fails if the target starts no election within this time and that of its syncs. */
     CompletableFuture<Void> transferLeadership(MemberId to, Duration atMost);
 
     /** Bytes of the newest snapshot here, which a new member is sent; 0 if there is none. */

@@ -42,6 +42,9 @@ public final class MembershipService {
     /** Writes wait during an attempt to transfer leadership. */
     private static final Duration HAND_OVER = Duration.ofSeconds(3);
 
+    /** Writes continue while the target of a transfer catches up, but other membership changes are refused. */
+    private static final Duration CATCH_UP = Duration.ofMinutes(1);
+
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,63}");
     private static final Pattern ADDRESS = Pattern.compile("(\\[[0-9A-Fa-f:.]+]|[^\\s:/,\\[\\]]+):[1-9][0-9]{0,4}");
 
@@ -91,11 +94,11 @@ public final class MembershipService {
                     Reason.IN_PROGRESS, running.what() + " is in progress; wait until it is done, then retry");
         }
         MembershipResponse.Builder answer = answer(false, running.what());
-        GroupMember newcomer = running.newcomer();
-        if (newcomer == null) {
+        GroupMember awaited = running.awaited();
+        if (awaited == null) {
             return CompletableFuture.completedFuture(answer.build());
         }
-        return others.identify(newcomer.clientAddress())
+        return others.identify(awaited.clientAddress())
                 .handle((state, silent) -> (state == null ? answer : progress(answer, state)).build());
     }
 
@@ -221,9 +224,7 @@ public final class MembershipService {
                         "member " + name + " does not answer at " + member.clientAddress()
                                 + ": start it first, or choose another one");
             }
-            String what = "moving leadership to " + name;
-            changes.startHandOver(request, what, () -> group.transferLeadership(member.id(), HAND_OVER));
-            return CompletableFuture.completedFuture(answer(false, what).build());
+            return CompletableFuture.completedFuture(transfer(request, member, "moving leadership to " + name));
         });
     }
 
@@ -266,9 +267,26 @@ public final class MembershipService {
                             .get(changes.failedHandOvers() % successors.size());
                     String what = "moving leadership from " + group.self().name() + ", which is to be removed, to "
                             + successor.name();
-                    changes.startHandOver(request, what, () -> group.transferLeadership(successor.id(), HAND_OVER));
-                    return answer(false, what).build();
+                    return transfer(request, successor, what);
                 });
+    }
+
+    private MembershipResponse transfer(MembershipRequest request, GroupMember target, String what) {
+        CatchUpWait catchUp = new CatchUpWait(group::status, () -> appliedIndexOf(target), CATCH_UP);
+        changes.startHandOver(
+                request,
+                what,
+                target,
+                () -> catchUp.reached().thenCompose(reached -> group.transferLeadership(target.id(), HAND_OVER)));
+        return answer(false, what).build();
+    }
+
+    /** Returns -1 for a member that is too busy to tell, and fails for one that does not respond at all. */
+    private CompletableFuture<Long> appliedIndexOf(GroupMember member) {
+        return others.identify(member.clientAddress())
+                .thenApply(IdentifyResponse::getAppliedIndex)
+                .exceptionallyCompose(busy -> terms.termOf(new Peer(member.id().raftId(), member.clientAddress()))
+                        .thenApply(term -> -1L));
     }
 
     /**

@@ -2,6 +2,7 @@ package io.ratiskv.server.membership;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.ratiskv.protocol.IdentifyResponse;
 import io.ratiskv.protocol.IdentifyResponse.Phase;
@@ -17,19 +18,19 @@ import io.ratiskv.server.fakes.FakeLog;
 import io.ratiskv.server.read.TermProbe;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.Test;
 
 /** The leader n1 of n1, n2 and n3, and processes elsewhere. */
 class MembershipServiceTest {
     private final FakeGroup group = new FakeGroup();
-    private final Map<String, IdentifyResponse> processes = new HashMap<>();
+    private final Map<String, IdentifyResponse> processes = new ConcurrentHashMap<>();
     private final Set<String> silent = new HashSet<>();
     private int formatInUse = LogFormat.OLDEST;
     private Runnable whileAsked = () -> {};
@@ -190,6 +191,7 @@ class MembershipServiceTest {
 
     @Test
     void a_leader_that_is_to_be_removed_transfers_leadership_first() {
+        followersHaveApplied(10);
         silent.add("n2");
         refused(remove("n1"), "silent: n2");
 
@@ -201,6 +203,7 @@ class MembershipServiceTest {
 
     @Test
     void a_leader_that_is_to_be_removed_tries_other_successors_before_it_reports_a_failed_transfer() {
+        followersHaveApplied(10);
         ask(remove("n1"));
         MemberId first = group.heir;
         group.giveUp("another one leads");
@@ -224,7 +227,7 @@ class MembershipServiceTest {
                 process("n2", "", Phase.MEMBER).toBuilder().setAppliedIndex(5).build());
         processes.put(
                 "n3:2",
-                process("n3", "", Phase.MEMBER).toBuilder().setAppliedIndex(9).build());
+                process("n3", "", Phase.MEMBER).toBuilder().setAppliedIndex(10).build());
 
         ask(MembershipRequest.newBuilder()
                 .setReplace(member("n1", "", "new:1", "new:2"))
@@ -236,12 +239,42 @@ class MembershipServiceTest {
 
     @Test
     void a_move_of_leadership_is_reported_as_failed_after_several_short_attempts() {
+        followersHaveApplied(10);
         for (int i = 0; i < CurrentChange.HAND_OVERS_MAX; i++) {
             assertThat(ask(moveLeader("n3")).getDone()).isFalse();
             group.giveUp("another one leads");
         }
 
         refused(moveLeader("n3"), "moving leadership to n3 has failed: another one leads");
+    }
+
+    @Test
+    void leadership_moves_once_the_target_has_applied_what_was_committed_at_the_request() {
+        followersHaveApplied(9);
+        ask(moveLeader("n3"));
+        assertThat(ask(moveLeader("n3")).getProgress()).isEqualTo(9);
+        assertThat(group.heir.name()).isEqualTo("nobody");
+
+        group.status = new LogStatus(LogStatus.Role.LEADER, 1, true, "n1", null, 5_000, 5_000);
+        followersHaveApplied(10);
+        await().until(() -> group.heir.name().equals("n3"));
+    }
+
+    @Test
+    void the_wait_for_a_target_fails_at_its_limit_and_is_not_repeated() {
+        CatchUpWait wait = new CatchUpWait(group::status, () -> CompletableFuture.completedFuture(9L), Duration.ZERO);
+        CurrentChange changes = new CurrentChange();
+        changes.startHandOver(moveLeader("n3"), "moving", group.members.get(2), wait::reached);
+
+        assertThatThrownBy(() -> changes.takeEnded(moveLeader("n3"))).hasMessageContaining("has not applied entry 10");
+    }
+
+    @Test
+    void the_wait_for_a_target_ends_with_the_term() {
+        CatchUpWait wait = new CatchUpWait(group::status, () -> CompletableFuture.completedFuture(10L), Duration.ZERO);
+        group.status = FakeLog.leader(2);
+
+        assertThatThrownBy(wait.reached()::join).hasMessageContaining("leadership was lost");
     }
 
     @Test
@@ -306,6 +339,16 @@ class MembershipServiceTest {
                         .setAdd(member("n4", "", "h:1", "h:1"))
                         .build(),
                 "cannot share the address");
+    }
+
+    private void followersHaveApplied(long index) {
+        for (String name : List.of("n2", "n3")) {
+            processes.put(
+                    name + ":2",
+                    process(name, "", Phase.MEMBER).toBuilder()
+                            .setAppliedIndex(index)
+                            .build());
+        }
     }
 
     private MembershipResponse ask(MembershipRequest request) {
@@ -390,9 +433,9 @@ class MembershipServiceTest {
         private List<GroupMember> members = new ArrayList<>();
         private List<GroupMember> wanted = List.of();
         private CompletableFuture<Void> end = new CompletableFuture<>();
-        private MemberId heir = new MemberId("nobody", "");
+        private volatile MemberId heir = new MemberId("nobody", "");
         private int changes;
-        private LogStatus status = FakeLog.leader(1);
+        private volatile LogStatus status = FakeLog.leader(1);
 
         FakeGroup() {
             for (String name : List.of("n1", "n2", "n3")) {
