@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ratiskv.client.KvClient;
 import io.ratiskv.jepsen.cluster.LocalCluster;
 import io.ratiskv.jepsen.cluster.Member;
+import io.ratiskv.jepsen.cluster.Poll;
 import io.ratiskv.jepsen.fault.NativeCode;
 import io.ratiskv.jepsen.workload.LedgerWorkload;
 import io.ratiskv.testing.RequiredTools;
@@ -28,5 +29,29 @@ class SlowDiskIT {
             ledger.stop();
             assertThat(ledger.verify(clients.get(0))).as(ledger.summary()).isEmpty();
         }
+    }
+
+    /** A vote then takes longer than the longest election timeout. */
+    @Test
+    void a_killed_leader_is_replaced_in_at_most_two_terms_although_all_disks_are_slow() {
+        RequiredTools.require(NativeCode.unavailable());
+        try (LocalCluster cluster = LocalCluster.start(Scenario.spec("slow-disks")
+                .diskFaults()
+                .setting("raft.election-timeout-min", "1s")
+                .setting("raft.election-timeout-max", "2s"))) {
+            cluster.awaitSameState(TIMEOUT);
+            Member first = cluster.awaitLeader(TIMEOUT);
+            long term = termOf(first);
+            cluster.members().forEach(member -> member.disk().orElseThrow().slowSyncs(Duration.ofMillis(1_500)));
+
+            first.kill();
+
+            assertThat(termOf(cluster.awaitLeaderOtherThan(first, TIMEOUT))).isLessThanOrEqualTo(term + 2);
+        }
+    }
+
+    private static long termOf(Member member) {
+        return Poll.until("the status of " + member.id(), TIMEOUT, member::status)
+                .getTerm();
     }
 }

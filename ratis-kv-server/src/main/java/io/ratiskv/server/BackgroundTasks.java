@@ -217,7 +217,12 @@ final class BackgroundTasks {
         FastFailover.Raft raft = new FastFailover.Raft() {
             @Override
             public Duration leaderSilence() {
-                return member.handOver().leaderSilence();
+                return member.leaderContact().silence();
+            }
+
+            @Override
+            public void expireElectionTimer() throws IOException {
+                member.handOver().expireElectionTimer();
             }
 
             @Override
@@ -234,8 +239,13 @@ final class BackgroundTasks {
         RatisMember member = on.member();
         FailingLeader.Raft raft = new FailingLeader.Raft() {
             @Override
-            public boolean diskHoldsUp() {
-                return member.diskHoldsUp();
+            public Duration diskDelay() {
+                return member.diskDelay();
+            }
+
+            @Override
+            public Duration storeTime() {
+                return member.storeTime();
             }
 
             @Override
@@ -260,7 +270,7 @@ final class BackgroundTasks {
 
             @Override
             public boolean resign(Set<String> successors) throws InterruptedException {
-                return member.handOver().resign(successors, KvServer.HAND_OVER);
+                return member.handOver().to(successors::contains);
             }
 
             @Override

@@ -7,15 +7,15 @@ import io.ratiskv.server.compare.ComparedMember;
 import io.ratiskv.server.compare.MemberComparison;
 import io.ratiskv.server.consensus.Leadership;
 import io.ratiskv.server.consensus.Leadership.Peer;
+import io.ratiskv.server.consensus.MemberId;
 import io.ratiskv.server.monitoring.ComparisonMonitoring;
 import io.ratiskv.server.peer.MemberConnections;
+import io.ratiskv.server.raft.LeadershipTransfer;
 import io.ratiskv.server.raft.RatisMember;
 import io.ratiskv.server.runtime.PeriodicTask;
 import io.ratiskv.server.runtime.Threads;
-import java.util.Set;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -36,7 +36,7 @@ final class ComparisonServices {
                 Threads.named("compare-rows"),
                 new ThreadPoolExecutor.DiscardOldestPolicy());
         on.stops().push(rowReader::shutdownNow);
-        Live live = new Live(on.member(), on.preGroup().peers(), on.executor("compare-hand-over"));
+        Live live = new Live(on.member(), on.preGroup().peers());
         MemberComparison comparison = new MemberComparison(on.config().compare(), live, rowReader, System::nanoTime);
         on.member().withholdsSnapshotsIf(comparison::objectionToSnapshot);
         ComparisonMonitoring.connect(on.preGroup().monitoring().metrics().compare, comparison);
@@ -48,7 +48,7 @@ final class ComparisonServices {
         return comparison;
     }
 
-    private record Live(RatisMember member, MemberConnections peers, Executor handOvers) implements ComparedMember {
+    private record Live(RatisMember member, MemberConnections peers) implements ComparedMember {
         @Override
         public Leadership leadership() {
             return member.leadership();
@@ -76,18 +76,7 @@ final class ComparisonServices {
 
         @Override
         public CompletableFuture<Void> transferLeadership(String to) {
-            return CompletableFuture.runAsync(() -> resign(to), handOvers);
-        }
-
-        /** An ordinary transfer is refused while a new member waits for the snapshot that this leader withholds. */
-        private void resign(String to) {
-            try {
-                if (!member.handOver().resign(Set.of(to), KvServer.HAND_OVER)) {
-                    throw new IllegalStateException("it does not respond, or lacks entries");
-                }
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt(); // The member is stopping.
-            }
+            return member.group().transferLeadership(MemberId.parse(to), LeadershipTransfer.ATTEMPT);
         }
     }
 }

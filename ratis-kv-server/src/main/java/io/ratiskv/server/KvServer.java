@@ -66,7 +66,7 @@ public final class KvServer implements AutoCloseable {
     private static final long ADMISSION_CHECK_MILLIS = 500;
     private static final long TOPOLOGY_CHECK_MILLIS = 250;
     private static final long HEALTH_CHECK_MILLIS = 500;
-    static final Duration HAND_OVER = Duration.ofSeconds(3);
+
     private static final Duration DRAIN = Duration.ofSeconds(5);
 
     private final ServerConfig config;
@@ -208,7 +208,7 @@ public final class KvServer implements AutoCloseable {
         LogWrites logWrites = on.member().logWrites(System::nanoTime);
         MemberHealth checks = new MemberHealth(
                 MemberHealth.of(on.member(), logWrites, writing.space()::alarms),
-                config.http().readyLagMax());
+                config.http().readiness());
         PeriodicTask.aligned(timer, HEALTH_CHECK_MILLIS, "check that entries are being applied", checks::check);
         MemberMonitoring monitoring = on.preGroup().monitoring();
         monitoring.health().setSource(data.withCheck(ComparisonMonitoring.withCheck(checks, comparison)));
@@ -269,7 +269,7 @@ public final class KvServer implements AutoCloseable {
                 on.preGroup().join().self(),
                 on.member(),
                 leader -> on.preGroup().peers().responsive(leader)
-                        && on.member().handOver().hearsLeader(),
+                        && on.member().leaderContact().isRecent(),
                 writing.space(),
                 reading.pool(),
                 reading.watches()::watches,
@@ -318,7 +318,7 @@ public final class KvServer implements AutoCloseable {
         // The first shutdown step: transfer leadership while this member is still reachable, then drain requests.
         stops.push(() -> {
             preGroup.monitoring().health().draining();
-            member.handOver().toAnother(HAND_OVER);
+            member.handOver().toAnother();
             frontEnd.close(DRAIN);
         });
         LOG.info(

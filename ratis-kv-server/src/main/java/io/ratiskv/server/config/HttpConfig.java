@@ -9,10 +9,18 @@ import java.util.Optional;
  *
  * @param plain the HTTP port, which serves probes, and also metrics as long as plaintext connections are accepted
  * @param secure the HTTPS port for metrics; unused without certificates
- * @param readyLagMax the maximum number of unapplied entries with which a member is still ready
  * @param trustedProxies the reverse proxies whose forwarded headers the console uses
  */
-public record HttpConfig(Port plain, Port secure, int readyLagMax, Console console, List<AddressRange> trustedProxies) {
+public record HttpConfig(
+        Port plain, Port secure, Readiness readiness, Console console, List<AddressRange> trustedProxies) {
+    /**
+     * How far a ready member may be behind.
+     *
+     * @param lagMax the maximum number of unapplied entries
+     * @param awaitsCatchUp whether it must first have caught up once; not if the operator has chosen the lag
+     */
+    public record Readiness(int lagMax, boolean awaitsCatchUp) {}
+
     /** The mode of the web console. */
     public enum Console {
         OFF,
@@ -58,7 +66,8 @@ public record HttpConfig(Port plain, Port secure, int readyLagMax, Console conso
             1_000,
             0,
             1_000_000_000,
-            "Maximum number of committed but unapplied entries with which /readyz still succeeds.");
+            "Maximum number of committed but unapplied entries with which /readyz still succeeds. Unless this"
+                    + " is set, a member that has started must also catch up once before it is ready.");
 
     static final Setting<Console> CONSOLE = Setting.choice(
             "http.console",
@@ -102,7 +111,7 @@ public record HttpConfig(Port plain, Port secure, int readyLagMax, Console conso
         return new HttpConfig(
                 port(settings.get(LISTEN), network.clientListen(), PORTS_AWAY),
                 port(settings.get(TLS_LISTEN), network.clientListen(), SECURE_PORTS_AWAY),
-                settings.get(READY_MAX_LAG),
+                new Readiness(settings.get(READY_MAX_LAG), settings.isDefault(READY_MAX_LAG)),
                 settings.get(CONSOLE),
                 settings.get(TRUSTED_PROXIES));
     }

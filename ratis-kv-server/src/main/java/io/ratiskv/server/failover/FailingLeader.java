@@ -1,10 +1,13 @@
 package io.ratiskv.server.failover;
 
 import io.ratiskv.protocol.retry.ExponentialBackoff;
+import io.ratiskv.server.consensus.LeaderLag;
 import io.ratiskv.server.consensus.Leadership;
 import io.ratiskv.server.consensus.Leadership.Voters;
 import io.ratiskv.server.consensus.LogStatus;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -18,14 +21,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes a leader give way when its followers have been waiting for it for about two seconds. Its heartbeats would
- * otherwise prevent an election. A leader must store entries, apply them, and exchange requests on the client port,
- * where reads are confirmed. Storing and applying are compared with what the followers achieve, not with a deadline, so
- * a cluster that is equally slow everywhere keeps its leader. Whatever else hangs shows as work that waits only for
- * the leader and makes no progress at all. A busy leader makes some.
+ * Makes a leader give way if another member would serve better. Its heartbeats would otherwise prevent an election.
  *
- * <p>A leader without a majority steps down, so that its clients look for another. Ratis checks that only when it has
- * had no event for an election timeout, and never while a new member catches up.
+ * <p>There is one rule for slowness: <b>the followers have been waiting for the leader for longer than a failover
+ * would take on their disks.</b> They wait while they have stored or applied what the leader has not
+ * ({@link LeaderLag}), or while they are idle and the leader's work makes no progress at all. If all members are slow,
+ * nobody waits for the leader alone, and a failover is expensive.
+ *
+ * <p>A leader also gives way if it cannot exchange requests on the client port, where reads are confirmed, or if its
+ * disk is full. Without a majority it steps down, so that its clients look for another leader.
  *
  * <p>Thread: {@link #check} runs on {@code timer}; the transfer runs on the executor.
  */
@@ -35,8 +39,10 @@ public final class FailingLeader {
     /** Checks are counted instead of seconds, because a suspended process runs none. */
     static final int FAILED_CHECKS = 4;
 
-    /** More than {@link #FAILED_CHECKS}, because nothing shows that another member would be faster. */
-    static final int STALLED_CHECKS = 7;
+    private static final Duration CHECK_INTERVAL = Duration.ofMillis(500);
+
+    /** Work without progress counts only from this check on, because no follower shows how long it should take. */
+    static final int STALL_GRACE_CHECKS = 3;
 
     /** A follower that receives no entries may not learn that the last few were committed. */
     private static final int UNANNOUNCED_COMMITS = 4;
@@ -46,8 +52,11 @@ public final class FailingLeader {
 
     /** This member's Raft division. */
     public interface Raft {
-        /** Whether this leader's disk has been behind those of a majority for two seconds. */
-        boolean diskHoldsUp();
+        /** How long a majority of followers has been waiting for this leader's disk. */
+        Duration diskDelay();
+
+        /** How long a majority currently needs to store an entry. */
+        Duration storeTime();
 
         /** Identifies each piece of work that waits only for this leader. Any progress changes its identifier. */
         Set<Object> ownWork();
@@ -79,19 +88,15 @@ public final class FailingLeader {
     private long term = -1;
     private long leadsSinceNanos;
     private boolean hadMajority;
-    /** An index that a follower has applied. It stays the same until this leader has applied it too. */
-    private long applyTarget;
-
-    private int checksBehind;
-    /** The checks that found all members at work on the same entry. The leader may need as many again. */
-    private int checksAtLargeEntry;
-
-    private long appliedAtLastCheck;
+    private LeaderLag applying = new LeaderLag(CHECK_INTERVAL);
     private int checksDisconnected;
     private long appliedBeforeStall;
     private final Map<Object, Integer> checksByWork = new HashMap<>();
     /** By reason, so that a period of overload does not delay the reaction to a hung disk. */
     private final Map<String, Attempt> lastAttempts = new HashMap<>();
+
+    /** How long the successors have been waiting for this leader, and why. */
+    private record Wait(Duration time, Set<String> successors, String reason) {}
 
     private record Attempt(int retry, long nextNanos) {}
 
@@ -116,7 +121,6 @@ public final class FailingLeader {
 
     /** Called twice a second. */
     public void check() {
-        boolean diskHoldsUp = raft.diskHoldsUp(); // In any other role, this resets the measurement.
         LogStatus log = leadership.status();
         if (!log.isLeader()) {
             reports.poll(List.of(), log.appliedIndex());
@@ -125,7 +129,7 @@ public final class FailingLeader {
         if (log.term() != term) {
             term = log.term();
             leadsSinceNanos = nanoTime.getAsLong();
-            applyTarget = -1;
+            applying = new LeaderLag(CHECK_INTERVAL);
             checksDisconnected = 0;
             checksByWork.clear();
         }
@@ -133,42 +137,18 @@ public final class FailingLeader {
         Map<String, Long> silences = raft.silences();
         Set<String> followers =
                 select(silences.keySet(), id -> silences.getOrDefault(id, 0L) <= electionTimeout.toMillis());
-        if (log.appliedIndex() >= applyTarget) {
-            applyTarget = reports.appliedMax();
-            checksBehind = 0;
-        }
-        if (log.appliedIndex() != appliedAtLastCheck) {
-            appliedAtLastCheck = log.appliedIndex();
-            checksAtLargeEntry = 0;
-        } else if (log.commitIndex() > log.appliedIndex() && reports.appliedMax() == log.appliedIndex()) {
-            checksAtLargeEntry = Math.min(STALLED_CHECKS, checksAtLargeEntry + 1);
-        }
-        // The first of those checks may only have had an outdated report.
-        if (checksAtLargeEntry > 1 && applyTarget > log.appliedIndex()) {
-            checksAtLargeEntry--;
-        } else {
-            checksBehind++;
-        }
         boolean disconnected =
                 voters.isMajority(followers) && !isMajorityWithLeader(voters, select(followers, reports::isConnected));
         checksDisconnected = disconnected ? checksDisconnected + 1 : 0;
-        boolean stalled = isStalled(log.appliedIndex());
+        Wait wait = longestWait(log, voters, followers);
         Set<String> withSpace = select(raft.membersWithSpace(), followers::contains);
 
         if (hasLostMajority(voters, followers)) {
             giveWay("no majority responds to it", Set.of());
-        } else if (diskHoldsUp) {
-            resign("writes wait for its disk. See ratis_log_sync_seconds of this member", followers);
-        } else if (checksBehind >= FAILED_CHECKS) {
-            resign(
-                    "it applies entries later than other members. Check its disk and its CPU",
-                    select(followers, id -> reports.applied(id) >= applyTarget));
+        } else if (LeaderLag.exceedsFailover(wait.time(), raft.storeTime())) {
+            resign(wait.reason(), wait.successors());
         } else if (checksDisconnected >= FAILED_CHECKS) {
             resign("requests between it and a majority fail on the client port. Check the network", followers);
-        } else if (stalled && voters.isMajority(followers)) {
-            resign(
-                    "its writes or its log reads make no progress. Check its disk, network (MTU) and threads",
-                    followers);
         } else if (voters.isMajority(withSpace)) {
             resign("its disk is full, and a majority has space", withSpace);
         }
@@ -179,7 +159,27 @@ public final class FailingLeader {
                 log.appliedIndex());
     }
 
-    private boolean isStalled(long applied) {
+    private Wait longestWait(LogStatus log, Voters voters, Set<String> followers) {
+        long applied = log.appliedIndex();
+        Duration disk = raft.diskDelay();
+        Duration stall = stall(applied);
+        applying.sample(nanoTime.getAsLong(), log.commitIndex(), applied, reports.appliedMax(), raft.storeTime());
+        return Collections.max(
+                List.of(
+                        new Wait(
+                                disk, followers, "writes wait for its disk. See ratis_log_sync_seconds of this member"),
+                        new Wait(
+                                applying.delay(),
+                                select(followers, id -> reports.applied(id) > applied),
+                                "it applies entries later than other members. Check its disk and its CPU"),
+                        new Wait(
+                                voters.isMajority(followers) ? stall : Duration.ZERO,
+                                followers,
+                                "its writes or its log reads make no progress. Check its disk, network (MTU) and threads")),
+                Comparator.comparing(Wait::time));
+    }
+
+    private Duration stall(long applied) {
         Set<Object> work = raft.ownWork();
         checksByWork.keySet().retainAll(work);
         if (checksByWork.isEmpty()) {
@@ -187,13 +187,17 @@ public final class FailingLeader {
         }
         work.forEach(piece -> checksByWork.merge(piece, 1, Integer::sum));
         if (checksByWork.containsValue(2)) {
-            raft.requestEntry(); // A healthy leader that rejects every write would show no progress otherwise.
+            // A healthy leader that rejects every write would show no progress otherwise. The entry also shows whether
+            // the followers' disks have stalled too.
+            raft.requestEntry();
+        }
+        // Followers with a backlog stop reading entries. If all have one, the stall is theirs.
+        if (work.isEmpty() || reports.appliedMax() + UNANNOUNCED_COMMITS < appliedBeforeStall) {
+            return Duration.ZERO;
         }
         // An operator who has raised the election timeout expects longer delays.
-        long limit = Math.max(STALLED_CHECKS, 3 * electionTimeout.toSeconds());
-        // Followers with a backlog stop reading entries. If all have one, the stall is theirs.
-        return checksByWork.values().stream().anyMatch(checks -> checks >= limit)
-                && reports.appliedMax() + UNANNOUNCED_COMMITS >= appliedBeforeStall;
+        long grace = STALL_GRACE_CHECKS * Math.max(1, electionTimeout.toSeconds() - 1);
+        return CHECK_INTERVAL.multipliedBy(Collections.max(checksByWork.values()) - grace);
     }
 
     /** One check is not enough: after a pause of this process, the responses have not been read yet. */

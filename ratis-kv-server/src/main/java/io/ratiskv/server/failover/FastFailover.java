@@ -37,15 +37,16 @@ import org.slf4j.LoggerFactory;
  *   <li>the leader's client port refuses its connection;
  *   <li>the leader is silent: no Raft message has arrived since the first refusal, apart from those that were in
  *       flight;
- *   <li>a majority of the voters, itself included, respond and do not reach the leader either;
+ *   <li>a majority of the voters, itself included, respond and do not reach the leader either, and none has
+ *       begun a later term;
  *   <li>its log is the most up-to-date among those that respond (the least id among equals), so that one election
  *       suffices;
  *   <li>it has not started such an election within the last election timeout.
  * </ol>
  *
  * <p>A paused process or dropped packets are left to the election timeout. Ratis' timer can take twice the longest
- * timeout, however, because it sleeps for a whole timeout between its checks. Silence for the longest timeout therefore
- * takes the place of the first two conditions. Safety does not depend on any of this: a wrong guess costs one election
+ * timeout, however, because it sleeps for a whole timeout between its checks. This class therefore makes it expire in
+ * time, which starts an ordinary pre-vote. Safety does not depend on any of this: a wrong guess costs one election
  * (Raft paper, 5.2 and 5.4.1).
  *
  * <p>Thread: {@link #check} on {@code timer}; the rest on the net loops and the executor, one probe at a time.
@@ -75,12 +76,15 @@ public final class FastFailover {
          * did.
          */
         boolean standInPlaceOf(String leaderId) throws IOException;
+
+        /** Starts an election with a pre-vote, unless this member has heard a leader by now. */
+        void expireElectionTimer() throws IOException;
     }
 
     /** The bounds of the election timeout. Heartbeats are sent at half of the lower one. */
     public record Timeouts(Duration min, Duration max) {}
 
-    private record Report(String memberId, LogPosition lastEntry, boolean reachesLeader) {
+    private record Report(String memberId, long term, LogPosition lastEntry, boolean reachesLeader) {
         static final Comparator<Report> PREFERENCE =
                 Comparator.comparing(Report::lastEntry).thenComparing(Report::memberId, Comparator.reverseOrder());
     }
@@ -93,12 +97,14 @@ public final class FastFailover {
     private final Raft raft;
     private final Executor executor;
     private final long electionTimeoutNanos;
-    private final Duration silenceMax;
+    private final long timeoutMaxNanos;
     private final LongSupplier nanoTime;
     private final AtomicBoolean probing = new AtomicBoolean();
-    private final AtomicBoolean polling = new AtomicBoolean();
+    private final AtomicBoolean expiring = new AtomicBoolean();
     // Nearly always the connection to this leader is still open, and nothing else needs to be checked.
     private @Nullable Peer lastLeader;
+    private long checkedNanos;
+    private long resumedNanos;
     private volatile @Nullable Refused refused;
     private volatile long notBeforeNanos;
 
@@ -115,29 +121,39 @@ public final class FastFailover {
         this.raft = raft;
         this.executor = executor;
         this.electionTimeoutNanos = timeouts.min().toNanos();
-        this.silenceMax = timeouts.max();
+        this.timeoutMaxNanos = timeouts.max().toNanos();
         this.nanoTime = nanoTime;
         this.notBeforeNanos = nanoTime.getAsLong();
+        this.checkedNanos = notBeforeNanos;
+        this.resumedNanos = notBeforeNanos;
     }
 
     /**
      * Keeps a connection to the leader, if another member leads, and acts if it has failed. Never blocks.
      *
-     * @return whether this member is not known to follow a leader to which it is connected
+     * @return whether this member is not known to follow a leader that it hears and is connected to
      */
     public boolean check() {
+        long now = nanoTime.getAsLong();
+        if (now - checkedNanos > electionTimeoutNanos / 2) {
+            resumedNanos = now; // This process was paused, and perhaps the leader with it.
+        }
+        checkedNanos = now;
         LogStatus status = leadership.status();
         if (status.role() != Role.FOLLOWER) {
             return true;
         }
         Peer last = lastLeader;
         if (last != null && last.memberId().equals(status.leaderId())) {
-            if (hasTimedOut() && polling.compareAndSet(false, true)) {
-                replaceSilent(last);
+            long silenceNanos = Math.min(raft.leaderSilence().toNanos(), now - resumedNanos);
+            boolean isSilent = silenceNanos >= electionTimeoutNanos;
+            if (isSilent && silenceNanos >= ownTimeoutNanos(last) && expiring.compareAndSet(false, true)) {
+                CompletableFuture.runAsync(this::expireTimer, executor)
+                        .whenComplete((done, failure) -> finish(expiring, last, failure));
             }
             if (others.connected(last)) {
                 refused = null;
-                return false;
+                return isSilent;
             }
         }
         Optional<Peer> leader = otherVoters(leadership.voters())
@@ -150,22 +166,23 @@ public final class FastFailover {
         return true;
     }
 
-    private boolean hasTimedOut() {
-        return raft.leaderSilence().compareTo(silenceMax) >= 0 && nanoTime.getAsLong() - notBeforeNanos >= 0;
+    /** The followers share the upper half of the timeout's range by their ids, so that no two stand together. */
+    private long ownTimeoutNanos(Peer leader) {
+        Voters voters = leadership.voters();
+        List<Peer> rivals =
+                otherVoters(voters).filter(peer -> !peer.equals(leader)).toList();
+        long later = rivals.stream()
+                .filter(peer -> peer.memberId().compareTo(voters.self()) > 0)
+                .count();
+        return timeoutMaxNanos - (timeoutMaxNanos - electionTimeoutNanos) / 2 * later / (rivals.size() + 1);
     }
 
-    /** Independent of {@link #probe}, whose request to a silent leader takes until its timeout. */
-    private void replaceSilent(Peer leader) {
-        CompletableFuture.completedFuture(leader)
-                .thenCompose(this::poll)
-                .thenAcceptAsync(
-                        reports -> {
-                            if (hasTimedOut()) {
-                                decide(leader, reports);
-                            }
-                        },
-                        executor)
-                .whenComplete((done, failure) -> finish(polling, leader, failure));
+    private void expireTimer() {
+        try {
+            raft.expireElectionTimer();
+        } catch (IOException e) {
+            throw new CompletionException(e);
+        }
     }
 
     private void probe(Peer leader, long term) {
@@ -204,7 +221,7 @@ public final class FastFailover {
         }
         Duration silence = raft.leaderSilence();
         long heardAfterRefusalNanos = now - silence.toNanos() - first.sinceNanos();
-        // Half a heartbeat interval, for messages of a crashed leader that were still queued or being written to disk.
+        // Half a heartbeat interval, for messages of a crashed leader that were still queued.
         long inFlightNanos = electionTimeoutNanos / 4;
         return silence.compareTo(SILENCE_MIN) >= 0
                 && heardAfterRefusalNanos < inFlightNanos
@@ -216,8 +233,8 @@ public final class FastFailover {
         List<CompletableFuture<Optional<Report>>> asked = otherVoters(leadership.voters())
                 .filter(peer -> !peer.memberId().equals(leader.memberId()))
                 .map(peer -> others.stateOf(peer)
-                        .thenApply(state ->
-                                Optional.of(new Report(peer.memberId(), state.lastEntry(), state.reachesLeader())))
+                        .thenApply(state -> Optional.of(
+                                new Report(peer.memberId(), state.term(), state.lastEntry(), state.reachesLeader())))
                         .exceptionally(unreachable -> Optional.empty()))
                 .toList();
         return CompletableFuture.allOf(asked.toArray(CompletableFuture[]::new))
@@ -227,13 +244,14 @@ public final class FastFailover {
 
     private void decide(Peer leader, List<Report> reports) {
         Voters voters = leadership.voters();
-        Report own = new Report(voters.self(), leadership.lastEntry(), false);
+        Report own = new Report(voters.self(), leadership.status().term(), leadership.lastEntry(), false);
         Set<String> withoutLeader = new HashSet<>(Set.of(own.memberId()));
         reports.stream()
                 .filter(report -> !report.reachesLeader())
                 .forEach(report -> withoutLeader.add(report.memberId()));
         if (!voters.isMajority(withoutLeader)
-                || !reports.stream().allMatch(other -> Report.PREFERENCE.compare(own, other) > 0)) {
+                || !reports.stream()
+                        .allMatch(other -> other.term() <= own.term() && Report.PREFERENCE.compare(own, other) > 0)) {
             return;
         }
         try {

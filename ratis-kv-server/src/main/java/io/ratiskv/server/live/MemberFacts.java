@@ -194,7 +194,7 @@ public final class MemberFacts implements MemberAdmin {
         boolean reachesLeader = status.isLeader()
                 || member.leadership().voters().current().stream()
                         .anyMatch(peer -> peer.memberId().equals(status.leaderId()) && connected.test(peer));
-        return new FailoverState(member.leadership().lastEntry(), reachesLeader);
+        return new FailoverState(status.term(), member.leadership().lastEntry(), reachesLeader);
     }
 
     private StatusResponse describe() {

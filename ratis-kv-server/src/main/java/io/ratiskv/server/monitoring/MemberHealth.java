@@ -1,5 +1,6 @@
 package io.ratiskv.server.monitoring;
 
+import io.ratiskv.server.config.HttpConfig;
 import io.ratiskv.server.consensus.ApplyProgress;
 import io.ratiskv.server.consensus.LogStatus;
 import io.ratiskv.server.consensus.MemberId;
@@ -27,6 +28,7 @@ public final class MemberHealth implements Health.Source {
 
     private final Facts facts;
     private final long lagMax;
+    private final boolean awaitsCatchUp;
     private final ApplyProgress progress = new ApplyProgress();
 
     /** The state that the checks examine. No method may block. */
@@ -35,6 +37,9 @@ public final class MemberHealth implements Health.Source {
 
         /** Newest entry that any member is known to have committed. */
         long knownCommitIndex();
+
+        /** Whether this member has applied what was committed when it first heard a leader. */
+        boolean hasCaughtUp();
 
         /** Whether this member has stopped participating in its Raft group. */
         boolean stopped();
@@ -52,10 +57,10 @@ public final class MemberHealth implements Health.Source {
         List<String> alarms();
     }
 
-    /** @param lagMax the maximum number of unapplied entries with which a member is still ready */
-    public MemberHealth(Facts facts, long lagMax) {
+    public MemberHealth(Facts facts, HttpConfig.Readiness readiness) {
         this.facts = facts;
-        this.lagMax = lagMax;
+        this.lagMax = readiness.lagMax();
+        this.awaitsCatchUp = readiness.awaitsCatchUp();
     }
 
     public static Facts of(RatisMember member, LogWrites logWrites, Supplier<List<String>> alarms) {
@@ -68,6 +73,11 @@ public final class MemberHealth implements Health.Source {
             @Override
             public long knownCommitIndex() {
                 return member.knownCommitIndex();
+            }
+
+            @Override
+            public boolean hasCaughtUp() {
+                return member.hasCaughtUp();
             }
 
             @Override
@@ -133,6 +143,7 @@ public final class MemberHealth implements Health.Source {
         long lag = Math.max(log.commitIndex(), facts.knownCommitIndex()) - log.appliedIndex();
         List<String> alarms = facts.alarms();
         boolean member = facts.inConfiguration();
+        boolean caughtUp = facts.hasCaughtUp();
         boolean stalled = progress.isStalled();
         Duration hanging = facts.unfinishedLogWrite();
         return List.of(
@@ -147,6 +158,10 @@ public final class MemberHealth implements Health.Source {
                                 ? "none is known"
                                 : MemberId.nameOf(log.leaderId()) + " leads term " + log.term()),
                 Check.of("store", facts.hasState(), facts.hasState() ? "open" : "a snapshot is being installed"),
+                Check.of(
+                        "caught-up",
+                        caughtUp || !awaitsCatchUp,
+                        (caughtUp ? "has" : "has not yet") + " applied what was committed before its start"),
                 Check.of("apply-lag", lag <= lagMax, Math.max(0, lag) + " entries behind; the limit is " + lagMax),
                 Check.of(
                         "apply-progress",

@@ -129,9 +129,9 @@ public final class MemberConnections implements TermProbe, AddressProbe, AutoClo
     public CompletableFuture<FailoverState> failoverStateOf(Peer peer) {
         return ask(peer, Request.newBuilder().setTerm(TermRequest.newBuilder().setLastEntry(true)))
                 .thenApply(answer -> {
-                    term(peer, answer);
                     TermResponse state = answer.getTerm();
                     return new FailoverState(
+                            term(peer, answer),
                             new LogPosition(state.getLastEntryTerm(), state.getLastEntryIndex()),
                             state.getReachesLeader());
                 });

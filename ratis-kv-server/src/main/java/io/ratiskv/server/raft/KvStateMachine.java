@@ -24,8 +24,10 @@ import io.ratiskv.server.raft.disk.TermHistory;
 import io.ratiskv.server.raft.workaround.CatchUpRetention;
 import io.ratiskv.server.raft.workaround.CommitGuard;
 import io.ratiskv.server.raft.workaround.ElectionFence;
+import io.ratiskv.server.raft.workaround.LeaderContact;
 import io.ratiskv.server.raft.workaround.ReplayStart;
 import io.ratiskv.server.raft.workaround.SnapshotInstall;
+import io.ratiskv.server.raft.workaround.TermWrites;
 import io.ratiskv.server.runtime.FatalFaultHandler;
 import io.ratiskv.server.storage.StoreClosedException;
 import io.ratiskv.server.storage.StoreException;
@@ -39,6 +41,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
@@ -57,6 +60,8 @@ import org.apache.ratis.statemachine.SnapshotInfo;
 import org.apache.ratis.statemachine.StateMachineStorage;
 import org.apache.ratis.statemachine.TransactionContext;
 import org.apache.ratis.statemachine.impl.BaseStateMachine;
+import org.apache.ratis.util.IOUtils;
+import org.apache.ratis.util.JavaUtils;
 import org.apache.ratis.util.LifeCycle;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -79,8 +84,6 @@ final class KvStateMachine extends BaseStateMachine implements ElectionFence.Own
     /** Writes wait during an attempt to transfer leadership. */
     private static final Duration TRANSFER_INTERVAL = Duration.ofSeconds(30);
 
-    private static final Duration TRANSFER_TIMEOUT = Duration.ofSeconds(5);
-
     private final SnapshotArchive archive;
     private final SnapshotVerifier verifier;
     private final StateLoader loader;
@@ -97,6 +100,8 @@ final class KvStateMachine extends BaseStateMachine implements ElectionFence.Own
     private final SnapshotInstall install = new SnapshotInstall();
     private final ReplayStart replayStart = new ReplayStart();
     private volatile @Nullable DurableNames names;
+    private volatile @Nullable TermWrites termWrites;
+    private volatile @Nullable LeaderContact leaderContact;
     private volatile @Nullable ConfigurationFile configurationFile;
     private volatile @Nullable KeptTables keptTables;
     private volatile @Nullable ElectionFence electionFence;
@@ -106,6 +111,7 @@ final class KvStateMachine extends BaseStateMachine implements ElectionFence.Own
     private volatile boolean storeIsDamaged;
     private volatile SnapshotArchive.@Nullable Stored replaceable;
     private volatile @Nullable LeadershipTransfer transfer;
+    private volatile long truncatedFrom = -1;
     private volatile long installedIndex = -1;
     private volatile Function<String, Optional<String>> snapshotObjection = follower -> Optional.empty();
 
@@ -140,6 +146,8 @@ final class KvStateMachine extends BaseStateMachine implements ElectionFence.Own
         DurableFiles.syncDirectory(log);
         archive.init(storage);
         names = new DurableNames(log);
+        termWrites = TermWrites.install(server.getDivision(groupId), storage, names::syncInBackground);
+        leaderContact = new LeaderContact(server.getDivision(groupId));
         configurationFile = new ConfigurationFile(group);
         keptTables = new KeptTables(group);
         electionFence = new ElectionFence(server.getDivision(groupId), faults);
@@ -468,11 +476,23 @@ final class KvStateMachine extends BaseStateMachine implements ElectionFence.Own
 
     // ---- the log's disk ---------------------------------------------------------------------------------------
 
-    /** Called before entries are synced. Their files' directory entries must survive a power failure too. */
+    /** Syncs the names of the log's files while Ratis syncs their entries, which count as stored after both. */
     @Override
     public CompletableFuture<Void> flush(long logIndex) {
         parts.syncing(logIndex);
-        syncNames();
+        if (getLastAppliedTermIndex().getIndex() < truncatedFrom) {
+            // A power failure must not leave the new entries beside the files of those that they replace.
+            syncNames();
+            return CompletableFuture.completedFuture(null);
+        }
+        return requireNonNull(names).syncInBackground().exceptionally(failure -> {
+            throw cannotSyncNames(failure);
+        });
+    }
+
+    @Override
+    public CompletableFuture<Void> truncate(long logIndex) {
+        truncatedFrom = logIndex;
         return CompletableFuture.completedFuture(null);
     }
 
@@ -481,12 +501,25 @@ final class KvStateMachine extends BaseStateMachine implements ElectionFence.Own
         try {
             requireNonNull(names).sync();
         } catch (IOException e) {
-            faults.halt(
-                    "The directory of the Raft log cannot be synced. Repair the disk, then start this member"
-                            + " again.",
-                    e);
-            throw new UncheckedIOException(e);
+            throw cannotSyncNames(e);
         }
+    }
+
+    /** Waits for the name of the file of term and vote, without a limit, like for every write of that file. */
+    void awaitDurableTerm() {
+        try {
+            requireNonNull(termWrites).durable().join();
+        } catch (CompletionException e) {
+            throw cannotSyncNames(e);
+        }
+    }
+
+    private RuntimeException cannotSyncNames(Throwable failure) {
+        IOException cause = IOUtils.asIOException(JavaUtils.unwrapCompletionException(failure));
+        faults.halt(
+                "The directory of the Raft log cannot be synced. Repair the disk, then start this member again.",
+                cause);
+        return new UncheckedIOException(cause);
     }
 
     // ---- snapshots --------------------------------------------------------------------------------------------
@@ -541,7 +574,7 @@ final class KvStateMachine extends BaseStateMachine implements ElectionFence.Own
                 && with != null
                 && System.nanoTime() - due >= 0
                 && transferDueNanos.compareAndSet(due, System.nanoTime() + TRANSFER_INTERVAL.toNanos())) {
-            with.resignToAnother(TRANSFER_TIMEOUT);
+            with.toAnother();
         }
     }
 
@@ -591,9 +624,18 @@ final class KvStateMachine extends BaseStateMachine implements ElectionFence.Own
     }
 
     @Override
+    public LeaderContact leaderContact() {
+        return requireNonNull(leaderContact);
+    }
+
+    @Override
     public void notifyLeaderChanged(RaftGroupMemberId self, @Nullable RaftPeerId leader) {
         if (leader != null) {
             electionFence().leaderChanged(leader);
+            requireNonNull(termWrites).leaderChanged();
+            if (leader.equals(self.getPeerId())) {
+                leaderContact().elected();
+            }
             observer.leaderChanged(leader.toString());
         }
     }

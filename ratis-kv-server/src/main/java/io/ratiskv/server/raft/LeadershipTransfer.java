@@ -1,18 +1,19 @@
 package io.ratiskv.server.raft;
 
 import io.ratiskv.server.command.LogPosition;
+import io.ratiskv.server.consensus.LogStatus;
 import io.ratiskv.server.consensus.MemberId;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import org.apache.ratis.client.impl.ClientProtoUtils;
 import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
 import org.apache.ratis.proto.RaftProtos.ServerRpcProto;
@@ -24,7 +25,6 @@ import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.TransferLeadershipRequest;
 import org.apache.ratis.server.RaftServer;
-import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.protocol.RaftServerProtocol;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.jspecify.annotations.Nullable;
@@ -35,29 +35,41 @@ import org.slf4j.LoggerFactory;
  * Transfers leadership to another member without waiting for the election timeout (Ongaro's dissertation, section
  * 3.10).
  *
+ * <p>Every transfer goes through {@link #to}, which asks one successor at a time and gives it as long as these disks
+ * need. Two that were asked together would stand in the same term.
+ *
  * <p>Thread: any.
  */
 public final class LeadershipTransfer {
     private static final Logger LOG = LoggerFactory.getLogger(LeadershipTransfer.class);
-    // Writes are blocked during an attempt, so it must be shorter than a client's attempt.
-    private static final long TRY_MILLIS = 1_000;
+
+    /** Writes are blocked during an attempt, so it must be shorter than a client's attempt. */
+    public static final Duration ATTEMPT = Duration.ofSeconds(1);
+
+    /** No further successor is asked after this time. */
+    private static final Duration ATTEMPTS_WITHIN = Duration.ofSeconds(3);
+
+    /** A successor finishes its current sync, stores the last entries, and writes its term. */
+    private static final int SYNCS_PER_ATTEMPT = 3;
+
+    private static final long SYNC_WAIT_MILLIS_MAX = 7_000;
 
     private final RaftServer server;
     private final RaftServer.Division division;
-    private final Supplier<LogPosition> lastEntry;
+    private final KvStateMachine machine;
+    private final RatisLog log;
+    /** The time in which a healthy follower responds to two heartbeats and to all other requests. */
     private final long silenceMillis;
+
+    private final ReentrantLock transferring = new ReentrantLock();
     private volatile Predicate<String> isPreferred = memberId -> true;
 
-    /**
-     * @param lastEntry the newest entry of this member's log
-     * @param silence the time in which a healthy follower responds to two heartbeats and to all other requests
-     */
-    LeadershipTransfer(
-            RaftServer server, RaftServer.Division division, Supplier<LogPosition> lastEntry, Duration silence) {
-        this.server = server;
+    LeadershipTransfer(RaftServer.Division division, RatisLog log) {
+        this.server = division.getRaftServer();
         this.division = division;
-        this.lastEntry = lastEntry;
-        this.silenceMillis = silence.toMillis();
+        this.machine = (KvStateMachine) division.getStateMachine();
+        this.log = log;
+        this.silenceMillis = division.properties().minRpcTimeoutMs();
     }
 
     /** Sets which members, by Raft id, are tried first as successors. The predicate must not block. */
@@ -67,86 +79,59 @@ public final class LeadershipTransfer {
 
     /** Makes this leader a follower in the same term, without a successor. */
     public void stepDown() throws InterruptedException {
-        transferTo(null, TRY_MILLIS);
+        transferTo(null, ATTEMPT.toMillis());
+    }
+
+    /** Hands over to any other voter; see {@link #to(Predicate, Duration)}. */
+    public boolean toAnother() throws InterruptedException {
+        return to(memberId -> true);
+    }
+
+    /** Hands over with short attempts; see {@link #to(Predicate, Duration)}. */
+    public boolean to(Predicate<String> isEligible) throws InterruptedException {
+        return to(isEligible, ATTEMPT);
     }
 
     /**
-     * Transfers leadership if this member is the leader, and returns whether another member now leads. Only responsive
-     * members are tried, because writes are blocked during each attempt.
-     */
-    public boolean toAnother(Duration atMost) throws InterruptedException {
-        return toOneOf(memberId -> true, atMost);
-    }
-
-    private boolean toOneOf(Predicate<String> isEligible, Duration atMost) throws InterruptedException {
-        if (!division.getInfo().isLeader()) {
-            return true;
-        }
-        long deadline = System.nanoTime() + atMost.toNanos();
-        for (RaftPeerId successor : candidates()) {
-            long leftMillis = (deadline - System.nanoTime()) / 1_000_000;
-            if (leftMillis > 0
-                    && isEligible.test(successor.toString())
-                    && transferTo(successor, Math.min(leftMillis, TRY_MILLIS))) {
-                return true;
-            }
-        }
-        return false;
-    }
-
-    /**
-     * Like {@link #toAnother}, but also works for a leader that has not applied an entry of its term or is changing the
-     * membership, whose transfer Ratis refuses. It then tells a follower to start an election. Stepping down would not
-     * do: the former leader's election timer expires first, and it is elected again.
+     * Hands leadership over to a responsive voter. Stepping down would not do: the former leader's election timer
+     * expires first, and it is elected again.
      *
-     * @param memberIds the members that may take over
-     * @return whether another member leads or has started an election
+     * @param attempt how long writes may wait for each successor, apart from its syncs
+     * @return whether this member no longer leads, or a successor has started an election
      */
-    public boolean resign(Set<String> memberIds, Duration atMost) throws InterruptedException {
-        return resignTo(memberIds::contains, atMost);
-    }
-
-    /** Like {@link #resign}, to any other voter. */
-    boolean resignToAnother(Duration atMost) throws InterruptedException {
-        return resignTo(memberId -> true, atMost);
-    }
-
-    private boolean resignTo(Predicate<String> isEligible, Duration atMost) throws InterruptedException {
-        if (resignsWithoutLastEntries(isEligible)) {
-            return true;
-        }
-        // With a hung disk, a leader is deposed by the vote request, but never learns of its successor.
-        if (toOneOf(isEligible, atMost) || !division.getInfo().isLeader()) {
-            return true;
-        }
-        for (RaftPeerId successor : candidates()) {
-            if (isEligible.test(successor.toString()) && startsElection(successor, lastEntry.get())) {
-                return true;
+    boolean to(Predicate<String> isEligible, Duration attempt) throws InterruptedException {
+        long deadline = System.nanoTime() + ATTEMPTS_WITHIN.toNanos();
+        if (transferring.tryLock(ATTEMPTS_WITHIN.toNanos(), TimeUnit.NANOSECONDS)) {
+            try {
+                for (RaftPeerId successor : candidates(isEligible)) {
+                    if (System.nanoTime() - deadline < 0 && takesOver(successor, attempt)) {
+                        return true;
+                    }
+                }
+            } finally {
+                transferring.unlock();
             }
         }
-        return false;
+        return !division.getInfo().isLeader();
     }
 
-    /**
-     * If a majority gets heartbeats but no entries, as when a network drops large packets, no transfer can complete.
-     * That majority can elect its member with the longest log without this leader's vote.
-     */
-    private boolean resignsWithoutLastEntries(Predicate<String> isEligible) {
-        KvStateMachine machine = (KvStateMachine) division.getStateMachine();
-        List<RaftPeerId> candidates = candidates();
-        List<FollowerInfo> cutOff = machine.appenders().stream()
-                .filter(to -> to.entriesSilence().toMillis() > silenceMillis)
-                .map(KvLogAppender::getFollower)
-                .filter(follower -> candidates.contains(follower.getId())
-                        && isEligible.test(follower.getId().toString()))
-                .toList();
-        if (cutOff.size() <= division.getRaftConf().getCurrentPeers().size() / 2) {
-            return false;
+    private boolean takesOver(RaftPeerId successor, Duration attempt) throws InterruptedException {
+        if (log.entriesAreLost()) {
+            // No successor can get the last entries. The majority that lacks them needs no vote from this leader.
+            TermIndex applied = machine.getLastAppliedTermIndex();
+            return startsElection(successor, new LogPosition(applied.getTerm(), applied.getIndex()));
         }
-        FollowerInfo longest = Collections.max(cutOff, Comparator.comparingLong(FollowerInfo::getMatchIndex));
-        TermIndex applied = machine.getLastAppliedTermIndex();
-        return applied != null
-                && startsElection(longest.getId(), new LogPosition(applied.getTerm(), applied.getIndex()));
+        long millis = attempt.toMillis()
+                + Math.min(
+                        SYNC_WAIT_MILLIS_MAX,
+                        SYNCS_PER_ATTEMPT * log.storeTime().toMillis());
+        long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);
+        // With a hung disk, a leader is deposed by the vote request, but never learns of its successor.
+        if (transferTo(successor, millis) || !division.getInfo().isLeader()) {
+            return true;
+        }
+        // Ratis refuses immediately during a membership change, and until this leader has applied an entry of its term.
+        return System.nanoTime() - deadline < 0 && startsElection(successor, log.lastEntry());
     }
 
     /** A follower declines if its log ends before the required entry. The call has Raft's request timeout. */
@@ -163,13 +148,17 @@ public final class LeadershipTransfer {
     }
 
     /** A member that is still being added, or is being removed, cannot take over. */
-    private List<RaftPeerId> candidates() {
+    private List<RaftPeerId> candidates(Predicate<String> isEligible) {
         List<RaftPeerId> voters = division.getRaftConf().getCurrentPeers().stream()
                 .map(RaftPeer::getId)
                 .toList();
+        Map<RaftPeerId, Long> stored = new HashMap<>();
+        machine.appenders()
+                .forEach(to -> stored.put(to.getFollowerId(), to.getFollower().getMatchIndex()));
         return successors(division.getInfo().getRoleInfoProto(), silenceMillis).stream()
-                .filter(voters::contains)
-                .sorted(Comparator.comparing(id -> !isPreferred.test(id.toString())))
+                .filter(id -> voters.contains(id) && isEligible.test(id.toString()))
+                .sorted(Comparator.comparing((RaftPeerId id) -> !isPreferred.test(id.toString()))
+                        .thenComparing(id -> -stored.getOrDefault(id, -1L)))
                 .toList();
     }
 
@@ -182,20 +171,6 @@ public final class LeadershipTransfer {
                 .toList();
     }
 
-    /** Whether this follower has handled a message from its leader within the shortest election timeout. */
-    public boolean hearsLeader() {
-        return leaderSilence().toMillis() < silenceMillis;
-    }
-
-    /** The time since this follower last handled a message from its leader; zero if it is not a follower. */
-    public Duration leaderSilence() {
-        return Duration.ofMillis(division.getInfo()
-                .getRoleInfoProto()
-                .getFollowerInfo()
-                .getLeaderInfo()
-                .getLastRpcElapsedTimeMs());
-    }
-
     /**
      * Starts an election now, as if the leader had requested it, without waiting for the election timeout. Call it only
      * when the leader is known to have failed: the successor is elected by votes as usual, but a healthy leader would
@@ -206,16 +181,31 @@ public final class LeadershipTransfer {
      */
     public boolean standInPlaceOf(String leaderId) throws IOException {
         synchronized (division) {
-            // Ratis appends outside its lock, so entries in flight could reach the log after this member has won.
-            boolean appending =
-                    division.getInfo().getRoleInfoProto().getFollowerInfo().getOutstandingOp() > 0;
-            return !appending && startElection(leaderId);
+            return !isAppending() && startElection(leaderId);
         }
+    }
+
+    /** Starts an election with a pre-vote, if this member follows a leader that it no longer hears. */
+    public void expireElectionTimer() throws IOException {
+        synchronized (division) {
+            LogStatus status = log.status();
+            if (status.role() == LogStatus.Role.FOLLOWER
+                    && status.leaderId() != null
+                    && !machine.leaderContact().isRecent()
+                    && !isAppending()) {
+                machine.electionFence().expireTimer();
+            }
+        }
+    }
+
+    /** Ratis appends outside its lock, so entries in flight could reach the log after this member has won. */
+    private boolean isAppending() {
+        return division.getInfo().getRoleInfoProto().getFollowerInfo().getOutstandingOp() > 0;
     }
 
     private boolean startElection(String leaderId) throws IOException {
         return ((RaftServerProtocol) division)
-                .startLeaderElection(electionRequest(RaftPeerId.valueOf(leaderId), division.getId(), lastEntry.get()))
+                .startLeaderElection(electionRequest(RaftPeerId.valueOf(leaderId), division.getId(), log.lastEntry()))
                 .getServerReply()
                 .getSuccess();
     }

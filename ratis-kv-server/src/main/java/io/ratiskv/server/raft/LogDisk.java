@@ -44,7 +44,7 @@ final class LogDisk implements PeerRequests.Disk {
             }
             durableTerm = term;
         }
-        ((KvStateMachine) division.getStateMachine()).syncNames();
+        ((KvStateMachine) division.getStateMachine()).awaitDurableTerm();
     }
 
     @Override
@@ -54,6 +54,7 @@ final class LogDisk implements PeerRequests.Disk {
                     division().getRaftStorage().getStorageDir().getRoot().toPath());
             received.syncFiles(piece);
         }
+        ((KvStateMachine) division().getStateMachine()).syncNames();
     }
 
     private RaftServer.Division division() throws IOException {

@@ -4,6 +4,7 @@ import io.ratiskv.server.consensus.LogStatus;
 import io.ratiskv.server.consensus.MemberId;
 import io.ratiskv.server.membership.Group;
 import io.ratiskv.server.membership.GroupMember;
+import io.ratiskv.server.runtime.Threads;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Comparator;
@@ -21,7 +22,6 @@ import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.SetConfigurationRequest;
-import org.apache.ratis.protocol.TransferLeadershipRequest;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerRpcWithProxy;
@@ -36,21 +36,19 @@ final class RatisGroup implements Group, AutoCloseable {
     private final Supplier<LogStatus> status;
     private final LongSupplier snapshotBytes;
     private final PeerConnections connections;
+    private final LeadershipTransfer handOver;
     private final ClientId clientId = ClientId.randomId();
     private final AtomicLong nextCallId = new AtomicLong(1);
-    private final ExecutorService connecting = Executors.newSingleThreadExecutor(task -> {
-        Thread t = new Thread(task, "connect");
-        t.setDaemon(true);
-        return t;
-    });
+    private final ExecutorService connecting = Executors.newSingleThreadExecutor(Threads.named("connect"));
 
     RatisGroup(
-            RaftServer server,
             RaftServer.Division division,
             Supplier<LogStatus> status,
             LongSupplier snapshotBytes,
-            PeerConnections connections) {
-        this.server = server;
+            PeerConnections connections,
+            LeadershipTransfer handOver) {
+        this.handOver = handOver;
+        this.server = division.getRaftServer();
         this.division = division;
         this.status = status;
         this.snapshotBytes = snapshotBytes;
@@ -133,13 +131,18 @@ final class RatisGroup implements Group, AutoCloseable {
 
     @Override
     public CompletableFuture<Void> transferLeadership(MemberId to, Duration atMost) {
-        return answered(() -> server.transferLeadershipAsync(new TransferLeadershipRequest(
-                clientId,
-                server.getId(),
-                groupId(),
-                nextCallId.getAndIncrement(),
-                RaftPeerId.valueOf(to.raftId()),
-                atMost.toMillis())));
+        return CompletableFuture.runAsync(
+                () -> {
+                    try {
+                        if (!handOver.to(to.raftId()::equals, atMost)) {
+                            throw new IllegalStateException(to.name() + " does not respond, or lacks entries");
+                        }
+                    } catch (InterruptedException e) {
+                        Thread.currentThread().interrupt();
+                        throw new IllegalStateException("this member is stopping", e);
+                    }
+                },
+                connecting);
     }
 
     @Override

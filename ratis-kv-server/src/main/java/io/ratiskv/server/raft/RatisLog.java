@@ -3,15 +3,16 @@ package io.ratiskv.server.raft;
 import io.ratiskv.server.command.CommandBatch;
 import io.ratiskv.server.command.LogPosition;
 import io.ratiskv.server.consensus.EntryStages;
+import io.ratiskv.server.consensus.LeaderLag;
 import io.ratiskv.server.consensus.Leadership;
 import io.ratiskv.server.consensus.LogStatus;
 import io.ratiskv.server.consensus.NotAppendedException;
 import io.ratiskv.server.consensus.OutcomeUnknownException;
 import io.ratiskv.server.consensus.ReplicatedLog;
-import io.ratiskv.server.raft.workaround.LeaderDisk;
 import io.ratiskv.server.runtime.Alarm;
 import io.ratiskv.server.runtime.AlarmClock;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
@@ -19,6 +20,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.RaftClientAsynchronousProtocol;
 import org.apache.ratis.protocol.RaftClientReply;
@@ -56,14 +58,16 @@ final class RatisLog implements ReplicatedLog, Leadership {
     /** The maximum delay in observing that an entry is on disk. */
     private static final long SAMPLE_INTERVAL_NANOS = AlarmClock.PACE.toNanos();
 
-    private static final long[] NO_OTHERS = {};
+    /** A follower that receives any bytes of an entry responds several times within this time. */
+    private static final Duration ENTRIES_SILENCE = Duration.ofMillis(500);
 
     private final RaftServer.Division division;
     private final KvStateMachine machine;
     private final long entryBytesMax;
-    private final LeaderDisk disk = new LeaderDisk();
-    /** As of the last {@link #diskHoldsUp}, so that a sample need not copy the configuration. */
-    private int voterCount;
+    private LeaderLag disk = new LeaderLag(AlarmClock.PACE);
+    private volatile StoreTime storeTime = new StoreTime();
+    /** The term to which both measurements belong. */
+    private long measuredTerm = -1;
 
     private volatile Alarm alarm = Alarm.NONE;
     private final ClientId clientId = ClientId.randomId();
@@ -219,25 +223,64 @@ final class RatisLog implements ReplicatedLog, Leadership {
     /** Notes which of the entries proposed here are on this member's disk. Called by the alarm. */
     void tick() {
         long flushed = division.getRaftLog().getFlushIndex();
-        long[] others = division.getInfo().getFollowerMatchIndices();
-        disk.sample(flushed, others == null ? NO_OTHERS : others, voterCount);
-        if (machine.durableUpTo(flushed) || leadsWithUnsyncedEntries()) {
+        boolean inFlight = status().isLeader() && measure(flushed);
+        if (machine.durableUpTo(flushed) || inFlight) {
             alarm.by(System.nanoTime() + SAMPLE_INTERVAL_NANOS);
         }
     }
 
-    /** Whether this member is the leader and its disk delays the others. Call on the thread of {@link #tick}. */
-    boolean diskHoldsUp() {
-        voterCount = division.getRaftConf().getCurrentPeers().size();
-        if (!division.getInfo().isLeader()) {
-            disk.forget();
-            return false;
+    /**
+     * Compares this leader's disk with the others, and returns whether an entry is still being stored. Ratis 3.3.0
+     * commits nothing that is not on the leader's disk, even if the followers are a majority without it.
+     */
+    private boolean measure(long flushed) {
+        long term = division.getInfo().getCurrentTerm();
+        if (term != measuredTerm) {
+            measuredTerm = term;
+            disk = new LeaderLag(AlarmClock.PACE);
+            storeTime = new StoreTime();
         }
-        boolean unsynced = leadsWithUnsyncedEntries();
-        if (unsynced) {
-            alarm.by(System.nanoTime() + SAMPLE_INTERVAL_NANOS);
+        long[] followers = toVoters()
+                .mapToLong(to -> to.getFollower().getMatchIndex())
+                .sorted()
+                .toArray();
+        int majority = majority();
+        long withoutLeader = storedBy(majority, followers);
+        long stored = Math.max(withoutLeader, Math.min(flushed, storedBy(majority - 1, followers)));
+        long end = lastEntry().index();
+        long now = System.nanoTime();
+        storeTime.sample(now, end, stored);
+        disk.sample(now, end, flushed, withoutLeader, storeTime.last());
+        return Math.min(flushed, stored) < end;
+    }
+
+    /** The last entry that this many followers have stored. */
+    private static long storedBy(int count, long[] ascending) {
+        if (count > ascending.length) {
+            return -1;
         }
-        return (unsynced && disk.hangs()) || disk.holdsUp();
+        return count == 0 ? Long.MAX_VALUE : ascending[ascending.length - count];
+    }
+
+    /** Takes a sample first, because no alarm is set for the entries that Ratis appends itself. */
+    Duration diskDelay() {
+        tick();
+        return disk.delay();
+    }
+
+    /** Entries that never arrive say nothing about the followers' disks. */
+    Duration storeTime() {
+        return storeTime.expected(!entriesAreLost());
+    }
+
+    /** Whether a majority gets no entries, as when a network drops large packets but delivers heartbeats. */
+    boolean entriesAreLost() {
+        return toVoters().filter(RatisLog::receivesNothing).count() >= majority();
+    }
+
+    /** A follower whose disk or network is only slow still responds on the connection for entries. */
+    private static boolean receivesNothing(KvLogAppender to) {
+        return to.entriesSilence().compareTo(ENTRIES_SILENCE) > 0;
     }
 
     /** See {@link RatisMember#ownWork}. */
@@ -246,12 +289,10 @@ final class RatisLog implements ReplicatedLog, Leadership {
         machine.appenders().forEach(appender -> appender.unfinishedRead().ifPresent(work::add));
         LogStatus log = status();
         long end = lastEntry().index();
-        // A follower whose disk is slow still responds on the connection for entries.
-        long waiting = machine.appenders().stream()
-                .filter(to -> to.getFollower().getMatchIndex() >= end
-                        || !to.entriesSilence().isZero())
+        long waiting = toVoters()
+                .filter(to -> to.getFollower().getMatchIndex() >= end || receivesNothing(to))
                 .count();
-        if (waiting > division.getRaftConf().getCurrentPeers().size() / 2
+        if (waiting >= majority()
                 && log.appliedIndex() >= log.commitIndex()
                 && (writesWait || log.commitIndex() < end)) {
             work.add(log.commitIndex());
@@ -259,10 +300,14 @@ final class RatisLog implements ReplicatedLog, Leadership {
         return work;
     }
 
-    /** Includes the entries that Ratis appends itself: configurations, and the first entry of a term. */
-    private boolean leadsWithUnsyncedEntries() {
-        return status().isLeader()
-                && division.getRaftLog().getFlushIndex() < lastEntry().index();
+    /** Omits a new member that is still catching up, and the appenders of earlier terms that have not ended yet. */
+    private Stream<KvLogAppender> toVoters() {
+        RaftConfiguration conf = division.getRaftConf();
+        return machine.appenders().stream().filter(to -> to.isRunning() && conf.getPeer(to.getFollowerId()) != null);
+    }
+
+    private int majority() {
+        return division.getRaftConf().getCurrentPeers().size() / 2 + 1;
     }
 
     @Override

@@ -21,6 +21,7 @@ import io.ratiskv.server.raft.disk.UnarchivedLog;
 import io.ratiskv.server.raft.workaround.CacheEviction;
 import io.ratiskv.server.raft.workaround.CatchUpRetention;
 import io.ratiskv.server.raft.workaround.DivisionWatchdog;
+import io.ratiskv.server.raft.workaround.LeaderContact;
 import io.ratiskv.server.raft.workaround.Standing;
 import io.ratiskv.server.runtime.Alarm;
 import io.ratiskv.server.runtime.FatalFaultHandler;
@@ -151,16 +152,16 @@ public final class RatisMember implements AutoCloseable {
                     observer,
                     faults);
             RatisLog log = new RatisLog(division, machine, config.log().entryBytesMax());
+            LeadershipTransfer handOver = new LeadershipTransfer(division, log);
             RatisMember member = new RatisMember(
                     server,
                     division,
                     log,
                     live,
                     snapshots,
-                    new RatisGroup(server, division, log::status, archive::latestBytes, connections),
+                    new RatisGroup(division, log::status, archive::latestBytes, connections, handOver),
                     new DivisionWatchdog(server, division, departure(machine, directory), faults),
-                    new LeadershipTransfer(
-                            server, division, log::lastEntry, config.timeouts().electionMin()));
+                    handOver);
             machine.transfersLeadershipWith(member.handOver);
             snapshots.start();
             member.commits.start();
@@ -187,12 +188,23 @@ public final class RatisMember implements AutoCloseable {
         log.tick();
     }
 
-    /**
-     * Whether this member leads and the others, which are a majority without it, wait for its disk. On the thread of
-     * {@link #tick}.
-     */
-    public boolean diskHoldsUp() {
-        return log.diskHoldsUp();
+    /** How long a majority of followers has been waiting for this leader's disk. On the thread of {@link #tick}. */
+    public Duration diskDelay() {
+        return log.diskDelay();
+    }
+
+    /** How long a majority currently needs to store an entry of this leader. */
+    public Duration storeTime() {
+        return log.storeTime();
+    }
+
+    /** See {@link LeaderContact#hasCaughtUp}. */
+    public boolean hasCaughtUp() {
+        return leaderContact().hasCaughtUp();
+    }
+
+    public LeaderContact leaderContact() {
+        return machine().leaderContact();
     }
 
     /**

@@ -64,8 +64,10 @@ final class RatisSettings {
         // times a second while a killed member restarts. Ratis' default is one minute.
         RaftServerConfigKeys.Rpc.setSlownessTimeout(
                 p, millis(config.timeouts().electionMin().toMillis()));
-        // A leader that lost its majority may campaign again soon; Ratis' 10 s would be an outage with 2 of 3 alive.
-        RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(p, TimeDuration.valueOf(3, TimeUnit.SECONDS));
+        // Ratis makes a leader step down after a pause of this length, even if all members were paused. Without leader
+        // leases, that protects nothing. Its other use, after a failed quorum check, is disabled by ElectionFence.
+        RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(
+                p, millis(config.timeouts().pauseMax().toMillis()));
         // A new member is abandoned after this long without a response. With Ratis' 0.6 s, any brief stall would cause
         // that.
         RaftServerConfigKeys.setStagingTimeout(p, TimeDuration.valueOf(30, TimeUnit.SECONDS));
@@ -85,6 +87,8 @@ final class RatisSettings {
         RaftServerConfigKeys.Log.setUseMemory(p, false);
         RaftServerConfigKeys.Log.setUnsafeFlushEnabled(p, false);
         RaftServerConfigKeys.Log.setAsyncFlushEnabled(p, false);
+        // Ratis then awaits KvStateMachine.flush after its own sync instead of before it, so that the two overlap.
+        RaftServerConfigKeys.Log.StateMachineData.setSync(p, false);
         RaftServerConfigKeys.Log.setCorruptionPolicy(p, RaftServerConfigKeys.Log.CorruptionPolicy.EXCEPTION);
         // Otherwise every commit costs an extra entry and fsync. The proposer's idle commit serves the same purpose.
         RaftServerConfigKeys.Log.setLogMetadataEnabled(p, false);

@@ -80,7 +80,7 @@ public final class RatisTransport implements RpcType {
             public LogAppender newLogAppender(RaftServer.Division server, LeaderState leader, FollowerInfo follower) {
                 // A leader that forgot in a power cut that it had voted for itself could vote for another one of its
                 // term.
-                machine(server).syncNames();
+                machine(server).awaitDurableTerm();
                 return connections.direct()
                         ? new DirectLogAppender(server, leader, follower, connections.dialer())
                         : new KvLogAppender(server, leader, follower, null);

@@ -25,7 +25,7 @@
  * <td>{@link DurableNames}, before the flush counts</td><td>an entry is acknowledged, or committed by its
  * leader</td></tr>
  * <tr><td>{@code current/raft-meta}: term and vote</td><td>Ratis; {@link LogDisk} a term that Ratis could not
- * write</td><td>{@link DurableNames}</td> <td>a vote or an acknowledgement is sent, or a leader sends anything
+ * write</td><td>{@code TermWrites}</td> <td>a vote or an acknowledgement is sent, or a leader sends anything
  * ({@link PeerRequests}, {@link RatisTransport})</td></tr>
  * <tr><td>{@code current/raft-meta.conf}: the configuration</td><td>Ratis; {@link ConfigurationFile} what Ratis did not
  * write</td> <td>{@link DurableNames}</td><td>a snapshot is published, and so before the log that holds it is

@@ -24,7 +24,6 @@ final class Failover implements FailingLeader.Raft {
     static final int TICK_MILLIS = 5;
 
     private static final Duration CHECK_INTERVAL = Duration.ofMillis(500);
-    private static final Duration TRANSFER_TIMEOUT = Duration.ofSeconds(3);
 
     private final RatisMember member;
     private final FailingLeader leader;
@@ -37,7 +36,8 @@ final class Failover implements FailingLeader.Raft {
                 peer -> ask(
                         cluster,
                         peer,
-                        other -> new FailoverState(other.leadership().lastEntry(), true)));
+                        other -> new FailoverState(
+                                other.log().status().term(), other.leadership().lastEntry(), true)));
         member.handOver().prefers(reports::keepsUp);
         leader = new FailingLeader(
                 member.leadership(),
@@ -57,8 +57,13 @@ final class Failover implements FailingLeader.Raft {
     }
 
     @Override
-    public boolean diskHoldsUp() {
-        return member.diskHoldsUp();
+    public Duration diskDelay() {
+        return member.diskDelay();
+    }
+
+    @Override
+    public Duration storeTime() {
+        return member.storeTime();
     }
 
     @Override
@@ -83,7 +88,7 @@ final class Failover implements FailingLeader.Raft {
 
     @Override
     public boolean resign(Set<String> successors) throws InterruptedException {
-        return member.handOver().resign(successors, TRANSFER_TIMEOUT);
+        return member.handOver().to(successors::contains);
     }
 
     @Override

@@ -1,11 +1,11 @@
 package io.ratiskv.server.failover;
 
 import static io.ratiskv.server.failover.FailingLeader.FAILED_CHECKS;
-import static io.ratiskv.server.failover.FailingLeader.STALLED_CHECKS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ratiskv.server.command.LogPosition;
 import io.ratiskv.server.consensus.FailoverState;
+import io.ratiskv.server.consensus.LeaderLag;
 import io.ratiskv.server.consensus.Leadership.Peer;
 import io.ratiskv.server.consensus.Leadership.Voters;
 import io.ratiskv.server.consensus.LogStatus;
@@ -22,6 +22,7 @@ import java.util.concurrent.Executor;
 import org.junit.jupiter.api.Test;
 
 class FailingLeaderTest {
+    private static final int STALLED_CHECKS = FailingLeader.STALL_GRACE_CHECKS + 3;
     private static final int CHECKS_PER_MINUTE = 120;
     private static final Map<String, Long> RESPONSIVE = Map.of("n2", 0L, "n3", 0L);
     private static final Map<String, Long> SILENT = Map.of("n2", 9_000L, "n3", 9_000L, "newcomer", 0L);
@@ -30,6 +31,7 @@ class FailingLeaderTest {
     private long applied = 5;
     private long nanos;
     private boolean slowDisk;
+    private Duration storeTime = Duration.ZERO;
     private int stepDowns;
     private Set<String> withSpace = Set.of();
     private Set<Object> work = Set.of();
@@ -43,15 +45,39 @@ class FailingLeaderTest {
     private final FakeLeadership leadership = new FakeLeadership(status(), "n1", "n1", "n2", "n3");
     private final FollowerReports reports = new FollowerReports(
             peer -> respond(peer, reported.get(peer.memberId())),
-            peer -> respond(peer, new FailoverState(LogPosition.EMPTY, !withoutLeader.contains(peer.memberId()))));
+            peer -> respond(peer, new FailoverState(1, LogPosition.EMPTY, !withoutLeader.contains(peer.memberId()))));
     private final FailingLeader leader = new FailingLeader(
             leadership, new FakeRaft(), reports, task -> executor.execute(task), Duration.ofSeconds(2), () -> nanos);
 
     @Test
     void a_leader_that_does_not_apply_resigns_to_a_follower_that_does() {
         reported.put("n3", 6L);
-        check(FAILED_CHECKS);
+        check(3);
         assertThat(resignations).isEmpty();
+        check(1);
+        assertThat(resignations).containsExactly(Set.of("n3"));
+    }
+
+    @Test
+    void a_wait_for_the_leaders_disk_counts_only_if_a_failover_would_be_shorter() {
+        slowDisk = true;
+        storeTime = Duration.ofMillis(800);
+        check(CHECKS_PER_MINUTE);
+        assertThat(resignations).isEmpty();
+
+        storeTime = Duration.ofMillis(500);
+        check(1);
+        assertThat(resignations).hasSize(1);
+    }
+
+    @Test
+    void on_slow_disks_a_hung_leader_resigns_after_the_time_of_a_failover() {
+        storeTime = Duration.ofSeconds(1);
+        work = Set.of("hung read");
+        reported.put("n3", 6L);
+        check(2 * LeaderLag.FAILOVER_SYNCS);
+        assertThat(resignations).isEmpty();
+
         check(1);
         assertThat(resignations).containsExactly(Set.of("n3"));
     }
@@ -60,7 +86,7 @@ class FailingLeaderTest {
     void a_leader_gets_more_time_for_an_entry_that_took_its_followers_long_too() {
         check(5);
         reported.put("n3", 6L);
-        check(FAILED_CHECKS + 4);
+        check(5 + 3);
         assertThat(resignations).isEmpty();
         check(1);
         assertThat(resignations).containsExactly(Set.of("n3"));
@@ -260,8 +286,13 @@ class FailingLeaderTest {
 
     private final class FakeRaft implements FailingLeader.Raft {
         @Override
-        public boolean diskHoldsUp() {
-            return slowDisk;
+        public Duration diskDelay() {
+            return Duration.ofSeconds(slowDisk ? 4 : 0);
+        }
+
+        @Override
+        public Duration storeTime() {
+            return storeTime;
         }
 
         @Override

@@ -29,6 +29,7 @@ class FastFailoverTest {
     private final List<String> stoodFor = new ArrayList<>();
     private final FastFailover failover = failover(leadership);
     private long nanos;
+    private int preVotes;
     private long leaderHeardNanos = -FastFailover.SILENCE_MIN.toNanos();
 
     FastFailoverTest() {
@@ -66,19 +67,26 @@ class FastFailoverTest {
     }
 
     @Test
-    void silence_for_the_longest_timeout_starts_an_election_unless_the_majority_reaches_the_leader() {
+    void silence_starts_a_pre_vote_within_the_longest_timeout_and_at_another_time_on_each_follower() {
+        assertThat(millisUntilPreVote(failover)).isEqualTo(1_750);
+        assertThat(millisUntilPreVote(failover(new FakeLeadership(following("n1"), "n3", "n1", "n2", "n3"))))
+                .isEqualTo(2_000);
+        assertThat(stoodFor).isEmpty();
+    }
+
+    @Test
+    void a_pause_of_this_process_does_not_count_as_silence_of_the_leader() {
         failover.check();
-        nanos = leaderHeardNanos + 2 * ELECTION_TIMEOUT.toNanos() - 1;
-        failover.check();
-        nanos++;
-        group.reachingLeader.add("n3");
+        nanos += Duration.ofMinutes(1).toNanos();
+        assertThat(millisUntilPreVote(failover)).isEqualTo(1_750);
+    }
+
+    @Test
+    void a_member_starts_no_election_beside_one_that_another_member_has_begun() {
+        group.refuse("n1");
+        group.term = 4;
         failover.check();
         assertThat(stoodFor).isEmpty();
-
-        group.reachingLeader.clear();
-        failover.check();
-        failover.check();
-        assertThat(stoodFor).containsExactly("n1");
     }
 
     @Test
@@ -216,11 +224,26 @@ class FastFailoverTest {
         assertThat(group.asked).isEmpty();
     }
 
+    private int millisUntilPreVote(FastFailover member) {
+        preVotes = 0;
+        int millis = 0;
+        for (member.check(); preVotes == 0 && millis < 10_000; member.check()) {
+            millis += 10;
+            nanos += Duration.ofMillis(10).toNanos();
+        }
+        return millis;
+    }
+
     private FastFailover failover(FakeLeadership member) {
         FastFailover.Raft raft = new FastFailover.Raft() {
             @Override
             public Duration leaderSilence() {
                 return Duration.ofNanos(nanos - leaderHeardNanos);
+            }
+
+            @Override
+            public void expireElectionTimer() {
+                preVotes++;
             }
 
             @Override
@@ -248,6 +271,7 @@ class FastFailoverTest {
         private final Set<String> reachingLeader = new HashSet<>();
         private final List<String> asked = new ArrayList<>();
         private boolean broken;
+        private long term = 3;
 
         void refuse(String member) {
             failing.put(member, true);
@@ -270,7 +294,7 @@ class FastFailoverTest {
             }
             connected.add(peer.memberId());
             return CompletableFuture.completedFuture(
-                    new FailoverState(ends.get(peer.memberId()), reachingLeader.contains(peer.memberId())));
+                    new FailoverState(term, ends.get(peer.memberId()), reachingLeader.contains(peer.memberId())));
         }
     }
 }

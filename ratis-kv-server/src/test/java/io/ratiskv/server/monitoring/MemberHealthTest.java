@@ -2,6 +2,7 @@ package io.ratiskv.server.monitoring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ratiskv.server.config.HttpConfig;
 import io.ratiskv.server.consensus.ApplyProgress;
 import io.ratiskv.server.consensus.LogStatus;
 import io.ratiskv.server.consensus.LogStatus.Role;
@@ -12,7 +13,7 @@ import org.junit.jupiter.api.Test;
 
 class MemberHealthTest {
     private final FakeFacts facts = new FakeFacts();
-    private final MemberHealth health = new MemberHealth(facts, 10);
+    private final MemberHealth health = new MemberHealth(facts, new HttpConfig.Readiness(10, true));
 
     @Test
     void a_follower_that_knows_its_leader_and_keeps_up_is_alive_and_ready() {
@@ -110,6 +111,16 @@ class MemberHealthTest {
     }
 
     @Test
+    void a_member_is_not_ready_before_it_has_caught_up_unless_the_operator_has_chosen_its_lag() {
+        facts.caughtUp = false;
+
+        assertThat(failed(health.readiness())).containsExactly("caught-up");
+        assertThat(failed(health.liveness())).isEmpty();
+        assertThat(failed(new MemberHealth(facts, new HttpConfig.Readiness(10, false)).readiness()))
+                .isEmpty();
+    }
+
+    @Test
     void a_stopped_raft_group_fails_liveness() {
         facts.stopped = true;
         assertThat(failed(health.liveness())).containsExactly("raft-group");
@@ -152,6 +163,7 @@ class MemberHealthTest {
         private LogStatus log = stalled(Role.FOLLOWER, "n2", 5, 5);
         private long knownCommit = 5;
         private boolean stopped;
+        private boolean caughtUp = true;
         private boolean member = true;
         private boolean state = true;
         private List<String> alarms = List.of();
@@ -170,6 +182,11 @@ class MemberHealthTest {
         @Override
         public long knownCommitIndex() {
             return knownCommit;
+        }
+
+        @Override
+        public boolean hasCaughtUp() {
+            return caughtUp;
         }
 
         @Override

@@ -115,6 +115,20 @@ class ElectionFenceIT {
     }
 
     @Test
+    void a_candidate_that_writes_its_vote_refuses_a_pre_vote_without_naming_the_new_term() throws Exception {
+        electionStalledInItsWrite();
+        long earlier = group.term() - 1;
+
+        RequestVoteReplyProto reply = group.n1()
+                .requestVote(group.voteRequest("n3", earlier, UNKNOWN_ENTRY)
+                        .setPreVote(true)
+                        .build());
+
+        assertThat(reply.getServerReply().getSuccess()).isFalse();
+        assertThat(reply.getTerm()).isEqualTo(earlier);
+    }
+
+    @Test
     void the_term_does_not_change_between_the_last_vote_and_the_takeover() throws Exception {
         Runnable grant = stand();
         Thread election = electionThread();

@@ -78,7 +78,7 @@ class FailingLeaderIT {
             leader.handOver().prefers(preferred::equals);
             beginAdding(leader, absent);
 
-            assertThat(leader.handOver().resignToAnother(Duration.ofSeconds(3))).isTrue();
+            assertThat(leader.handOver().toAnother()).isTrue();
             await().atMost(LocalGroup.TIMEOUT).until(group::leader, preferred::equals);
 
             RatisMember successor = group.member(preferred);
@@ -88,6 +88,24 @@ class FailingLeaderIT {
             await().atMost(LocalGroup.TIMEOUT)
                     .until(successor.log()::status, status -> !status.isLeader() || status.term() > term);
             assertThat(group.faults).isEmpty();
+        }
+    }
+
+    @Test
+    void ratis_leaves_the_decision_about_a_lost_majority_to_this_member() throws Exception {
+        try (LocalGroup group = new LocalGroup(root, 2)) {
+            group.start("n1");
+            group.start("n2");
+            String first = group.leader();
+            RatisMember leader = group.member(first);
+            String other = first.equals("n1") ? "n2" : "n1";
+
+            group.stop(other);
+
+            // Only a leader reports silences. Ratis would step down within twice the longest election timeout.
+            await().atMost(LocalGroup.TIMEOUT)
+                    .until(() ->
+                            leader.silences().getOrDefault(other, 0L) > 5 * LocalGroup.ELECTION_TIMEOUT.toMillis());
         }
     }
 
@@ -117,7 +135,7 @@ class FailingLeaderIT {
                 });
 
                 await().atMost(LocalGroup.TIMEOUT).until(() -> {
-                    leader.handOver().resignToAnother(Duration.ofSeconds(3));
+                    leader.handOver().toAnother();
                     return !group.leader().equals(first);
                 });
                 group.put("at the successor", 1);
@@ -199,8 +217,7 @@ class FailingLeaderIT {
                         .atMost(LocalGroup.TIMEOUT)
                         .until(() -> leader.ownWork(false).contains(committed));
 
-                await().atMost(LocalGroup.TIMEOUT)
-                        .until(() -> leader.handOver().resignToAnother(Duration.ofSeconds(1)));
+                await().atMost(LocalGroup.TIMEOUT).until(() -> leader.handOver().toAnother());
 
                 await().atMost(LocalGroup.TIMEOUT).until(() -> !group.leader().equals(first));
                 group.put("at the successor", 1);

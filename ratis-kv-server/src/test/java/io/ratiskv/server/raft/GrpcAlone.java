@@ -40,7 +40,7 @@ public final class GrpcAlone implements RpcType {
 
             @Override
             public LogAppender newLogAppender(RaftServer.Division server, LeaderState leader, FollowerInfo follower) {
-                ((KvStateMachine) server.getStateMachine()).syncNames();
+                ((KvStateMachine) server.getStateMachine()).awaitDurableTerm();
                 return new KvLogAppender(server, leader, follower, null);
             }
         };

@@ -6,16 +6,13 @@ import static org.awaitility.Awaitility.await;
 import io.ratiskv.server.apply.ReplicatedState;
 import io.ratiskv.server.command.CommandBatch;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests, over real Ratis, that a leader can resign while its apply thread is blocked. */
 class StalledApplyIT {
-    private static final Duration HAND_OVER = Duration.ofSeconds(3);
 
     @TempDir
     Path root;
@@ -38,14 +35,14 @@ class StalledApplyIT {
                 await().atMost(LocalGroup.TIMEOUT)
                         .until(() -> stalled.log().status().commitIndex()
                                 > stalled.log().status().appliedIndex());
-                assertThat(stalled.handOver().resign(Set.of(), HAND_OVER))
+                assertThat(stalled.handOver().to(id -> false))
                         .as("without a successor")
                         .isFalse();
                 resignUntilReady(stalled, healthy);
 
                 // Elected again, it cannot apply the first entry of its term.
                 await().atMost(LocalGroup.TIMEOUT).until(() -> {
-                    healthy.handOver().toAnother(HAND_OVER);
+                    healthy.handOver().toAnother();
                     return stalled.log().status().isLeader();
                 });
                 assertThat(stalled.log().status().leaderReady()).isFalse();
@@ -65,14 +62,14 @@ class StalledApplyIT {
             RatisMember only = group.start("n1");
             group.leader();
 
-            assertThat(only.handOver().resign(Set.of(), HAND_OVER)).isFalse();
+            assertThat(only.handOver().toAnother()).isFalse();
             assertThat(only.log().status().leaderReady()).isTrue();
         }
     }
 
     private static void resignUntilReady(RatisMember stalled, RatisMember healthy) {
         await().atMost(LocalGroup.TIMEOUT).until(() -> {
-            stalled.handOver().resign(Set.of(healthy.leadership().voters().self()), HAND_OVER);
+            stalled.handOver().toAnother();
             return healthy.log().status().leaderReady();
         });
     }

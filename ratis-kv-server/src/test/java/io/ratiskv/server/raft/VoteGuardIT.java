@@ -11,6 +11,7 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.LongSupplier;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
@@ -101,6 +102,24 @@ class VoteGuardIT {
         assertThat(group.grants(group.voteRequest("n4", 5, OLDER).setPreVote(true)))
                 .isFalse();
         assertThat(group.term()).isEqualTo(1);
+    }
+
+    @Test
+    void a_granted_pre_vote_does_not_count_as_a_message_from_the_leader() throws Exception {
+        group.append(1, null, -1, entry(1, 0), entry(1, 1));
+        LongSupplier timer = () -> group.division()
+                .getInfo()
+                .getRoleInfoProto()
+                .getFollowerInfo()
+                .getLeaderInfo()
+                .getLastRpcElapsedTimeMs();
+        eventually().until(() -> timer.getAsLong() >= 200);
+
+        // The leader itself asks, so it has stepped down.
+        assertThat(group.grants(group.voteRequest("n2", 1, NEWER).setPreVote(true)))
+                .isTrue();
+
+        assertThat(timer.getAsLong()).isGreaterThanOrEqualTo(200);
     }
 
     @Test

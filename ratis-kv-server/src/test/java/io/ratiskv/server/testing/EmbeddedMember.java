@@ -26,6 +26,8 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import org.apache.ratis.util.ExitUtils;
 import org.awaitility.Awaitility;
 
@@ -213,13 +215,14 @@ public final class EmbeddedMember implements AutoCloseable {
         return id() + "=127.0.0.1:" + raftPort() + "/" + endpoint();
     }
 
-    /** Returns the value of a metric without labels. */
-    public double metric(String name) throws IOException {
+    /** Returns the sum of the series whose name and labels match a regular expression; there must be one. */
+    public double metric(String series) throws IOException {
+        Predicate<String> matches = Pattern.compile(series + " .*").asMatchPredicate();
         return page("/metrics")
                 .lines()
-                .filter(line -> line.startsWith(name + " "))
-                .mapToDouble(line -> Double.parseDouble(line.substring(name.length() + 1)))
-                .findFirst()
+                .filter(matches)
+                .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' ') + 1)))
+                .reduce(Double::sum)
                 .orElseThrow();
     }
 

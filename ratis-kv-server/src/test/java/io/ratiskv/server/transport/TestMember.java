@@ -258,7 +258,7 @@ public final class TestMember implements AutoCloseable {
 
         @Override
         public FailoverState failoverState() {
-            return new FailoverState(lastEntry, true);
+            return new FailoverState(1, lastEntry, true);
         }
     }
 }

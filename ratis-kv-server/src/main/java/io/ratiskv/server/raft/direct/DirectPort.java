@@ -3,8 +3,10 @@ package io.ratiskv.server.raft.direct;
 import java.io.IOException;
 import java.net.ProtocolException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.server.RaftServer;
@@ -37,6 +39,15 @@ import org.slf4j.LoggerFactory;
  */
 public final class DirectPort implements ProtocolNegotiator {
     private static final Logger LOG = LoggerFactory.getLogger(DirectPort.class);
+
+    private static final long PROGRESS_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+    /** Acknowledges nothing, so a leader of any release takes it only as a sign of life. */
+    private static final byte[] PROGRESS = Wire.frame(AppendEntriesReplyProto.newBuilder()
+            .setResult(AppendEntriesReplyProto.AppendResult.SUCCESS)
+            .setIsHearbeat(true)
+            .setFollowerCommit(-1)
+            .build());
 
     private final RaftServer server;
     private final Predicate<RaftRpcRequestProto> meantHere;
@@ -96,19 +107,40 @@ public final class DirectPort implements ProtocolNegotiator {
         public void channelRead(ChannelHandlerContext ctx, Object message) {
             ByteBuf bytes = (ByteBuf) message;
             if (bytes.isReadable() && bytes.getByte(bytes.readerIndex()) == 0) {
-                ctx.pipeline().addAfter(ctx.name(), null, new FromLeader());
-                ctx.pipeline()
-                        .replace(
-                                this,
-                                null,
-                                new LengthFieldBasedFrameDecoder(
-                                        requestBytesMax, 0, Wire.LENGTH_BYTES, 0, Wire.LENGTH_BYTES));
+                FromLeader requests = new FromLeader();
+                ctx.pipeline().addAfter(ctx.name(), null, requests);
+                ctx.pipeline().replace(this, null, new Frames(requests));
             } else {
                 ctx.pipeline().replace(this, null, grpc.newHandler(connection));
                 ctx.fireUserEventTriggered(InternalProtocolNegotiationEvent.getDefault());
             }
             // Passes the message to the handler that has replaced this one.
             ctx.fireChannelRead(message);
+        }
+    }
+
+    /**
+     * Splits the bytes into requests, and responds as to a heartbeat while a large one arrives. The leader could not
+     * tell a narrow link from one that loses its entries otherwise, and would send them again or give way.
+     */
+    private final class Frames extends LengthFieldBasedFrameDecoder {
+        private final FromLeader requests;
+        private long reportedNanos = System.nanoTime();
+
+        Frames(FromLeader requests) {
+            super(requestBytesMax, 0, Wire.LENGTH_BYTES, 0, Wire.LENGTH_BYTES);
+            this.requests = requests;
+        }
+
+        @Override
+        public void channelRead(ChannelHandlerContext ctx, Object bytes) throws Exception {
+            super.channelRead(ctx, bytes);
+            if (requests.served == Purpose.ENTRIES
+                    && actualReadableBytes() > 0
+                    && System.nanoTime() - reportedNanos >= PROGRESS_INTERVAL_NANOS) {
+                reportedNanos = System.nanoTime();
+                write(ctx, PROGRESS);
+            }
         }
     }
 

@@ -1,9 +1,14 @@
 package io.ratiskv.server.raft.disk;
 
+import io.ratiskv.server.runtime.Threads;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -15,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>While nothing is created, renamed or deleted, a call only reads the directory's modification time.
  *
- * <p>Thread: any. A caller waits for a sync that is already in progress.
+ * <p>Thread: any. Syncs overlap, because one that is in progress may not cover the change of the next caller.
  */
 public final class DurableNames {
     /** Longest time for which a file system may give two changes the same time. */
@@ -26,6 +31,10 @@ public final class DurableNames {
     private final Path directory;
     private final Sync sync;
     private final LongSupplier nanoTime;
+
+    /** Has at most one task for the log and one for each write of the term. Idle threads end. */
+    private final Executor background = Executors.newCachedThreadPool(Threads.named("log-names"));
+
     private volatile @Nullable FileTime durable;
     private @Nullable FileTime seen;
     private long seenAtNanos;
@@ -48,25 +57,52 @@ public final class DurableNames {
 
     /** Returns once every change up to now is durable. */
     public void sync() throws IOException {
-        if (!Files.getLastModifiedTime(directory).equals(durable)) {
+        if (hasChanged()) {
             syncChanged();
         }
     }
 
-    private synchronized void syncChanged() throws IOException {
-        FileTime changed = Files.getLastModifiedTime(directory);
-        if (changed.equals(durable)) {
-            return;
+    /** Starts {@link #sync} on another thread, if anything has changed. The result fails with the disk's error. */
+    public CompletableFuture<Void> syncInBackground() {
+        try {
+            if (!hasChanged()) {
+                return CompletableFuture.completedFuture(null);
+            }
+        } catch (IOException e) {
+            return CompletableFuture.failedFuture(e);
         }
+        return CompletableFuture.runAsync(
+                () -> {
+                    try {
+                        syncChanged();
+                    } catch (IOException e) {
+                        throw new CompletionException(e);
+                    }
+                },
+                background);
+    }
+
+    private boolean hasChanged() throws IOException {
+        return !Files.getLastModifiedTime(directory).equals(durable);
+    }
+
+    private void syncChanged() throws IOException {
+        FileTime changed = Files.getLastModifiedTime(directory);
+        boolean isFinal = isInThePast(changed);
+        sync.sync(directory);
+        if (isFinal) {
+            durable = changed;
+        }
+    }
+
+    /** Whether no further change can get this modification time. */
+    private synchronized boolean isInThePast(FileTime changed) {
         long now = nanoTime.getAsLong();
         if (!changed.equals(seen)) {
             seen = changed;
             seenAtNanos = now;
         }
-        sync.sync(directory);
-        if (now - seenAtNanos >= tickNanos(changed)) {
-            durable = changed;
-        }
+        return now - seenAtNanos >= tickNanos(changed);
     }
 
     private static long tickNanos(FileTime changed) {

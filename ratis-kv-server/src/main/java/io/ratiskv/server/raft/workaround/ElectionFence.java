@@ -3,6 +3,7 @@ package io.ratiskv.server.raft.workaround;
 import io.ratiskv.server.runtime.FatalFaultHandler;
 import java.io.IOException;
 import java.io.InterruptedIOException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
@@ -53,9 +54,11 @@ public final class ElectionFence {
     /** Requests for which elections are paused. Guarded by this. */
     private int pauses;
 
-    /** The state machine of a division, which holds the division's only fence. */
+    /** The state machine of a division, which holds the division's only instances. */
     public interface Owner {
         ElectionFence electionFence();
+
+        LeaderContact leaderContact();
     }
 
     public ElectionFence(RaftServer.Division division, FatalFaultHandler faults) {
@@ -142,9 +145,24 @@ public final class ElectionFence {
             // if the leader's first entry has to wait for room in the log's queue.
             Thread.interrupted();
             requireOwnVote();
+            disableQuorumCheck();
         } else {
             threads.elections().forEach(ElectionFence::awaitHarmless);
         }
+    }
+
+    /** After a pause of all members, Ratis would step down before it has read a response. See {@code FailingLeader}. */
+    private void disableQuorumCheck() {
+        try {
+            internals.disableQuorumCheck();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Starts an election with a pre-vote. The caller holds the division's lock, and this member is a follower. */
+    public void expireTimer() throws IOException {
+        internals.expireElectionTimer();
     }
 
     private void requireOwnVote() {

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
@@ -61,10 +62,7 @@ public final class PeerRequests {
         /** Index up to which the log was written and synced. */
         long syncedEnd() throws IOException;
 
-        /**
-         * Makes this term durable unless it or a later one already is, and syncs the directory of the log, term and
-         * vote.
-         */
+        /** Makes this term and the vote in it durable, unless it or a later term already is. */
         void sync(long term) throws IOException;
 
         /** Makes durable what came with a piece of a snapshot. */
@@ -78,6 +76,13 @@ public final class PeerRequests {
                 throws IOException {}
 
         CompletableFuture<AppendEntriesReplyProto> append(AppendEntriesRequestProto request) throws IOException;
+
+        /** Returns the refusal of a vote that need not wait for its turn. Thread: any. */
+        default Optional<RequestVoteReplyProto> refuseWithoutWaiting(
+                @SuppressWarnings("unused") RequestVoteRequestProto request) // none by default
+                throws IOException {
+            return Optional.empty();
+        }
 
         RequestVoteReplyProto vote(RequestVoteRequestProto request) throws IOException;
 
@@ -145,6 +150,10 @@ public final class PeerRequests {
     }
 
     private RequestVoteReplyProto vote(RequestVoteRequestProto request) throws IOException {
+        Optional<RequestVoteReplyProto> refusal = handler.refuseWithoutWaiting(request);
+        if (refusal.isPresent()) {
+            return refusal.get();
+        }
         RequestVoteReplyProto reply;
         turn.lock();
         try {

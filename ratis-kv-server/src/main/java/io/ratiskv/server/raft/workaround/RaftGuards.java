@@ -3,6 +3,7 @@ package io.ratiskv.server.raft.workaround;
 import io.ratiskv.server.raft.disk.ConfigurationFile;
 import io.ratiskv.server.raft.disk.KeptTables;
 import java.io.IOException;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.function.Function;
@@ -26,7 +27,12 @@ public final class RaftGuards implements PeerRequests.Handler {
     private final MemoizedCheckedSupplier<Guards, IOException> guards;
 
     private record Guards(
-            ApplyBacklog backlog, CommitGuard commits, AppendGuard appends, VoteGuard votes, SnapshotGuard snapshots) {}
+            ApplyBacklog backlog,
+            CommitGuard commits,
+            AppendGuard appends,
+            LeaderContact leader,
+            VoteGuard votes,
+            SnapshotGuard snapshots) {}
 
     public RaftGuards(
             RaftServer server,
@@ -38,11 +44,13 @@ public final class RaftGuards implements PeerRequests.Handler {
                     server.getDivision(server.getGroupIds().iterator().next());
             CommitGuard commits = commitGuardOf.apply(division);
             AppendGuard appends = new AppendGuard(division);
+            LeaderContact leader = ((ElectionFence.Owner) division.getStateMachine()).leaderContact();
             return new Guards(
                     new ApplyBacklog(division),
                     commits,
                     appends,
-                    new VoteGuard(division),
+                    leader,
+                    new VoteGuard(division, leader),
                     new SnapshotGuard(
                             division, configurationOf.apply(division), keptTablesOf.apply(division), commits, appends));
         });
@@ -55,8 +63,15 @@ public final class RaftGuards implements PeerRequests.Handler {
 
     @Override
     public CompletableFuture<AppendEntriesReplyProto> append(AppendEntriesRequestProto request) throws IOException {
-        guards.get().commits().check(request);
-        return guards.get().appends().append(request);
+        Guards all = guards.get();
+        all.commits().check(request);
+        all.leader().announced(request.getLeaderTerm(), request.getLeaderCommit());
+        return all.leader().handle(request.getLeaderTerm(), () -> all.appends().append(request));
+    }
+
+    @Override
+    public Optional<RequestVoteReplyProto> refuseWithoutWaiting(RequestVoteRequestProto request) throws IOException {
+        return guards.get().votes().refuseRival(request);
     }
 
     @Override
@@ -68,6 +83,8 @@ public final class RaftGuards implements PeerRequests.Handler {
     @Override
     public InstallSnapshotReplyProto install(InstallSnapshotRequestProto request, Future<?> earlierAppends)
             throws IOException {
-        return guards.get().snapshots().install(request, earlierAppends);
+        Guards all = guards.get();
+        return all.leader()
+                .handle(request.getLeaderTerm(), () -> all.snapshots().install(request, earlierAppends));
     }
 }

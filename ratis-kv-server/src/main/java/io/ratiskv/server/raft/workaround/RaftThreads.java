@@ -43,13 +43,13 @@ import org.jspecify.annotations.Nullable;
  * continue. If a term or vote could not be written, Ratis keeps it in memory, continues in that term and does not write
  * it again</td><td>{@link PeerRequests} acknowledges nothing in it: after a restart the member would follow a leader of
  * an earlier term, and drop that</td><td>{@link LostPart#TERM}</td></tr>
- * <tr><td>{@code JvmPauseMonitor}</td><td>by an exception while it reads the collectors' statistics</td><td>a leader
- * does not step down after a long pause; nothing here depends on that</td><td>-</td></tr>
+ * <tr><td>{@code JvmPauseMonitor}</td><td>by an exception while it reads the collectors' statistics</td><td>a member
+ * does not stop after a pause of hours; nothing here depends on that</td><td>-</td></tr>
  * <tr><td>the division as a whole</td><td>closed by Ratis after any of several faults</td><td>its life cycle</td>
  * <td>{@link DivisionWatchdog}</td></tr>
  * </table>
  *
- * <p>A thread that waits for a disk has not ended. A stalled disk is handled by {@link LeaderDisk} and the other
+ * <p>A thread that waits for a disk has not ended. A stalled disk is handled by {@code FailingLeader} and the other
  * members: a restart would not repair it.
  *
  * <p>Test: {@code DivisionWatchdogIT}. Can go with {@link DivisionWatchdog}.

@@ -1,22 +1,31 @@
 package io.ratiskv.server.raft.workaround;
 
 import java.io.IOException;
+import java.lang.reflect.Field;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
+import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.storage.RaftStorage;
+import org.apache.ratis.server.storage.RaftStorageMetadataFile;
 import org.apache.ratis.util.LifeCycle;
+import org.apache.ratis.util.TimeDuration;
+import org.apache.ratis.util.Timestamp;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Calls the methods of Ratis 3.3.0 that the guards need and that are not public. If one is missing, no member starts.
+ * Uses the methods and fields of Ratis 3.3.0 that the guards need and that are not public. If one is missing, no member starts.
  *
  * <p>Test: {@code VoteGuardIT}.
  *
- * <p>Thread: any; except for {@link #pauseElections}, under the division's lock.
+ * <p>Thread: any; except for {@link #pauseElections} and {@link #useElectionTimeout}, under the division's lock.
  */
 final class RatisInternals {
     private static final String REASON = "ratis-kv";
@@ -36,6 +45,11 @@ final class RatisInternals {
     private static final Method LAST_ENTRY = method("ServerState", "getLastEntry");
     private static final Method GRANT = method("ServerState", "grantVote", RaftPeerId.class);
     private static final Method PERSIST = method("ServerState", "persistMetadata");
+    private static final Method STAND = method("RaftServerImpl", "changeToCandidate", boolean.class);
+    private static final Field FIRST_ELECTION = field("impl.RaftServerImpl", "firstElectionSinceStartup");
+    private static final Field ROLE_START = field("impl.RoleInfo", "transitionTime");
+    private static final Field TERM_FILE_HOLDER = field("storage.RaftStorageImpl", "metaFile");
+    private static final Field TERM_FILE = field("storage.RaftStorageImpl$MetaFile", "ref");
 
     private final RaftServer.Division division;
 
@@ -55,6 +69,32 @@ final class RatisInternals {
 
     void useRegularElectionTimeout() throws IOException {
         call(END_FIRST_ELECTION, division, REASON);
+    }
+
+    /**
+     * Sets the election timeout until the member knows a leader, or becomes a follower again. Ratis reads only the
+     * settings of its first election anew each time.
+     */
+    void useElectionTimeout(TimeDuration min, TimeDuration max) {
+        RaftProperties settings = division.getRaftServer().getProperties();
+        RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(settings, max);
+        RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMin(settings, min);
+        ((AtomicBoolean) read(FIRST_ELECTION, division)).set(true);
+    }
+
+    /** Makes a follower a candidate that begins with a pre-vote, as its election timer does. */
+    void expireElectionTimer() throws IOException {
+        call(STAND, division, false);
+    }
+
+    /** Ratis does not check the majority of a leader that is new, so this one never grows old. */
+    void disableQuorumCheck() throws IOException {
+        Timestamp never = Timestamp.currentTime().addTimeMs(TimeUnit.DAYS.toMillis(36_500));
+        reference(ROLE_START, call(ROLE, division)).set(never);
+    }
+
+    static void replaceTermFile(RaftStorage storage, RaftStorageMetadataFile file) {
+        reference(TERM_FILE, read(TERM_FILE_HOLDER, storage)).set(file);
     }
 
     /** The entry by which Ratis compares logs; null if there is none. */
@@ -78,6 +118,29 @@ final class RatisInternals {
             return method.invoke(target, arguments);
         } catch (IllegalAccessException | InvocationTargetException e) {
             throw new IOException("Ratis failed in " + method.getName() + ": " + e.getCause(), e);
+        }
+    }
+
+    @SuppressWarnings("unchecked") // Callers store values of the field's own type.
+    private static AtomicReference<Object> reference(Field field, @Nullable Object owner) {
+        return (AtomicReference<Object>) read(field, owner);
+    }
+
+    private static Object read(Field field, @Nullable Object owner) {
+        try {
+            return field.get(owner);
+        } catch (IllegalAccessException e) {
+            throw new LinkageError("cannot read " + field, e);
+        }
+    }
+
+    private static Field field(String type, String name) {
+        try {
+            Field field = Class.forName("org.apache.ratis.server." + type).getDeclaredField(name);
+            field.setAccessible(true);
+            return field;
+        } catch (ReflectiveOperationException e) {
+            throw new LinkageError("this version of Ratis lacks " + type + "." + name, e);
         }
     }
 

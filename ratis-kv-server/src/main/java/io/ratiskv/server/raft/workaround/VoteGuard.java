@@ -1,6 +1,7 @@
 package io.ratiskv.server.raft.workaround;
 
 import java.io.IOException;
+import java.util.Optional;
 import org.apache.ratis.proto.RaftProtos.RaftRpcReplyProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
@@ -19,9 +20,13 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Such a vote requires a log that is at least as recent as the voter's, and a later term, in which the voter cannot
  * have voted. A leader grants none. {@link RequesteeGuard} has checked that the candidate counts this incarnation as a
- * voter. Ratis decides all other requests.
+ * voter.
  *
- * <p>Test: {@code VoteGuardIT}. Can go when Ratis votes regardless of its configuration.
+ * <p>It also grants all pre-votes, because Ratis would restart its election timer and refuse other candidates after
+ * each. A candidate that cannot win could then block one that can. Ratis decides all other requests.
+ *
+ * <p>Test: {@code VoteGuardIT}. Can go when Ratis votes regardless of its configuration, and its pre-votes have
+ * no effect.
  *
  * <p>Thread: one at a time, and not concurrently with entries or a snapshot; see {@link PeerRequests}.
  */
@@ -31,33 +36,52 @@ final class VoteGuard {
     private final RaftServer.Division division;
     private final ElectionFence elections;
     private final RatisInternals ratis;
+    private final LeaderContact leader;
 
-    VoteGuard(RaftServer.Division division) {
+    VoteGuard(RaftServer.Division division, LeaderContact leader) {
+        this.leader = leader;
         this.division = division;
         this.elections = ElectionFence.of(division);
         this.ratis = new RatisInternals(division);
     }
 
     RequestVoteReplyProto vote(RequestVoteRequestProto request) throws IOException {
-        RaftRpcRequestProto header = request.getServerRequest();
-        RaftPeerId candidate = RaftPeerId.valueOf(header.getRequestorId());
-        boolean granted = isIgnoredByRatis(candidate)
-                && deservesVote(request)
-                && (request.getPreVote()
-                        || elections.inTerm(request.getCandidateTerm(), () -> grant(candidate, request)));
+        RaftPeerId candidate = RaftPeerId.valueOf(request.getServerRequest().getRequestorId());
+        boolean granted = request.getPreVote()
+                ? deservesVote(request) && !followsOtherThan(candidate)
+                : isIgnoredByRatis(candidate)
+                        && deservesVote(request)
+                        && elections.inTerm(request.getCandidateTerm(), () -> grant(candidate, request));
         if (!granted) {
             // A candidate ignores a vote that names an empty log, in case the voter has lost its disk. Such a voter is
             // another incarnation here, and is not asked. Test: EmptyVoterIT.
             return elections.requestVote(request).toBuilder().clearLastEntry().build();
         }
+        return reply(request, true, division.getInfo().getCurrentTerm());
+    }
+
+    /**
+     * Refuses a pre-vote while this candidate writes its own vote. The refusal omits the new term, which the rival
+     * would write just when it is asked to write a vote. Thread: any; never blocks.
+     */
+    Optional<RequestVoteReplyProto> refuseRival(RequestVoteRequestProto request) throws IOException {
+        boolean isWriting = request.getPreVote()
+                && division.getInfo().isCandidate()
+                && division.getRaftStorage().getMetadataFile().getMetadata().getTerm()
+                        < division.getInfo().getCurrentTerm();
+        return isWriting ? Optional.of(reply(request, false, request.getCandidateTerm())) : Optional.empty();
+    }
+
+    private RequestVoteReplyProto reply(RequestVoteRequestProto request, boolean granted, long term) {
+        RaftRpcRequestProto header = request.getServerRequest();
         return RequestVoteReplyProto.newBuilder()
                 .setServerReply(RaftRpcReplyProto.newBuilder()
                         .setRequestorId(header.getRequestorId())
                         .setReplyId(division.getId().toByteString())
                         .setRaftGroupId(header.getRaftGroupId())
                         .setCallId(header.getCallId())
-                        .setSuccess(true))
-                .setTerm(division.getInfo().getCurrentTerm())
+                        .setSuccess(granted))
+                .setTerm(term)
                 .build();
     }
 
@@ -79,18 +103,12 @@ final class VoteGuard {
             }
             TermIndex own = ratis.lastEntry();
             return (own == null || own.compareTo(TermIndex.valueOf(request.getCandidateLastEntry())) <= 0)
-                    && (request.getPreVote() ? !hearsLeader() : request.getCandidateTerm() > info.getCurrentTerm());
+                    && (request.getPreVote() || request.getCandidateTerm() > info.getCurrentTerm());
         }
     }
 
-    /** Ratis does not record when a member that is still joining has last heard its leader. */
-    private boolean hearsLeader() {
-        DivisionInfo info = division.getInfo();
-        return info.getLifeCycleState() == LifeCycle.State.RUNNING
-                && info.isFollower()
-                && info.getLeaderId() != null
-                && info.getRoleInfoProto().getFollowerInfo().getLeaderInfo().getLastRpcElapsedTimeMs()
-                        < division.properties().minRpcTimeoutMs();
+    private boolean followsOtherThan(RaftPeerId candidate) {
+        return leader.isRecent() && !candidate.equals(division.getInfo().getLeaderId());
     }
 
     private boolean grant(RaftPeerId candidate, RequestVoteRequestProto request) throws IOException {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import java.io.ByteArrayOutputStream;
+import java.io.DataOutputStream;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.net.InetAddress;
@@ -90,6 +91,25 @@ class DirectPortTest {
             assertThat(connection.read().getMatchIndex()).isEqualTo(2);
         }
         assertThat(appended).containsExactly(1L, 2L);
+    }
+
+    @Test
+    void a_follower_responds_while_a_large_entry_arrives_but_acknowledges_nothing() throws IOException {
+        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), grpc.getPort())) {
+            socket.setSoTimeout(TIMEOUT_MILLIS);
+            FollowerConnection connection =
+                    new FollowerConnection(socket.getInputStream(), socket.getOutputStream(), () -> {});
+            connection.greet(Purpose.ENTRIES);
+            new DataOutputStream(socket.getOutputStream()).writeInt(REQUEST_BYTES_MAX / 2);
+
+            await().until(() -> {
+                socket.getOutputStream().write(0);
+                return socket.getInputStream().available() > 0;
+            });
+
+            assertThat(connection.read().getIsHearbeat()).isTrue();
+            assertThat(appended).isEmpty();
+        }
     }
 
     @Test

@@ -1,12 +1,16 @@
 package io.ratiskv.server.raft.disk;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
@@ -54,6 +58,27 @@ class DurableNamesTest {
         names.sync();
         names.sync();
         assertThat(syncs).isEqualTo(4);
+    }
+
+    @Test
+    void syncs_in_the_background_overlap_and_complete_with_the_disk() {
+        AtomicInteger begun = new AtomicInteger();
+        CompletableFuture<Void> disk = new CompletableFuture<>();
+        DurableNames names = new DurableNames(
+                directory,
+                ignored -> {
+                    begun.incrementAndGet();
+                    disk.join();
+                    throw new IOException("the disk has failed");
+                },
+                System::nanoTime);
+
+        CompletableFuture<Object> either = CompletableFuture.anyOf(names.syncInBackground(), names.syncInBackground());
+        await().until(() -> begun.get() == 2);
+        assertThat(either).isNotDone();
+
+        disk.complete(null);
+        assertThatThrownBy(either::join).hasRootCauseMessage("the disk has failed");
     }
 
     private void changeAtSecond(long second) throws IOException {
