@@ -123,6 +123,13 @@ public final class Host {
         nft("flush chain inet rkv loss\n");
     }
 
+    /** Limits what this host sends, for as long as it exists. */
+    public void limitRate(int megabitsPerSecond) {
+        Commands.feed(
+                "qdisc replace dev eth0 root tbf rate " + megabitsPerSecond + "mbit burst 32k latency 50ms\n",
+                List.of("tc", "-n", namespace, "-batch", "-"));
+    }
+
     /** Accepts all packets and loses none. */
     public void open() {
         nft("flush set inet rkv deaf\nflush set inet rkv rejected\nflush chain inet rkv loss\n");

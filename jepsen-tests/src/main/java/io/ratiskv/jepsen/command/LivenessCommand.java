@@ -1,8 +1,10 @@
 package io.ratiskv.jepsen.command;
 
+import io.ratiskv.jepsen.fault.CpuLimit;
 import io.ratiskv.jepsen.liveness.LivenessPlan;
 import io.ratiskv.jepsen.liveness.LivenessRun;
 import io.ratiskv.jepsen.liveness.MemberFault;
+import io.ratiskv.jepsen.liveness.SharedFault;
 import io.ratiskv.testing.Checkout;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -49,6 +51,17 @@ final class LivenessCommand implements Callable<Integer> {
     boolean follower;
 
     @Option(
+            names = "--shared",
+            paramLabel = "FAULT",
+            split = ",",
+            description =
+                    "Instead of random plans, slows all three members down in each run: ${COMPLETION-CANDIDATES}.")
+    List<SharedFault> shared = new ArrayList<>();
+
+    @Option(names = "--zone", description = "With --fault or --shared, strikes the leader and one follower of five.")
+    boolean zone;
+
+    @Option(
             names = "--member-jars",
             paramLabel = "DIR",
             description = "The lib directory of a release, or cli/target of a checkout. Default: this build.")
@@ -68,20 +81,21 @@ final class LivenessCommand implements Callable<Integer> {
         if (runs < 1) {
             throw new ParameterException(spec.commandLine(), "--runs must be at least 1");
         }
-        List<LivenessPlan> plans = faults.isEmpty()
-                ? LongStream.range(0, runs)
-                        .mapToObj(run -> LivenessPlan.of(seed + run))
-                        .toList()
-                : faults.stream()
-                        .map(fault -> LivenessPlan.of(fault, !follower))
-                        .toList();
+        List<LivenessPlan> plans = new ArrayList<>();
+        faults.forEach(fault -> plans.add(zone ? LivenessPlan.ofZone(fault) : LivenessPlan.of(fault, !follower)));
+        shared.forEach(fault -> plans.add(LivenessPlan.of(fault, zone)));
+        if (plans.isEmpty()) {
+            LongStream.range(0, runs).forEach(run -> plans.add(LivenessPlan.of(seed + run)));
+        }
         if (dryRun) {
             plans.forEach(System.out::println);
             return 0;
         }
-        LivenessRun.unavailable().ifPresent(reason -> {
-            throw new ParameterException(spec.commandLine(), "cannot inject faults: " + reason);
-        });
+        LivenessRun.unavailable()
+                .or(() -> shared.contains(SharedFault.LITTLE_CPU) ? CpuLimit.unavailable() : Optional.empty())
+                .ifPresent(reason -> {
+                    throw new ParameterException(spec.commandLine(), "cannot inject faults: " + reason);
+                });
         boolean passed = true;
         for (LivenessPlan plan : plans) {
             passed &= LivenessRun.run(plan, memberJars, clientJars, System.out).isEmpty();

@@ -1,9 +1,12 @@
 package io.ratiskv.jepsen.liveness;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
@@ -16,11 +19,24 @@ import java.util.stream.Stream;
  * @param absent a founder that is down during all steps, and returns after the permanent faults have begun
  * @param steps those whose faults are healed
  * @param last the step whose faults are permanent; they affect a minority both before and after its change
+ * @param shared a fault that strikes several members together with the last step
  * @param strict whether no call may fail and no lock may be lost even during the failover
  */
 public record LivenessPlan(
-        String name, int founders, Optional<String> absent, List<Step> steps, Step last, boolean strict) {
+        String name,
+        int founders,
+        Optional<String> absent,
+        List<Step> steps,
+        Step last,
+        Optional<Shared> shared,
+        boolean strict) {
     private static final int MEMBERS_MAX = 5;
+
+    /** The largest zone of five members in three zones. Its first member leads. */
+    private static final List<String> ZONE = List.of("n1", "n2");
+
+    /** A fault and its victims, the leader first. */
+    record Shared(SharedFault fault, List<String> victims) {}
 
     /** What an operator requests. */
     enum Change {
@@ -66,7 +82,7 @@ public record LivenessPlan(
         }
         Step last = generator.next(true);
         boolean singleFailure = last.faults().size() + (absent.isPresent() ? 1 : 0) <= 1;
-        return new LivenessPlan("seed-" + seed, founders, absent, steps, last, singleFailure);
+        return new LivenessPlan("seed-" + seed, founders, absent, steps, last, Optional.empty(), singleFailure);
     }
 
     /** Returns a plan with three members and nothing but one permanent fault. */
@@ -74,7 +90,31 @@ public record LivenessPlan(
         Step last = new Step(ofLeader ? "n1" : "n2", Change.NONE, "", false, Map.of("n1", fault), names(3));
         Optional<String> absent = fault == MemberFault.DAMAGED_LOG ? Optional.of("n3") : Optional.empty();
         return new LivenessPlan(
-                fault + (ofLeader ? "-leader" : "-follower"), 3, absent, List.of(), last, absent.isEmpty());
+                fault + (ofLeader ? "-leader" : "-follower"),
+                3,
+                absent,
+                List.of(),
+                last,
+                Optional.empty(),
+                absent.isEmpty());
+    }
+
+    /** Returns a plan in which all of three members become slow, or the leader's zone of five. */
+    public static LivenessPlan of(SharedFault fault, boolean ofZone) {
+        List<String> members = names(ofZone ? MEMBERS_MAX : 3);
+        Step last = new Step("n1", Change.NONE, "", false, Map.of(), members);
+        Optional<Shared> shared = Optional.of(new Shared(fault, ofZone ? ZONE : members));
+        return new LivenessPlan(
+                fault + (ofZone ? "-zone" : "-all"), members.size(), Optional.empty(), List.of(), last, shared, true);
+    }
+
+    /** Returns a plan in which the leader's zone of five members has a permanent fault. */
+    public static LivenessPlan ofZone(MemberFault fault) {
+        Map<String, MemberFault> faults = new TreeMap<>();
+        ZONE.forEach(id -> faults.put(id, fault));
+        Step last = new Step("n1", Change.NONE, "", false, faults, names(MEMBERS_MAX));
+        return new LivenessPlan(
+                fault + "-zone", MEMBERS_MAX, Optional.empty(), List.of(), last, Optional.empty(), false);
     }
 
     /** The number of members that ever run. */
@@ -100,9 +140,21 @@ public record LivenessPlan(
                 .orElseThrow();
     }
 
-    /** Returns this plan for a busy machine, on which a failover may take longer than a call's deadline. */
-    LivenessPlan lenient() {
-        return new LivenessPlan(name, founders, absent, steps, last, false);
+    /** The number of elections that the last step justifies; empty if it changes the members or the leader. */
+    OptionalInt electionsMax() {
+        if (last.change() != Change.NONE || absent.isPresent()) {
+            return OptionalInt.empty();
+        }
+        Collection<String> victims =
+                shared.isPresent() ? shared.get().victims() : last.faults().keySet();
+        if (!victims.contains(last.leader()) || victims.size() == last.members().size()) {
+            return OptionalInt.of(0);
+        }
+        // One vote may be split, and another victim that still runs may lead for a moment.
+        boolean areGone = shared.isEmpty()
+                && Set.of(MemberFault.DEAD, MemberFault.FROZEN, MemberFault.ISOLATED)
+                        .containsAll(last.faults().values());
+        return OptionalInt.of(areGone ? 2 : 1 + victims.size());
     }
 
     private static List<String> names(int count) {

@@ -35,7 +35,8 @@ import java.util.stream.Collectors;
  *
  * <ul>
  *   <li>every client is served within {@link #BOUND}, and from then on no call fails and no lock is lost;
- *   <li>if only one member has failed, no call fails and no lock is lost at all;
+ *   <li>if only one member has failed, or members are only slow, no call fails and no lock is lost at all;
+ *   <li>there are no more elections than the faults justify;
  *   <li>an interrupted change completes when it is repeated, unless it needs a failed member;
  *   <li>each healthy member then applies what was committed within {@link #BOUND}.
  * </ul>
@@ -56,10 +57,12 @@ public final class LivenessRun {
     private final List<Member> members;
     private final String endpoints;
     private final FaultInjector injector;
+    private final Slowdown slowdown;
     private final PrintStream out;
     private final List<String> violations = new ArrayList<>();
 
-    private LivenessRun(LivenessPlan plan, LocalCluster cluster, PrintStream out) {
+    private LivenessRun(LivenessPlan plan, LocalCluster cluster, Slowdown slowdown, PrintStream out) {
+        this.slowdown = slowdown;
         this.plan = plan;
         this.cluster = cluster;
         this.out = out;
@@ -94,9 +97,10 @@ public final class LivenessRun {
                 .diskFaults()
                 .setting("cluster.founder-wait", "0s")
                 .setting("storage.min-free-bytes", "0");
-        try (LocalCluster cluster = LocalCluster.prepare(spec)) {
+        try (Slowdown slowdown = new Slowdown();
+                LocalCluster cluster = LocalCluster.prepare(spec)) {
             memberJars.ifPresent(jars -> cluster.members().forEach(member -> useJars(member, jars)));
-            LivenessRun run = new LivenessRun(plan, cluster, out);
+            LivenessRun run = new LivenessRun(plan, cluster, slowdown, out);
             try (Probes probes = new Probes(cluster.directory(), clientJars, run.endpoints)) {
                 run.execute(probes);
             } catch (NoProgressException | PollTimeoutException e) {
@@ -164,8 +168,18 @@ public final class LivenessRun {
     }
 
     private void runPermanent(Step step, Probes probes) throws InterruptedException {
+        long termBefore = term();
         long faultMillis = System.currentTimeMillis();
         try (ChangeRequest change = begin(step, PERMANENT)) {
+            if (plan.shared().isPresent()) {
+                LivenessPlan.Shared shared = plan.shared().get();
+                report(shared.fault() + " of " + shared.victims());
+                slowdown.inject(
+                        shared.fault(),
+                        shared.victims().stream().map(cluster::member).toList(),
+                        cluster,
+                        members.size() - 1);
+            }
             boolean canComplete =
                     step.change() == Change.REMOVE || !step.faults().containsKey(step.subject());
             if (!canComplete) {
@@ -188,7 +202,23 @@ public final class LivenessRun {
             }
             awaitCaughtUp(plan.healthy());
             judge(probes.calls(), faultMillis, strictMillis);
+            judgeElections(term() - termBefore);
         }
+    }
+
+    private long term() {
+        Member healthy = cluster.member(plan.relay());
+        return Poll.until(healthy.id() + " to report its term", BOUND, healthy::status)
+                .getTerm();
+    }
+
+    private void judgeElections(long elections) {
+        report("elections: " + elections);
+        plan.electionsMax().ifPresent(max -> {
+            if (elections > max) {
+                violations.add("the term rose by " + elections + ", but the faults justify at most " + max);
+            }
+        });
     }
 
     private void judge(List<ProbeCall> calls, long faultMillis, long strictMillis) {

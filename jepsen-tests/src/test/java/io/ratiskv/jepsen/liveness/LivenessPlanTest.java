@@ -30,6 +30,15 @@ class LivenessPlanTest {
     }
 
     @Test
+    void only_a_fault_that_singles_out_the_leader_justifies_an_election() {
+        assertThat(LivenessPlan.of(SharedFault.SLOW_DISKS, false).electionsMax())
+                .hasValue(0);
+        assertThat(LivenessPlan.of(MemberFault.HUNG_DISK, false).electionsMax()).hasValue(0);
+        assertThat(LivenessPlan.of(MemberFault.HUNG_DISK, true).electionsMax()).hasValue(2);
+        assertThat(LivenessPlan.ofZone(MemberFault.ISOLATED).electionsMax()).hasValue(2);
+    }
+
+    @Test
     void the_plans_cover_every_size_and_every_permanent_fault() {
         assertThat(plans.stream().map(plan -> plan.last().members().size()).distinct())
                 .containsOnly(1, 2, 3, 4, 5);
