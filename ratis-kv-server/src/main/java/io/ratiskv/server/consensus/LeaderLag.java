@@ -51,7 +51,9 @@ public final class LeaderLag {
             currentNanos = Math.max(-CREDIT_NANOS_MAX, currentNanos + (others >= target ? elapsed : -elapsed));
         } else {
             long late = currentNanos - toleranceNanos - storeTime.toNanos();
-            earlierNanos = Math.max(0, earlierNanos + Math.min(late, ENDED_NANOS_MAX));
+            // A larger sum would outlast the fault.
+            long sumMax = failoverTime(storeTime).toNanos() + 2 * toleranceNanos;
+            earlierNanos = Math.max(0, Math.min(sumMax, earlierNanos + Math.min(late, ENDED_NANOS_MAX)));
             currentNanos = 0;
             target = Math.max(others, Math.min(available, own + 1));
         }
@@ -59,7 +61,11 @@ public final class LeaderLag {
 
     /** Whether followers have waited for longer than a failover takes on disks that need this time for an entry. */
     public static boolean exceedsFailover(Duration wait, Duration storeTime) {
-        return wait.compareTo(FAILOVER_MIN) >= 0 && wait.compareTo(storeTime.multipliedBy(FAILOVER_SYNCS)) >= 0;
+        return wait.compareTo(failoverTime(storeTime)) >= 0;
+    }
+
+    private static Duration failoverTime(Duration storeTime) {
+        return Duration.ofNanos(Math.max(FAILOVER_MIN.toNanos(), FAILOVER_SYNCS * storeTime.toNanos()));
     }
 
     public Duration delay() {

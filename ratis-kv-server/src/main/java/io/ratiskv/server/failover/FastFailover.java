@@ -57,6 +57,9 @@ public final class FastFailover {
     /** A leader under load sends more often than this. It is short because every failover waits for it. */
     static final Duration SILENCE_MIN = Duration.ofMillis(5);
 
+    /** A longer time between two checks is a pause of this process. */
+    private static final long PAUSE_NANOS = 5 * Pulse.IDLE_MILLIS * 1_000_000;
+
     /** The other members, through their client ports. */
     public interface Others {
         /** Whether there is a connection to this member now. */
@@ -135,7 +138,7 @@ public final class FastFailover {
      */
     public boolean check() {
         long now = nanoTime.getAsLong();
-        if (now - checkedNanos > electionTimeoutNanos / 2) {
+        if (now - checkedNanos > PAUSE_NANOS) {
             resumedNanos = now; // This process was paused, and perhaps the leader with it.
         }
         checkedNanos = now;

@@ -5,8 +5,8 @@ import io.ratiskv.server.consensus.LogStatus;
 import io.ratiskv.server.consensus.MemberId;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
@@ -14,6 +14,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.apache.ratis.client.impl.ClientProtoUtils;
 import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
 import org.apache.ratis.proto.RaftProtos.ServerRpcProto;
@@ -116,15 +117,15 @@ public final class LeadershipTransfer {
     }
 
     private boolean takesOver(RaftPeerId successor, Duration attempt) throws InterruptedException {
-        if (log.entriesAreLost()) {
-            // No successor can get the last entries. The majority that lacks them needs no vote from this leader.
+        if (isBestWithoutLastEntries(successor)) {
+
             TermIndex applied = machine.getLastAppliedTermIndex();
             return startsElection(successor, new LogPosition(applied.getTerm(), applied.getIndex()));
         }
         long millis = attempt.toMillis()
                 + Math.min(
                         SYNC_WAIT_MILLIS_MAX,
-                        SYNCS_PER_ATTEMPT * log.storeTime().toMillis());
+                        SYNCS_PER_ATTEMPT * log.recentStoreTime().toMillis());
         long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);
         // With a hung disk, a leader is deposed by the vote request, but never learns of its successor.
         if (transferTo(successor, millis) || !division.getInfo().isLeader()) {
@@ -132,6 +133,26 @@ public final class LeadershipTransfer {
         }
         // Ratis refuses immediately during a membership change, and until this leader has applied an entry of its term.
         return System.nanoTime() - deadline < 0 && startsElection(successor, log.lastEntry());
+    }
+
+    /**
+     * If a majority gets heartbeats but no entries, as when a network drops large packets, no transfer can complete.
+     * That majority can elect its member with the longest log without this leader's vote.
+     */
+    private boolean isBestWithoutLastEntries(RaftPeerId successor) {
+        List<RaftPeerId> responsive = candidates(memberId -> true);
+        Map<RaftPeerId, Long> cutOff = stored(to ->
+                responsive.contains(to.getFollowerId()) && to.entriesSilence().toMillis() > silenceMillis);
+        return cutOff.size() > division.getRaftConf().getCurrentPeers().size() / 2
+                && Collections.max(cutOff.values()).equals(cutOff.get(successor));
+    }
+
+    /** The last entry that each of these followers has acknowledged. */
+    private Map<RaftPeerId, Long> stored(Predicate<KvLogAppender> which) {
+        return machine.appenders().stream()
+                .filter(which)
+                .collect(Collectors.toMap(
+                        KvLogAppender::getFollowerId, to -> to.getFollower().getMatchIndex(), Math::max));
     }
 
     /** A follower declines if its log ends before the required entry. The call has Raft's request timeout. */
@@ -152,9 +173,7 @@ public final class LeadershipTransfer {
         List<RaftPeerId> voters = division.getRaftConf().getCurrentPeers().stream()
                 .map(RaftPeer::getId)
                 .toList();
-        Map<RaftPeerId, Long> stored = new HashMap<>();
-        machine.appenders()
-                .forEach(to -> stored.put(to.getFollowerId(), to.getFollower().getMatchIndex()));
+        Map<RaftPeerId, Long> stored = stored(to -> true);
         return successors(division.getInfo().getRoleInfoProto(), silenceMillis).stream()
                 .filter(id -> voters.contains(id) && isEligible.test(id.toString()))
                 .sorted(Comparator.comparing((RaftPeerId id) -> !isPreferred.test(id.toString()))

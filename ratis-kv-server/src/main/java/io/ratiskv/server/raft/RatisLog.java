@@ -268,14 +268,17 @@ final class RatisLog implements ReplicatedLog, Leadership {
         return disk.delay();
     }
 
-    /** Entries that never arrive say nothing about the followers' disks. */
+    /** Entries that this leader cannot read or deliver say nothing about the followers' disks. */
     Duration storeTime() {
-        return storeTime.expected(!entriesAreLost());
+        long starved = toVoters()
+                .filter(to -> receivesNothing(to) || to.unfinishedRead().isPresent())
+                .count();
+        return storeTime.expected(starved < majority());
     }
 
-    /** Whether a majority gets no entries, as when a network drops large packets but delivers heartbeats. */
-    boolean entriesAreLost() {
-        return toVoters().filter(RatisLog::receivesNothing).count() >= majority();
+    /** Like {@link #storeTime}, but a stall that has not ended does not count. */
+    Duration recentStoreTime() {
+        return storeTime.expected(false);
     }
 
     /** A follower whose disk or network is only slow still responds on the connection for entries. */

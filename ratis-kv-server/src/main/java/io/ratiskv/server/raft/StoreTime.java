@@ -23,7 +23,13 @@ final class StoreTime {
     private final Deque<Appended> waiting = new ArrayDeque<>();
 
     private long lastEnd = -1;
+    private long lastStored = -1;
     private long sampledNanos;
+
+    /** A round ends when an entry is stored that was appended after the previous round had ended. */
+    private long roundEnd = -1;
+
+    private long previousRoundNanos;
     private volatile long lastNanos;
     private volatile long peakNanos;
     private volatile long waitingNanos;
@@ -37,11 +43,20 @@ final class StoreTime {
             waiting.add(new Appended(end, nowNanos));
             lastEnd = end;
         }
+        long peak = (long) (peakNanos * Math.pow(0.5, (nowNanos - sampledNanos) / HALF_LIFE_NANOS));
+        if (stored > roundEnd) {
+            roundEnd = end;
+            previousRoundNanos = lastNanos;
+        }
         while (!waiting.isEmpty() && waiting.element().index() <= stored) {
             lastNanos = Math.min(nowNanos - waiting.remove().nanos(), ENDED_NANOS_MAX);
         }
-        double remembered = peakNanos * Math.pow(0.5, (nowNanos - sampledNanos) / HALF_LIFE_NANOS);
-        peakNanos = Math.max(lastNanos, (long) remembered);
+        if (stored > lastStored) {
+            lastStored = stored;
+            peak = Math.max(peak, lastNanos);
+        }
+        // A hung leader appends nothing further. What two rounds have shown stays valid, but a single delay does not.
+        peakNanos = Math.max(peak, Math.min(lastNanos, previousRoundNanos));
         waitingNanos = waiting.isEmpty() ? 0 : nowNanos - waiting.element().nanos();
         sampledNanos = nowNanos;
     }

@@ -63,7 +63,22 @@ class DiskComparisonTest {
     void a_leader_that_does_not_recover_from_a_stall_of_all_disks_is_worth_a_failover() {
         assertThat(givesWayAfter(stall(FAULT_MILLIS, FOREVER), stall(FAULT_MILLIS, FAULT_MILLIS + 60_000))
                         .orElseThrow())
-                .isBetween(60_000, 82_000);
+                .isBetween(60_000, 67_000);
+    }
+
+    @Test
+    void the_lag_of_a_slow_disk_ends_when_the_disk_recovers() {
+        LeaderLag lag = new LeaderLag(Duration.ofMillis(STEP_MILLIS));
+        int now = 0;
+        for (; now < 60_000; now += STEP_MILLIS) {
+            lag.sample(now * 1_000_000L, now / 400 + 1, now / 400, now / 400 + 1, Duration.ZERO);
+        }
+        assertThat(LeaderLag.exceedsFailover(lag.delay(), Duration.ZERO)).isTrue();
+
+        for (; now < 62_000; now += 500) {
+            lag.sample(now * 1_000_000L, 1_000, 1_000, 1_000, Duration.ZERO);
+        }
+        assertThat(LeaderLag.exceedsFailover(lag.delay(), Duration.ZERO)).isFalse();
     }
 
     private static IntUnaryOperator stall(int from, int until) {

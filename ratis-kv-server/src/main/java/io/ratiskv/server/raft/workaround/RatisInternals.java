@@ -1,5 +1,7 @@
 package io.ratiskv.server.raft.workaround;
 
+import static java.util.Objects.requireNonNull;
+
 import java.io.IOException;
 import java.lang.reflect.Field;
 import java.lang.reflect.InvocationTargetException;
@@ -12,6 +14,7 @@ import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerConfigKeys;
+import org.apache.ratis.server.metrics.LeaderElectionMetrics;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.server.storage.RaftStorageMetadataFile;
@@ -45,6 +48,7 @@ final class RatisInternals {
     private static final Method LAST_ENTRY = method("ServerState", "getLastEntry");
     private static final Method GRANT = method("ServerState", "grantVote", RaftPeerId.class);
     private static final Method PERSIST = method("ServerState", "persistMetadata");
+    private static final Method METRICS = method("RaftServerImpl", "getLeaderElectionMetrics");
     private static final Method STAND = method("RaftServerImpl", "changeToCandidate", boolean.class);
     private static final Field FIRST_ELECTION = field("impl.RaftServerImpl", "firstElectionSinceStartup");
     private static final Field ROLE_START = field("impl.RoleInfo", "transitionTime");
@@ -84,6 +88,7 @@ final class RatisInternals {
 
     /** Makes a follower a candidate that begins with a pre-vote, as its election timer does. */
     void expireElectionTimer() throws IOException {
+        ((LeaderElectionMetrics) requireNonNull(call(METRICS, division))).onLeaderElectionTimeout();
         call(STAND, division, false);
     }
 
