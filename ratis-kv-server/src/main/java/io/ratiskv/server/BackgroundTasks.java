@@ -10,6 +10,7 @@ import io.ratiskv.server.consensus.MemberId;
 import io.ratiskv.server.consensus.NotAppendedException;
 import io.ratiskv.server.failover.FailingLeader;
 import io.ratiskv.server.failover.FastFailover;
+import io.ratiskv.server.failover.FollowerBandwidth;
 import io.ratiskv.server.failover.FollowerReports;
 import io.ratiskv.server.failover.HangingConnections;
 import io.ratiskv.server.failover.LaggingMembers;
@@ -120,6 +121,9 @@ final class BackgroundTasks {
         FollowerReports reports = new FollowerReports(
                 peer -> poll.apply(peer).thenApply(StatusResponse::getAppliedIndex), peers()::failoverStateOf);
         on.member().handOver().prefers(reports::keepsUp);
+        FollowerBandwidth bandwidth =
+                new FollowerBandwidth(on.member().leadership(), peers()::sendPadding, System::nanoTime);
+        on.member().leaderContact().compareRatesWith(bandwidth::exceeds);
         FailingLeader failingLeader = failingLeader(reports);
         PeriodicTask.aligned(on.timer(), LAG_CHECK_MILLIS, "poll the members for their log formats and lag", () -> {
             round.clear();

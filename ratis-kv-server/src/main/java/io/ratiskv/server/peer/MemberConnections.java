@@ -1,5 +1,6 @@
 package io.ratiskv.server.peer;
 
+import com.google.protobuf.ByteString;
 import io.ratiskv.protocol.ComparisonRequest;
 import io.ratiskv.protocol.Error;
 import io.ratiskv.protocol.HashRequest;
@@ -123,6 +124,15 @@ public final class MemberConnections implements TermProbe, AddressProbe, AutoClo
             logTime.noted(answer.getReadIndex().getLogTimeMs(), askedNanos);
             return index;
         });
+    }
+
+    /** Sends this many bytes to a member, which ignores them; completes when they have arrived. */
+    public CompletableFuture<?> sendPadding(Peer peer, int bytes) {
+        return ask(
+                        peer,
+                        Request.newBuilder()
+                                .setTerm(TermRequest.newBuilder().setPadding(ByteString.copyFrom(new byte[bytes]))))
+                .thenApply(answer -> term(peer, answer));
     }
 
     /** Asks where a member's log ends and whether it still reaches the leader. */

@@ -2,6 +2,7 @@ package io.ratiskv.server.raft;
 
 import io.ratiskv.server.raft.direct.Dialer;
 import io.ratiskv.server.raft.workaround.RequesteeGuard;
+import java.util.function.LongPredicate;
 import org.apache.ratis.conf.Parameters;
 import org.jspecify.annotations.Nullable;
 
@@ -12,8 +13,10 @@ import org.jspecify.annotations.Nullable;
  * @param direct whether a leader sends over direct connections instead of gRPC
  * @param dialer opens the direct connections
  * @param requestee checks that a request is addressed to this member
+ * @param sendsFasterThan whether this member would replicate much faster than these bytes per second
  */
-record PeerConnections(@Nullable RaftTls tls, boolean direct, Dialer dialer, RequesteeGuard requestee) {
+record PeerConnections(
+        @Nullable RaftTls tls, boolean direct, Dialer dialer, RequesteeGuard requestee, LongPredicate sendsFasterThan) {
     private static final String PARAMETER = "ratiskv.connections";
 
     static PeerConnections of(Parameters parameters) {

@@ -135,7 +135,8 @@ public final class RatisMember implements AutoCloseable {
                 tls,
                 config.bind().direct(),
                 new Dialer(tls == null ? Dialer.Tls.NONE : tls),
-                parts.requesteeGuard(RaftPeerId.valueOf(config.memberId())));
+                parts.requesteeGuard(RaftPeerId.valueOf(config.memberId())),
+                rate -> machine.leaderContact().sendsFasterThan(rate));
         RaftServer server = RaftServers.of(config, directory, machine, parts, connections);
         try {
             new ConfigurationFile(groupDirectory(config, directory)).recover();

@@ -63,6 +63,7 @@ public final class RatisTransport implements RpcType {
                         guarded,
                         connections.requestee()::isMeantHere,
                         request -> keptTables(server, request),
+                        connections.sendsFasterThan(),
                         requestBytesMax);
                 RaftTls tls = connections.tls();
                 ProtocolNegotiator entrance = new LateConnections(tls == null ? port : tls.before(port));

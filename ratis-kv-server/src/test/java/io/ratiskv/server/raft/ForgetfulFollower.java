@@ -32,6 +32,7 @@ final class ForgetfulFollower implements AutoCloseable {
                         ratis,
                         request -> true,
                         request -> CompletableFuture.completedFuture(new byte[0]),
+                        rate -> false,
                         REQUEST_BYTES_MAX))
                 .build()
                 .start();

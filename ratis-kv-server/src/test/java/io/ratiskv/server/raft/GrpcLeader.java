@@ -30,7 +30,7 @@ public final class GrpcLeader implements RpcType {
     @Override
     public RpcFactory newFactory(Parameters parameters) {
         PeerConnections given = PeerConnections.of(parameters);
-        new PeerConnections(given.tls(), false, given.dialer(), given.requestee()).putInto(parameters);
+        new PeerConnections(given.tls(), false, given.dialer(), given.requestee(), rate -> false).putInto(parameters);
         return new RatisTransport().newFactory(parameters);
     }
 }

@@ -5,6 +5,7 @@ import java.net.ProtocolException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
@@ -40,7 +41,7 @@ import org.slf4j.LoggerFactory;
 public final class DirectPort implements ProtocolNegotiator {
     private static final Logger LOG = LoggerFactory.getLogger(DirectPort.class);
 
-    private static final long PROGRESS_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final long PROGRESS_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
     /** Acknowledges nothing, so a leader of any release takes it only as a sign of life. */
     private static final byte[] PROGRESS = Wire.frame(AppendEntriesReplyProto.newBuilder()
@@ -52,6 +53,7 @@ public final class DirectPort implements ProtocolNegotiator {
     private final RaftServer server;
     private final Predicate<RaftRpcRequestProto> meantHere;
     private final Tables tables;
+    private final LongPredicate sendsFasterThan;
     private final int requestBytesMax;
     private final ProtocolNegotiator grpc = InternalProtocolNegotiators.serverPlaintext();
     private final PortThreads threads = new PortThreads();
@@ -64,9 +66,16 @@ public final class DirectPort implements ProtocolNegotiator {
 
     /**
      * @param meantHere whether a request is for this incarnation of this member
+     * @param sendsFasterThan whether this member would replicate much faster than these bytes per second
      * @param requestBytesMax as gRPC has it, so that it never takes what is refused here
      */
-    public DirectPort(RaftServer server, Predicate<RaftRpcRequestProto> meantHere, Tables tables, int requestBytesMax) {
+    public DirectPort(
+            RaftServer server,
+            Predicate<RaftRpcRequestProto> meantHere,
+            Tables tables,
+            LongPredicate sendsFasterThan,
+            int requestBytesMax) {
+        this.sendsFasterThan = sendsFasterThan;
         this.tables = tables;
         this.server = server;
         this.meantHere = meantHere;
@@ -121,11 +130,15 @@ public final class DirectPort implements ProtocolNegotiator {
 
     /**
      * Splits the bytes into requests, and responds as to a heartbeat while a large one arrives. The leader could not
-     * tell a narrow link from one that loses its entries otherwise, and would send them again or give way.
+     * tell a narrow link from one that loses its entries otherwise, and would send them again or give way. If
+     * this member would send much faster, it stays silent, so that the leader does give way.
      */
     private final class Frames extends LengthFieldBasedFrameDecoder {
         private final FromLeader requests;
-        private long reportedNanos = System.nanoTime();
+        // Since the request that is now arriving began.
+        private long sinceNanos;
+        private long bytesSince;
+        private long reportedNanos;
 
         Frames(FromLeader requests) {
             super(requestBytesMax, 0, Wire.LENGTH_BYTES, 0, Wire.LENGTH_BYTES);
@@ -134,12 +147,22 @@ public final class DirectPort implements ProtocolNegotiator {
 
         @Override
         public void channelRead(ChannelHandlerContext ctx, Object bytes) throws Exception {
+            int buffered = actualReadableBytes();
+            int received = ((ByteBuf) bytes).readableBytes();
             super.channelRead(ctx, bytes);
-            if (requests.served == Purpose.ENTRIES
-                    && actualReadableBytes() > 0
-                    && System.nanoTime() - reportedNanos >= PROGRESS_INTERVAL_NANOS) {
-                reportedNanos = System.nanoTime();
-                write(ctx, PROGRESS);
+            long now = System.nanoTime();
+            if (buffered == 0 || actualReadableBytes() < buffered + received) {
+                sinceNanos = now;
+                bytesSince = 0;
+                reportedNanos = now;
+                return;
+            }
+            bytesSince += received;
+            if (requests.served == Purpose.ENTRIES && now - reportedNanos >= PROGRESS_INTERVAL_NANOS) {
+                reportedNanos = now;
+                if (!sendsFasterThan.test((long) (bytesSince * 1e9 / (now - sinceNanos)))) {
+                    write(ctx, PROGRESS);
+                }
             }
         }
     }

@@ -3,6 +3,7 @@ package io.ratiskv.server.raft.workaround;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.LongPredicate;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.util.function.CheckedSupplier;
@@ -20,6 +21,8 @@ public final class LeaderContact {
     private final RaftServer.Division division;
     private final AtomicReference<@Nullable TermIndex> first = new AtomicReference<>();
     private volatile long heardNanos = System.nanoTime();
+
+    private volatile LongPredicate ownRateExceeds = bytesPerSecond -> false;
 
     public LeaderContact(RaftServer.Division division) {
         this.division = division;
@@ -61,6 +64,16 @@ public final class LeaderContact {
         TermIndex goal = first.get();
         TermIndex applied = division.getStateMachine().getLastAppliedTermIndex();
         return goal != null && applied != null && applied.compareTo(goal) >= 0;
+    }
+
+    /** Sets the test behind {@link #sendsFasterThan}, which must not block. */
+    public void compareRatesWith(LongPredicate test) {
+        ownRateExceeds = test;
+    }
+
+    /** Whether this member would replicate much faster than a leader whose entries arrive at this rate. */
+    public boolean sendsFasterThan(long bytesPerSecond) {
+        return ownRateExceeds.test(bytesPerSecond);
     }
 
     /** The time since this follower last handled a message from its leader. */

@@ -70,6 +70,7 @@ class DirectPortTest {
                         ratis(),
                         request -> request.getReplyId().equals(SELF),
                         CompletableFuture::completedFuture,
+                        rate -> false,
                         REQUEST_BYTES_MAX))
                 .build()
                 .start();
