@@ -34,6 +34,7 @@ final class Slowdown implements AutoCloseable {
                 disk.slowSyncs(STALL);
                 Thread.sleep(STALL.toMillis() / 2); // Exactly one sync of the log begins in this time.
                 disk.slowSyncs(SLOW_SYNC);
+                awaitSlowSyncs(disk, 3); // The 5 s that kvctl allows do not cover the stall and two entries.
             }
             case LITTLE_BANDWIDTH -> {
                 victims.forEach(member -> cluster.host(member).limitRate(4));
