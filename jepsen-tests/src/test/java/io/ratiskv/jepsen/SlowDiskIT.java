@@ -42,7 +42,7 @@ class SlowDiskIT {
             cluster.awaitSameState(TIMEOUT);
             Member first = cluster.awaitLeader(TIMEOUT);
             long term = termOf(first);
-            cluster.members().forEach(member -> member.disk().orElseThrow().slowSyncs(Duration.ofMillis(1_500)));
+            cluster.members().forEach(member -> member.disk().orElseThrow().slowSyncs(Duration.ofMillis(2_200)));
 
             first.kill();
 

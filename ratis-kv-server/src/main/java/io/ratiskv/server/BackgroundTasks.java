@@ -225,6 +225,11 @@ final class BackgroundTasks {
             }
 
             @Override
+            public boolean isAppending() {
+                return member.handOver().isAppending();
+            }
+
+            @Override
             public void expireElectionTimer() throws IOException {
                 member.handOver().expireElectionTimer();
             }

@@ -80,6 +80,9 @@ public final class FastFailover {
          */
         boolean standInPlaceOf(String leaderId) throws IOException;
 
+        /** Whether entries are still being stored, during which no election can start. */
+        boolean isAppending();
+
         /** Starts an election with a pre-vote, unless this member has heard a leader by now. */
         void expireElectionTimer() throws IOException;
     }
@@ -150,7 +153,10 @@ public final class FastFailover {
         if (last != null && last.memberId().equals(status.leaderId())) {
             long silenceNanos = Math.min(raft.leaderSilence().toNanos(), now - resumedNanos);
             boolean isSilent = silenceNanos >= electionTimeoutNanos;
-            if (isSilent && silenceNanos >= ownTimeoutNanos(last) && expiring.compareAndSet(false, true)) {
+            if (isSilent && raft.isAppending()) {
+                // Equal disks finish together, and timeouts that had all expired meanwhile would split the vote.
+                resumedNanos = now - electionTimeoutNanos;
+            } else if (isSilent && silenceNanos >= ownTimeoutNanos(last) && expiring.compareAndSet(false, true)) {
                 CompletableFuture.runAsync(this::expireTimer, executor)
                         .whenComplete((done, failure) -> finish(expiring, last, failure));
             }

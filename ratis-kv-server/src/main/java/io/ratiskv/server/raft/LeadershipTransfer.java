@@ -218,7 +218,7 @@ public final class LeadershipTransfer {
     }
 
     /** Ratis appends outside its lock, so entries in flight could reach the log after this member has won. */
-    private boolean isAppending() {
+    public boolean isAppending() {
         return division.getInfo().getRoleInfoProto().getFollowerInfo().getOutstandingOp() > 0;
     }
 

@@ -30,6 +30,7 @@ class FastFailoverTest {
     private final FastFailover failover = failover(leadership);
     private long nanos;
     private int preVotes;
+    private long appendsUntilNanos = -1;
     private long leaderHeardNanos = -FastFailover.SILENCE_MIN.toNanos();
 
     FastFailoverTest() {
@@ -72,6 +73,12 @@ class FastFailoverTest {
         assertThat(millisUntilPreVote(failover(new FakeLeadership(following("n1"), "n3", "n1", "n2", "n3"))))
                 .isEqualTo(2_000);
         assertThat(stoodFor).isEmpty();
+    }
+
+    @Test
+    void followers_keep_their_different_timeouts_after_a_long_sync() {
+        appendsUntilNanos = Duration.ofSeconds(4).toNanos();
+        assertThat(millisUntilPreVote(failover)).isEqualTo(4_750);
     }
 
     @Test
@@ -239,6 +246,11 @@ class FastFailoverTest {
             @Override
             public Duration leaderSilence() {
                 return Duration.ofNanos(nanos - leaderHeardNanos);
+            }
+
+            @Override
+            public boolean isAppending() {
+                return nanos <= appendsUntilNanos;
             }
 
             @Override
