@@ -92,10 +92,7 @@ final class Coordinator implements AutoCloseable {
             return;
         }
         // A commit in one phase is a plain JDBC commit, which ignores interrupts.
-        if (t.wasInterrupted()) {
-            throw new RolledBackException(
-                    "transaction " + t.id() + " is rolled back: its block was interrupted", new InterruptedException());
-        }
+        refuseIfInterrupted(t);
         checkNotRestored(t.context().id());
         prepare(t, parts);
         List<BranchName> branches = new ArrayList<>(t.calls().branches());
@@ -103,6 +100,13 @@ final class Coordinator implements AutoCloseable {
         long revision = decide(t, parts, branches);
         commit(t, parts, revision);
         awaitOthers(t, parts, branches, revision);
+    }
+
+    private static void refuseIfInterrupted(OpenTransaction t) {
+        if (t.wasInterrupted()) {
+            throw new RolledBackException(
+                    "transaction " + t.id() + " is rolled back: its block was interrupted", new InterruptedException());
+        }
     }
 
     /** Only logs a failure, because the transaction has already committed. */
@@ -134,6 +138,9 @@ final class Coordinator implements AutoCloseable {
      */
     List<BranchName> prepare(OpenTransaction t) {
         List<Part> parts = sealed(t);
+        if (!parts.isEmpty() || t.hasChangesElsewhere()) {
+            refuseIfInterrupted(t);
+        }
         prepare(t, parts);
         List<BranchName> branches = new ArrayList<>(t.calls().branches());
         for (Part part : parts) {

@@ -49,7 +49,9 @@ final class OpenTransaction implements GlobalTransaction, LocalScopes, Transacti
     private volatile @Nullable String refusal;
     private boolean decided;
     private @Nullable Object result;
-    private boolean wasInterrupted;
+
+    /** Cleanup code may begin a transaction on a thread that is already interrupted. */
+    private final boolean beganInterrupted = Thread.currentThread().isInterrupted();
 
     /**
      * @param store null in a service that was called
@@ -201,10 +203,9 @@ final class OpenTransaction implements GlobalTransaction, LocalScopes, Transacti
         return !calls.branches().isEmpty() || storeChanges() > 0;
     }
 
-    /** Notes how the block has returned, which may show that its work is incomplete. */
-    void returned(@Nullable Object value, boolean interrupted) {
+    /** Notes what the block has returned, which may show that its work is incomplete. */
+    void returned(@Nullable Object value) {
         result = value;
-        wasInterrupted = interrupted;
     }
 
     @Nullable
@@ -213,7 +214,7 @@ final class OpenTransaction implements GlobalTransaction, LocalScopes, Transacti
     }
 
     boolean wasInterrupted() {
-        return wasInterrupted;
+        return !beganInterrupted && Thread.currentThread().isInterrupted();
     }
 
     /** Notes that a decision has been requested from the store, so that no separate abort needs to be recorded. */

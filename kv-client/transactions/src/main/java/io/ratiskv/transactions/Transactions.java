@@ -473,9 +473,9 @@ public final class Transactions implements AutoCloseable {
         boolean ended = false;
         current.set(t);
         try {
-            boolean wasInterrupted = Thread.currentThread().isInterrupted();
+
             T result = work.call(t);
-            t.returned(result, !wasInterrupted && Thread.currentThread().isInterrupted());
+            t.returned(result);
             demarcation.beforeCompletion();
             demarcation.leave();
             current.remove();

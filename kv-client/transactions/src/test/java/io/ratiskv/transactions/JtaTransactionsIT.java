@@ -377,6 +377,36 @@ class JtaTransactionsIT extends DatabaseFixture {
         assertThat(databases.amounts()).isEqualTo("100 100");
     }
 
+    @Test
+    void work_that_is_interrupted_is_neither_prepared_by_a_called_service_nor_committed() throws Exception {
+        jta.begin();
+        String header = tx.current().orElseThrow().header();
+        Transaction suspended = jta.suspend();
+        try {
+            assertThatThrownBy(() -> tx.join(header, joined -> {
+                        add(stock, 10);
+                        Thread.currentThread().interrupt();
+                        return true;
+                    }))
+                    .hasMessageContaining("was interrupted");
+        } finally {
+            Thread.interrupted();
+            jta.resume(suspended);
+            jta.rollback();
+        }
+
+        jta.begin();
+        add(orders, -10);
+        add(stock, 5);
+        Thread.currentThread().interrupt();
+        try {
+            assertThatThrownBy(jta::commit).isInstanceOf(RollbackException.class);
+        } finally {
+            Thread.interrupted();
+        }
+        assertThat(databases.amounts()).isEqualTo("100 100");
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void the_synchronizations_of_a_called_service_complete_after_the_decision(boolean commits) throws Exception {
