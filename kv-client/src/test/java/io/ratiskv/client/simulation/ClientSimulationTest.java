@@ -233,6 +233,19 @@ class ClientSimulationTest {
     }
 
     @Test
+    void a_large_write_is_sent_although_no_member_says_in_time_who_leads() {
+        simulate(10, run -> {
+            run.await(run.put(SMALL, DEADLINE));
+            run.cluster.withholdsStatus = true;
+            run.cluster.fail(run.cluster.leader(), Failure.FROZEN, MILLI, 60 * SECOND);
+
+            run.await(run.put(LARGE, 3 * DEADLINE));
+
+            assertThat(run.cluster.store.applied()).isEqualTo(2);
+        });
+    }
+
+    @Test
     void slow_members_receive_each_request_about_once() {
         simulate(50, run -> {
             run.await(run.put(SMALL, DEADLINE));

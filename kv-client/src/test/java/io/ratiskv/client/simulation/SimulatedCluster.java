@@ -30,6 +30,7 @@ final class SimulatedCluster {
 
     long commitNanos;
     long readNanos;
+    boolean withholdsStatus;
     /** Applies to each direction of each connection. */
     long bytesPerSecond;
     /** The share of requests, and that of responses, which a proxy drops without closing the connection. */

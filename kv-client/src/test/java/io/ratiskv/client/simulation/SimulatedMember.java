@@ -156,7 +156,9 @@ final class SimulatedMember {
         if (request.hasHello()) {
             asked.answer(Response.newBuilder().setWelcome(welcome()));
         } else if (request.hasStatus() && !request.getStatus().getFresh()) {
-            asked.answer(status());
+            if (!cluster.withholdsStatus) {
+                asked.answer(status());
+            }
         } else if (request.hasWatchControl()) {
             control(asked);
         } else if (leader == null) {

@@ -43,6 +43,8 @@ public final class RetryingCall {
     /** From this size on, sending a request in vain costs more than a round trip that avoids it. */
     private static final int LARGE_BYTES = 16 * 1024;
 
+    private static final int INQUIRY_TIMEOUTS_MAX = 2;
+
     private final Network network;
     private Request template;
     private final Route route;
@@ -68,6 +70,7 @@ public final class RetryingCall {
     private long graceNanos;
     private long comeBackAfterMs;
     private int silences;
+    private int unansweredInquiries;
     private int rounds;
     private boolean maybeApplied;
     private boolean over;
@@ -213,9 +216,10 @@ public final class RetryingCall {
         }
     }
 
-    /** A large write is not uploaded to a member just to be redirected. */
+    /** A large write is not uploaded to a member just to be redirected, unless asking keeps it from being sent. */
     private boolean needsInquiry(Endpoint endpoint) {
         return requestBytes() >= LARGE_BYTES
+                && unansweredInquiries < INQUIRY_TIMEOUTS_MAX
                 && writeId.get() != null
                 && network.members().count() > 1
                 && !endpoint.equals(network.members().leader().leader());
@@ -424,6 +428,7 @@ public final class RetryingCall {
                 return;
             }
             silences += silent.timedOut() ? 1 : 0;
+            unansweredInquiries += silent.isInquiry() && open.stream().noneMatch(Attempt::isWritten) ? 1 : 0;
             doubt(silent);
             current = null;
             overdue(silent);

@@ -387,7 +387,7 @@ public final class Connection extends ChannelInboundHandlerAdapter {
     public boolean isGone() {
         return liveness == Liveness.PINGED
                 && scheduler.nanoTime() - pingedNanos > PING_NANOS
-                && silentNanos() > Math.max(silenceMaxNanos, uploadNanos);
+                && silentNanos() > (silenceMaxNanos == 0 ? 0 : Math.max(silenceMaxNanos, uploadNanos));
     }
 
     /** A host that crashes closes no connections, and its member may already be back at another address. */
