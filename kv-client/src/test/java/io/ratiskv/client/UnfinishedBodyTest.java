@@ -2,6 +2,7 @@ package io.ratiskv.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.ratiskv.client.fake.FakeMember;
 import io.ratiskv.client.fake.FakeStore;
@@ -14,6 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.logging.Logger;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -44,6 +46,14 @@ class UnfinishedBodyTest {
     void the_commit_waits_for_a_returned_stage_on_the_default_executor() {
         assertThat(db.<CompletableFuture<Void>>transact(tx -> tx.getAsync("a")
                         .thenRunAsync(() -> tx.add("n/to", slowRate().join()))))
+                .isCompleted();
+        assertThat(numbers.get("to")).contains(2L);
+    }
+
+    @Test
+    void the_commit_waits_for_stages_that_the_body_returns_through_all_of() {
+        assertThat(db.<CompletableFuture<Void>>transact(tx -> CompletableFuture.allOf(tx.getAsync("a")
+                        .thenRunAsync(() -> tx.add("n/to", slowRate().join())))))
                 .isCompleted();
         assertThat(numbers.get("to")).contains(2L);
     }
@@ -122,6 +132,27 @@ class UnfinishedBodyTest {
                 }))
                 .isInstanceOf(UnavailableException.class);
         assertThat(member.seen(BodyCase.COMMIT)).isEmpty();
+    }
+
+    @Test
+    void a_later_failure_of_a_returned_stage_is_left_to_the_caller_if_nothing_was_written() {
+        Thread caller = Thread.currentThread();
+        CompletableFuture<?> result = db.transact(tx -> tx.getAsync("a").thenRunAsync(() -> {
+            await().until(() -> Stream.of(caller.getStackTrace())
+                    .anyMatch(frame -> frame.getMethodName().equals("awaitChange")));
+            throw new IllegalStateException("no rate");
+        }));
+        assertThat(result).isCompletedExceptionally();
+    }
+
+    @Test
+    void an_add_that_the_function_of_an_update_reads_back_counts_once() {
+        numbers.put("a", 10L);
+        db.transact(tx -> numbers.in(tx).update("a", n -> {
+            numbers.in(tx).add("a", 5);
+            return numbers.in(tx).get("a").orElseThrow();
+        }));
+        assertThat(numbers.get("a")).contains(15L);
     }
 
     @Test

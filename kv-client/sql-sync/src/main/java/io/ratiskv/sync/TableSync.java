@@ -116,7 +116,7 @@ public final class TableSync implements AutoCloseable {
      * the permission to read the prefix {@code sync/}. If several processes run a job, the latest report counts.
      */
     public static List<JobStatus> reported(Kv db) {
-        return PublishedStatus.readAll(db);
+        return PublishedStatus.readAll(LinearizableReads.of(db));
     }
 
     /**
@@ -198,7 +198,11 @@ public final class TableSync implements AutoCloseable {
         List<JobSettings> related = settingsOfAll(others);
         FollowSetSettings settings = follower.settings();
         return OwnThread.call(
-                follower, () -> SetDdl.of(settings, CopyInspection.sourcesOf(settings, related, store), style));
+                follower,
+                () -> SetDdl.of(
+                        settings,
+                        CopyInspection.sourcesOf(settings, related, () -> LinearizableReads.of(store.get())),
+                        style));
     }
 
     /**

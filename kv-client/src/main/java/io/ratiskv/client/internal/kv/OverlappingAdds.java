@@ -23,6 +23,9 @@ public final class OverlappingAdds {
     private static final class Update {
         final List<Add> adds = new ArrayList<>();
 
+        /** Those of the adds that the function itself has made. */
+        final List<Add> own = new ArrayList<>();
+
         @Nullable
         Bytes key;
 
@@ -48,6 +51,10 @@ public final class OverlappingAdds {
             update.key = key;
             updates.removeIf(old -> old.hasEnded);
             updates.add(update);
+        } else if (update != null && key.equals(update.key) && updates.contains(update)) {
+            // A function that reads its own adds back has them in its result.
+            update.own.forEach(update.adds::remove);
+            update.own.clear();
         }
     }
 
@@ -55,6 +62,9 @@ public final class OverlappingAdds {
         for (Update update : updates) {
             if (!update.hasEnded && Objects.equals(update.key, add.key())) {
                 update.adds.add(add);
+                if (update.equals(CURRENT.get())) {
+                    update.own.add(add);
+                }
             }
         }
     }

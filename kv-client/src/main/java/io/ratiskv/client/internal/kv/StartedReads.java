@@ -110,13 +110,14 @@ public final class StartedReads {
      * Completes all reads, including those that their callbacks start. Returns false on a timeout or an interrupt.
      * Throws the exception of a stage if the application has neither joined nor handled it.
      *
-     * <p>If the body's result is one of the stages, this also waits for functions on the default executor. Another
+     * <p>If the body's result is an unfinished future, this also waits for stages on the default executor. Another
      * executor or future may proceed only after the commit, and so is not awaited. Even such a function may be waiting
      * for the commit, so that wait ends after half of the timeout. Only {@link BodyResult.Awaited} waits for all.
      */
     public boolean finish(Duration timeout, @Nullable Object result) {
         long endNanos = System.nanoTime() + timeout.toNanos();
         CompletableFuture<?> awaited = null;
+        boolean waitedForResult = false;
         while (true) {
             completeWhile(read -> endNanos - System.nanoTime() > 0);
             lock.lock();
@@ -132,11 +133,17 @@ public final class StartedReads {
                 long leftNanos = endNanos - System.nanoTime();
                 boolean isFinished = unfinished == 0 && awaited == null;
                 if (isFinished) {
-                    boolean isRunning = asyncTasks > 0 && result instanceof Stage<?> stage && !stage.isDone();
+                    boolean isRunning = asyncTasks > 0
+                            && result instanceof CompletableFuture<?> stage
+                            && !stage.toCompletableFuture().isDone();
+                    waitedForResult |= isRunning;
                     leftNanos = isRunning ? leftNanos - timeout.toNanos() / 2 : 0;
                 }
                 if (leftNanos <= 0) {
-                    throwUnnoticedFailure();
+                    // The caller judges a result that has failed meanwhile, and passes it on if nothing was written.
+                    if (!waitedForResult || BodyResult.failure(result).isEmpty()) {
+                        throwUnnoticedFailure();
+                    }
                     return isFinished;
                 }
                 if (waiting.isEmpty()) {

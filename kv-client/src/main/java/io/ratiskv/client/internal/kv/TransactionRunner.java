@@ -32,6 +32,7 @@ public final class TransactionRunner<T extends @Nullable Object> {
     private final Contention contention;
     private long endNanos;
     private int attempt;
+    private boolean isBodyRejected;
     private List<Range> fetched = List.of();
     private @Nullable RejectedException overtaken;
     private @Nullable ConflictException lastConflict;
@@ -109,7 +110,7 @@ public final class TransactionRunner<T extends @Nullable Object> {
                 }
             } catch (UnavailableException outOfTime) {
                 // Conflicts used up the time, so the conflicting key is more useful to the caller than the timeout.
-                if (lastConflict == null || !tx.isOver(outOfTime)) {
+                if (lastConflict == null || isBodyRejected || !tx.isOver(outOfTime)) {
                     throw outOfTime;
                 }
                 lastConflict.addSuppressed(outOfTime);
@@ -141,11 +142,13 @@ public final class TransactionRunner<T extends @Nullable Object> {
             Optional<Throwable> failure = BodyResult.failure(value);
             if (failure.isPresent()
                     && (value instanceof BodyResult.Awaited || !tx.writes().isEmpty())) {
+                isBodyRejected = true;
                 throw BodyResult.unchecked(failure.get());
             }
             if (!wasInterrupted
                     && Thread.currentThread().isInterrupted()
                     && !tx.writes().isEmpty()) {
+                isBodyRejected = true;
                 throw BlockingCalls.withInterrupt(new UnavailableException(
                         "the transaction was not committed, because its body was interrupted", List.of(), null));
             }
