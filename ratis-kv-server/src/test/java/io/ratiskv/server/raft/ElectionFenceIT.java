@@ -129,6 +129,33 @@ class ElectionFenceIT {
     }
 
     @Test
+    void after_a_slow_vote_pre_votes_are_refused_until_its_winner_has_had_time_to_lead() throws Exception {
+        group.start();
+        RaftStorageMetadataFile real = group.division().getRaftStorage().getMetadataFile();
+        replaceTermFile(new RaftStorageMetadataFile() {
+            @Override
+            public RaftStorageMetadata getMetadata() throws IOException {
+                return real.getMetadata();
+            }
+
+            @Override
+            public void persist(RaftStorageMetadata metadata) throws IOException {
+                new CompletableFuture<Void>()
+                        .completeOnTimeout(null, 1_500, TimeUnit.MILLISECONDS)
+                        .join();
+                real.persist(metadata);
+            }
+        });
+        RequestVoteRequestProto.Builder loser =
+                group.voteRequest("n3", 1, UNKNOWN_ENTRY).setPreVote(true);
+
+        assertThat(group.grantsVote("n2", 1, UNKNOWN_ENTRY)).isTrue();
+
+        assertThat(group.grants(loser)).isFalse();
+        eventually().until(() -> group.grants(loser));
+    }
+
+    @Test
     void the_term_does_not_change_between_the_last_vote_and_the_takeover() throws Exception {
         Runnable grant = stand();
         Thread election = electionThread();

@@ -1,6 +1,7 @@
 package io.ratiskv.server.raft.workaround;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Optional;
 import org.apache.ratis.proto.RaftProtos.RaftRpcReplyProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
@@ -33,10 +34,14 @@ import org.slf4j.LoggerFactory;
 final class VoteGuard {
     private static final Logger LOG = LoggerFactory.getLogger(VoteGuard.class);
 
+    /** A write that has hung says nothing about the next sync. */
+    private static final Duration WINNER_WAIT_MAX = Duration.ofSeconds(5);
+
     private final RaftServer.Division division;
     private final ElectionFence elections;
     private final RatisInternals ratis;
     private final LeaderContact leader;
+    private long awaitsWinnerUntilNanos = System.nanoTime();
 
     VoteGuard(RaftServer.Division division, LeaderContact leader) {
         this.leader = leader;
@@ -45,7 +50,24 @@ final class VoteGuard {
         this.ratis = new RatisInternals(division);
     }
 
+    /**
+     * After a vote, pre-votes are refused while its response still waits for the disk. The loser of that election would
+     * otherwise begin another term just as the winner takes over.
+     */
     RequestVoteReplyProto vote(RequestVoteRequestProto request) throws IOException {
+        long begun = System.nanoTime();
+        if (request.getPreVote() && begun - awaitsWinnerUntilNanos < 0) {
+            return reply(request, false, request.getCandidateTerm());
+        }
+        RequestVoteReplyProto reply = decide(request);
+        if (!request.getPreVote() && reply.getServerReply().getSuccess()) {
+            long now = System.nanoTime();
+            awaitsWinnerUntilNanos = now + Math.min(2 * (now - begun), WINNER_WAIT_MAX.toNanos());
+        }
+        return reply;
+    }
+
+    private RequestVoteReplyProto decide(RequestVoteRequestProto request) throws IOException {
         RaftPeerId candidate = RaftPeerId.valueOf(request.getServerRequest().getRequestorId());
         boolean granted = request.getPreVote()
                 ? deservesVote(request) && !followsOtherThan(candidate)
