@@ -48,6 +48,7 @@ final class SampleMessages {
             "StatusResponse.hot_keys",
             "ArchiveChunk.archive_ids",
             "StatusRequest.brief",
+            "TermRequest.padding",
             "BackupClose.checked",
             "BackupClose.saved",
             "BackupOpen.will_check",
