@@ -1,6 +1,6 @@
 /* The three survivors of five members elect a leader, in discrete time. Each needs the votes of both others, and
  * only those in the bit set AHEAD have the last entries. Messages take no time, and a candidate needs WRITE ticks to
- * store its own vote. README.md describes the assertion and the flags. */
+ * store its own vote, after which its voters need as long. README.md describes the assertion and the flags. */
 #ifndef AHEAD
 #define AHEAD 1
 #endif
@@ -28,7 +28,10 @@ inline preVote() {
         if :: i == m
            :: i != m && (loyal[i] > 0 || IN(i, AHEAD) > IN(m, AHEAD)) -> granted = false
 #ifndef RIVALS
-           :: i != m && i == candidate -> granted = false
+           :: i != m && i == candidate && writing > WRITE -> granted = false
+#endif
+#ifndef IMPATIENT
+           :: i != m && candidate != NOBODY && i != candidate && writing <= WRITE -> granted = false
 #endif
            :: else ->
 #ifdef RESETS
@@ -37,7 +40,7 @@ inline preVote() {
               skip
         fi
     }
-    if :: granted -> assert(candidate == NOBODY); candidate = m; writing = WRITE; timer[m] = 255
+    if :: granted -> assert(candidate == NOBODY); candidate = m; writing = 2 * WRITE; timer[m] = 255
        :: else -> restart(m) fi
 }
 

@@ -62,6 +62,7 @@ class ModelsIT {
     @CsvSource({
         "election, RESETS, now|attempts",
         "election, RIVALS AHEAD=3 WRITE=8, candidate",
+        "election, IMPATIENT AHEAD=3 WRITE=8, candidate",
         "founding, ONE_ROUND WIPES=1, group",
         "members, KNOWN_ONLY CHANGES=2 TERMS=1 WIPES=0, electsLeader",
         "members, MUTE N=2 FOUNDERS=1 CHANGES=2, electsLeader",

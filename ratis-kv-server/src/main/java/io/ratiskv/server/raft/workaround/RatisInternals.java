@@ -24,7 +24,8 @@ import org.apache.ratis.util.Timestamp;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Uses the methods and fields of Ratis 3.3.0 that the guards need and that are not public. If one is missing, no member starts.
+ * Uses the methods and fields of Ratis 3.3.0 that the guards need and that are not public. If one is missing, no member
+ * starts.
  *
  * <p>Test: {@code VoteGuardIT}.
  *
