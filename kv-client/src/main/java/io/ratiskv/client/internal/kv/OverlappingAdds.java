@@ -51,7 +51,7 @@ public final class OverlappingAdds {
             update.key = key;
             updates.removeIf(old -> old.hasEnded);
             updates.add(update);
-        } else if (update != null && key.equals(update.key) && updates.contains(update)) {
+        } else if (update != null && Objects.equals(update.key, key) && updates.contains(update)) {
             // A function that reads its own adds back has them in its result.
             update.own.forEach(update.adds::remove);
             update.own.clear();
