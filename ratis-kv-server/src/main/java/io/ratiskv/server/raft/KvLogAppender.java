@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.grpc.server.GrpcLogAppender;
@@ -212,9 +213,15 @@ class KvLogAppender extends GrpcLogAppender {
     }
 
     private boolean othersAreMajority() {
-        List<RaftPeerId> responsive = LeadershipTransfer.successors(
-                getServer().getInfo().getRoleInfoProto(),
-                getServer().properties().maxRpcTimeoutMs());
+        // Over gRPC, a follower whose entry is unreadable gets no heartbeat during the pause between two reads.
+        long pauseMillis = CHECK_INTERVAL.toLong(TimeUnit.MILLISECONDS);
+        long timeoutMillis = getServer().properties().maxRpcTimeoutMs();
+        List<RaftPeerId> responsive = ((KvStateMachine) getServer().getStateMachine())
+                .appenders().stream()
+                        .filter(to -> to.known.silence().toMillis()
+                                <= timeoutMillis + (to.isAtUnreadableEntry() ? pauseMillis : 0))
+                        .map(KvLogAppender::getFollowerId)
+                        .toList();
         RaftConfiguration conf = getServer().getRaftConf();
         return Stream.of(conf.getCurrentPeers(), conf.getPreviousPeers())
                 .allMatch(voters -> voters.isEmpty()

@@ -66,7 +66,7 @@ record Settings(
 
     /** Scales the timeouts that a member does not derive from its election timeout. */
     static RaftProperties shortened(RaftProperties properties) {
-        RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(properties, millis(900));
+
         RaftServerConfigKeys.setStagingTimeout(properties, millis(5_000));
         GrpcConfigKeys.Server.setInstallSnapshotRequestTimeout(properties, millis(1_000));
         return properties;
