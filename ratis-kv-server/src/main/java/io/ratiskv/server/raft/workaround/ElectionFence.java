@@ -4,6 +4,8 @@ import io.ratiskv.server.runtime.FatalFaultHandler;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.io.UncheckedIOException;
+import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadInfo;
 import java.time.Duration;
 import java.util.List;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
@@ -188,7 +190,7 @@ public final class ElectionFence {
     private static void awaitHarmless(Thread election) {
         election.interrupt();
         boolean interrupted = false;
-        while (election.isAlive() && election.getState() != Thread.State.BLOCKED) {
+        while (election.isAlive() && !isBlockedByThisThread(election)) {
             try {
                 election.join(POLL_MILLIS);
             } catch (InterruptedException e) {
@@ -198,6 +200,15 @@ public final class ElectionFence {
         if (interrupted) {
             Thread.currentThread().interrupt();
         }
+    }
+
+    /** An election can also block briefly on other monitors, such as those of class loaders, before its write. */
+    private static boolean isBlockedByThisThread(Thread election) {
+        if (election.getState() != Thread.State.BLOCKED) {
+            return false;
+        }
+        ThreadInfo info = ManagementFactory.getThreadMXBean().getThreadInfo(election.getId());
+        return info != null && info.getLockOwnerId() == Thread.currentThread().getId();
     }
 
     /** Ends the running elections unless this member has reached the given term; returns whether none is running. */
