@@ -79,7 +79,7 @@ public interface Lease extends AutoCloseable {
 
     /**
      * Revokes the lease, which deletes its keys immediately. The caller waits for at most two seconds, and not at all
-     * if it is interrupted. The client then goes on trying in the background. If the revocation fails, the keys are
+     * if it is interrupted. The client then keeps retrying in the background. If the revocation fails, the keys are
      * deleted when the lease expires.
      */
     @Override

@@ -116,7 +116,7 @@ public final class ClientLeases implements Leases {
     }
 
     /**
-     * Revokes a lease, and goes on trying while it would block others. This also works while the client closes.
+     * Revokes a lease, and keeps retrying while it would block others. This also works while the client closes.
      *
      * @param timeout applies instead if a late revocation could end another lease with this id
      */

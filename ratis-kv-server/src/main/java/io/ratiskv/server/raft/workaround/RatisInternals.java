@@ -78,7 +78,7 @@ final class RatisInternals {
 
     /**
      * Sets the election timeout until the member knows a leader, or becomes a follower again. Ratis reads only the
-     * settings of its first election anew each time.
+     * settings of its first election again each time.
      */
     void useElectionTimeout(TimeDuration min, TimeDuration max) {
         RaftProperties settings = division.getRaftServer().getProperties();

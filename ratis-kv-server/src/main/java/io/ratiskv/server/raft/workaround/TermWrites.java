@@ -56,7 +56,7 @@ public final class TermWrites implements RaftStorageMetadataFile {
 
     @Override
     public void persist(RaftStorageMetadata metadata) throws IOException {
-        // Published first, so that whoever sees the new term also waits for its name.
+        // Published first, so that a thread that sees the new term also waits for its name.
         CompletableFuture<Void> written = new CompletableFuture<>();
         durable = written.thenCompose(done -> syncNames.get());
         long begun = System.nanoTime();
