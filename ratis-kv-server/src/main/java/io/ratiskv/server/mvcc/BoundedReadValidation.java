@@ -85,9 +85,8 @@ final class BoundedReadValidation {
                 budget.read(KeyVersion.readBytes(overlay.pendingKey(read.from()).current()));
                 continue;
             }
-            try (VersionScanner scanner = VersionScanner.withTombstones(
-                            mvcc.store(), read, overlay, mvcc.run(readRevision))
-                    .chargedTo(budget)) {
+            try (VersionScanner scanner =
+                    new VersionScanner(mvcc, read, readRevision, overlay, true).chargedTo(budget)) {
                 while (scanner.next()) {
                     KeyVersion newest = scanner.withoutValue();
                     if (newest.modRevision() > readRevision) {

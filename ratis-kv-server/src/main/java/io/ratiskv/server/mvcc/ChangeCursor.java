@@ -8,22 +8,25 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Iterates over {@code changes} from a position up to a revision. Where {@link RecentChanges} knows which changes are wanted, it
- * visits only those, because stepping over a row costs as much as reading its value from disk. Otherwise it visits all
- * of them.
+ * Iterates over {@code changes} from a position up to a revision. Where {@link RecentChanges} or a {@link ChangeSearch}
+ * knows which changes are wanted, it visits only those, because stepping over a row costs as much as reading its value
+ * from disk. Otherwise it visits all of them.
  *
  * <p>Thread: one at a time.
  */
 final class ChangeCursor implements AutoCloseable {
     private final StoreCursor changes;
     private final @Nullable RecentSlice known;
+    private final ChangeSearch search;
     private final ChangeHead head = new ChangeHead();
     private HistoryPosition position;
     private boolean begun;
     private int taken;
 
     /** @param last the last revision to visit */
-    ChangeCursor(StoreReader reader, HistoryPosition start, long last, @Nullable RecentSlice known) {
+    ChangeCursor(
+            StoreReader reader, HistoryPosition start, long last, @Nullable RecentSlice known, ChangeSearch search) {
+        this.search = search;
         this.changes = reader.cursor(Family.CHANGES, row(start), KeyLayout.change(last + 1, 0));
         this.position = start;
         this.known = known;
@@ -41,7 +44,9 @@ final class ChangeCursor implements AutoCloseable {
         if (known != null) {
             return taken < known.wanted().size() && goTo(known.wanted().get(taken++), first);
         }
-        boolean valid = first ? changes.seekToFirst() : changes.next();
+        HistoryPosition next = first ? position : new HistoryPosition(position.revision(), position.event() + 1);
+        HistoryPosition target = search.skip(next);
+        boolean valid = first || next.isBefore(target) ? changes.seek(row(target)) : changes.next();
         if (valid) {
             byte[] at = changes.key();
             position = new HistoryPosition(KeyLayout.revisionOfChange(at), KeyLayout.eventOfChange(at));
@@ -83,6 +88,7 @@ final class ChangeCursor implements AutoCloseable {
 
     @Override
     public void close() {
+        search.pause();
         changes.close();
     }
 

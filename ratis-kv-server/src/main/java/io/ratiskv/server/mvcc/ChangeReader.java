@@ -1,18 +1,25 @@
 package io.ratiskv.server.mvcc;
 
+import static java.util.Objects.requireNonNullElse;
+
 import io.ratiskv.server.storage.Family;
 import io.ratiskv.server.storage.KeyLayout;
 import io.ratiskv.server.storage.StoreSnapshot;
+import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Deque;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Reads history page by page. It iterates over {@code changes}, which records what each revision did, and looks up the
- * states. Where {@link RecentChanges} knows which changes are wanted, it skips the others. It holds no resources
- * between pages.
+ * states. Where {@link RecentChanges} or a {@link ChangeSearch} knows which changes are wanted, it skips the others. It
+ * holds no resources of the store between pages.
  *
  * <p>The events of a revision are readable while the compact revision is below it. A read that races with compaction
  * throws {@link CompactedException}; it never returns a wrong event or omits one.
@@ -26,7 +33,19 @@ public final class ChangeReader {
     /** Likewise, the bytes of changes that one page scans before it pauses. */
     static final long SCANNED_BYTES_MAX = 16 * 1024 * 1024;
 
+    /** The unfinished searches that are kept for the next pages, each with at most about 32 KiB. */
+    private static final int SEARCHES_MAX = 256;
+
+    private record NextPage(ByteBuffer from, @Nullable ByteBuffer to, HistoryPosition position) {
+        static NextPage of(KeyInterval interval, HistoryPosition position) {
+            byte[] to = interval.to();
+            return new NextPage(ByteBuffer.wrap(interval.from()), to == null ? null : ByteBuffer.wrap(to), position);
+        }
+    }
+
     private final MvccStore mvcc;
+    /** Oldest first. */
+    private final Map<NextPage, ChangeSearch> searches = new LinkedHashMap<>();
 
     ChangeReader(MvccStore mvcc) {
         this.mvcc = mvcc;
@@ -56,9 +75,27 @@ public final class ChangeReader {
                 return new ChangePage(List.of(), HistoryPosition.after(last), false);
             }
             RecentSlice known = mvcc.recent().slice(query.interval(), from, last, SCANNED_MAX);
-            try (ChangeCursor changes = new ChangeCursor(frozen, from, last, known)) {
-                return new Walk(frozen, query, last, pageBytes).from(from, changes);
+            ChangeSearch search = takeSearch(query.interval(), from);
+            ChangePage page;
+            try (ChangeCursor changes = new ChangeCursor(frozen, from, last, known, search)) {
+                page = new Walk(frozen, query, last, pageBytes, search).from(from, changes);
             }
+            if (known == null && page.next().revision() <= last) {
+                keepSearch(NextPage.of(query.interval(), page.next()), search);
+            }
+            return page;
+        }
+    }
+
+    private synchronized ChangeSearch takeSearch(KeyInterval interval, HistoryPosition from) {
+        ChangeSearch search = searches.remove(NextPage.of(interval, from));
+        return search == null ? new ChangeSearch(mvcc, interval) : search;
+    }
+
+    private synchronized void keepSearch(NextPage next, ChangeSearch search) {
+        searches.put(next, search);
+        if (searches.size() > SEARCHES_MAX) {
+            searches.remove(searches.keySet().iterator().next());
         }
     }
 
@@ -78,8 +115,14 @@ public final class ChangeReader {
         private int scanned;
         private long scannedBytes;
         private final History history;
+        private final ChangeSearch search;
+        /** States of later events that were read on the way to an earlier one. */
+        private final Map<HistoryPosition, KeyVersion> passed = new TreeMap<>();
 
-        Walk(StoreSnapshot frozen, ChangeQuery query, long last, int pageBytes) {
+        private long passedBytes;
+
+        Walk(StoreSnapshot frozen, ChangeQuery query, long last, int pageBytes, ChangeSearch search) {
+            this.search = search;
             this.frozen = frozen;
             this.query = query;
             this.last = last;
@@ -108,8 +151,7 @@ public final class ChangeReader {
                 events.add(event);
                 bytes += size;
             }
-            HistoryPosition passed = changes.end();
-            HistoryPosition end = passed == null ? HistoryPosition.after(last) : passed;
+            HistoryPosition end = requireNonNullElse(changes.end(), HistoryPosition.after(last));
             return new ChangePage(events, start.isInside() ? HistoryPosition.after(start.revision()) : end, false);
         }
 
@@ -135,20 +177,38 @@ public final class ChangeReader {
         private @Nullable KeyEvent wanted(HistoryPosition position, ChangeCursor changes) {
             ChangeHead change = changes.head();
             scannedBytes += change.rowBytes();
-            if (!query.wants(change.deletes())) {
-                return null;
-            }
             byte[] key = change.key();
             if (!query.interval().contains(key)) {
+                search.wasted(frozen, position, change.rowBytes(), last);
                 return null;
+            }
+            KeyVersion state = query.wants(change.deletes()) ? stateAfter(position, key) : null;
+            return state == null
+                    ? null
+                    : new KeyEvent(state, position.event(), query.previous() ? previous(key, changes) : null);
+        }
+
+        /** Returns null if a later event replaces this one. */
+        private @Nullable KeyVersion stateAfter(HistoryPosition position, byte[] key) {
+            KeyVersion known = passed.get(position);
+            // A state of the older layout does not know the number of its event.
+            if (known != null && Arrays.equals(known.key(), key)) {
+                return known;
             }
             KeyVersion newest = needed(RowCodec.decodeNullable(key, frozen.get(Family.LATEST, key)));
-            boolean isNewest = newest.modRevision() == position.revision();
-            if (!isNewest && query.newestOnly() && query.wants(newest.isTombstone())) {
-                return null;
+            if (newest.modRevision() == position.revision()) {
+                return newest;
             }
-            KeyVersion state = isNewest ? newest : superseded(newest, position.revision());
-            return new KeyEvent(state, position.event(), query.previous() ? previous(key, changes) : null);
+            return query.newestOnly() && query.wants(newest.isTombstone())
+                    ? null
+                    : needed(history.find(newest, position.revision(), this::remember));
+        }
+
+        private void remember(KeyVersion state) {
+            if (passedBytes < (long) HistoryIndex.EVERY * pageBytes
+                    && passed.put(new HistoryPosition(state.modRevision(), state.event()), state) == null) {
+                passedBytes += state.sizeBytes();
+            }
         }
 
         private @Nullable KeyVersion previous(byte[] key, ChangeCursor changes) {
@@ -158,10 +218,6 @@ public final class ChangeReader {
             }
             KeyVersion before = needed(whole.holdsBefore() ? whole.before() : moved(key, whole.previousModRevision()));
             return before.isTombstone() ? null : before;
-        }
-
-        private KeyVersion superseded(KeyVersion newest, long modRevision) {
-            return needed(history.find(newest.key(), modRevision, newest.modRevision(), newest.event()));
         }
 
         private @Nullable KeyVersion moved(byte[] key, long modRevision) {

@@ -1,5 +1,7 @@
 package io.ratiskv.server.mvcc;
 
+import static io.ratiskv.server.mvcc.KeyInterval.isBefore;
+
 import java.util.Arrays;
 import java.util.Map;
 import java.util.TreeMap;
@@ -54,9 +56,5 @@ final class DeletedRanges {
     private Map.@Nullable Entry<byte[], byte[]> around(byte[] key) {
         Map.Entry<byte[], byte[]> range = ranges.floorEntry(key);
         return range != null && isBefore(key, range.getValue()) ? range : null;
-    }
-
-    private static boolean isBefore(byte[] a, byte[] b) {
-        return Arrays.compareUnsigned(a, b) < 0;
     }
 }

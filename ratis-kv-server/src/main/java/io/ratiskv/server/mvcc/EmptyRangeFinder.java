@@ -1,82 +1,98 @@
 package io.ratiskv.server.mvcc;
 
-import io.ratiskv.server.storage.StoreReader;
-import java.util.Arrays;
+import io.ratiskv.server.storage.RowRange;
+import io.ratiskv.server.storage.StoreSnapshot;
+import java.util.Queue;
+import java.util.concurrent.ArrayBlockingQueue;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Finds {@link EmptyRanges} in the background, before reads do: most members serve few reads, but may suddenly have to
- * serve all of them. After a start it scans all keys once, and then the places where keys are deleted, a little at a
- * time.
+ * Extends {@link EmptyRanges} in the background, before reads have to: most members serve few reads, but may suddenly
+ * have to serve all of them. After a start it scans all keys once, and then the places where keys are deleted, a little
+ * at a time.
  *
- * <p>Thread: one at a time.
+ * <p>Thread: {@link #deleted} on the writer; {@link #step} on one at a time.
  */
 final class EmptyRangeFinder {
-    /** Keys for one time. */
+    /** The rows that one scan passes. */
     static final int STEPS_MAX = 8_192;
-
-    /** Bytes of existing keys' rows for one step of the first scan. Steps are 200 ms apart: 10 MiB a second. */
+    /** The bytes of existing keys' rows that one scan passes. Steps are 200 ms apart: 10 MiB a second. */
     static final int BYTES_MAX = 2 << 20;
+    /** The surroundings of one in this many deleted keys are scanned. */
+    static final int HINT_EVERY = 1_024;
 
-    /** As the end of an interval: there is none. */
-    private static final byte[] OPEN = {0};
+    /** The existing keys on each side of a deleted one that count as its surroundings. */
+    private static final int NEIGHBORS = 128;
+
+    private static final int HINTS_MAX = 64;
+    private static final KeyInterval ALL = KeyInterval.of(RowCodec.NOTHING, new byte[] {0});
 
     private final MvccStore mvcc;
-    private byte[] position = RowCodec.NOTHING;
-    private boolean wasEverywhere;
+    private final Queue<byte[]> hints = new ArrayBlockingQueue<>(HINTS_MAX);
+    private int deletions;
+    /** Where the scan of all keys continues; null when it is complete. */
+    private byte @Nullable [] position = RowCodec.NOTHING;
+
+    private long halvedAtRevision;
+    // Of the current step.
+    private long steps;
+    private long bytes;
 
     EmptyRangeFinder(MvccStore mvcc) {
         this.mvcc = mvcc;
     }
 
-    /** Continues the scan. */
-    void step() {
-        if (!wasEverywhere) {
-            continueScan();
-        }
-        int steps = 0;
-        for (byte[] key = mvcc.empty().hint(); key != null; key = mvcc.empty().hint()) {
-            // Where keys are deleted in their order, nothing exists between the range that is known and this key.
-            byte[] before = mvcc.empty().endBefore(key);
-            steps += before == null ? 0 : toNext(before);
-            if (mvcc.empty().end(key, Long.MAX_VALUE) == null) {
-                steps += toNext(key);
-            }
-            if (steps >= STEPS_MAX) {
-                return;
-            }
+    /** Reports the deletion of a key that is outside the indexed parts. */
+    void deleted(byte[] key) {
+        if (++deletions % HINT_EVERY == 0) {
+            hints.offer(key);
         }
     }
 
-    private void continueScan() {
-        // Asked first: the state that is walked over is not older. Writers need not wait for one that is up to date.
-        EmptyRun run = mvcc.runOverWritten();
-        try (VersionScanner all = scan(mvcc.store().written(), position, run)) {
-            // The scanner's own byte limit also charges for tombstones, which are what this scan is looking for.
-            long bytes = 0;
-            while (all.next()) {
-                bytes += all.key().length + all.rowBytes();
-                if (bytes >= BYTES_MAX) {
-                    position = Arrays.copyOf(all.key(), all.key().length + 1);
-                    return;
+    void step() {
+        if (mvcc.compactRevision() > halvedAtRevision) {
+            halvedAtRevision = mvcc.revision();
+            mvcc.empty().halveRows();
+        }
+        if (position != null) {
+            position = scan(position, false, STEPS_MAX);
+        }
+        steps = 0;
+        bytes = 0;
+        while (steps < STEPS_MAX && bytes < BYTES_MAX && !hints.isEmpty()) {
+            byte[] key = hints.remove();
+            scanNeighbors(key, false);
+            scanNeighbors(key, true);
+        }
+    }
+
+    private void scanNeighbors(byte[] key, boolean descending) {
+        long before = steps;
+        byte[] next = scan(key, descending, NEIGHBORS);
+        if (next != null && steps - before == STEPS_MAX) {
+            hints.offer(next);
+        }
+    }
+
+    /** Returns the position at which a limit has ended the scan; null if no keys are left. */
+    private byte @Nullable [] scan(byte[] start, boolean descending, int keysMax) {
+        long revision = mvcc.revision();
+        long stepsMax = steps + STEPS_MAX;
+        long bytesMax = bytes + BYTES_MAX;
+        int keys = 0;
+        try (StoreSnapshot frozen = mvcc.store().snapshot();
+                LatestCursor rows = new LatestCursor(mvcc, frozen.bypassingCache(), ALL, revision, descending)) {
+            rows.jumpTo(start);
+            while (rows.next()) {
+                if (!rows.head().isTombstone()) {
+                    keys++;
+                    bytes += rows.key().length + rows.rowBytes();
+                }
+                if (++steps == stepsMax || keys == keysMax || bytes >= bytesMax) {
+                    return descending ? rows.key() : RowRange.after(rows.key());
                 }
             }
-            wasEverywhere = !all.isPaused();
-            position = all.key();
+            return null;
         }
-    }
-
-    /** Advances to the next existing key, and returns the number of keys scanned. */
-    private int toNext(byte[] key) {
-        try (VersionScanner some = scan(mvcc.store(), key, mvcc.run(VersionScanner.NEWEST))) {
-            some.next();
-            return Math.toIntExact(some.steps());
-        }
-    }
-
-    private static VersionScanner scan(StoreReader reader, byte[] from, EmptyRun run) {
-        VersionScanner scanner =
-                new VersionScanner(reader, KeyInterval.of(from, OPEN), VersionScanner.NEWEST, null, run);
-        scanner.allow(STEPS_MAX);
-        return scanner;
     }
 }

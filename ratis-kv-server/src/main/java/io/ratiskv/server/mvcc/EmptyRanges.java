@@ -1,159 +1,155 @@
 package io.ratiskv.server.mvcc;
 
-import java.util.ArrayDeque;
+import static io.ratiskv.server.mvcc.KeyInterval.isBefore;
+import static io.ratiskv.server.storage.RowRange.after;
+
 import java.util.Arrays;
-import java.util.Deque;
+import java.util.Iterator;
 import java.util.Map;
-import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Remembers key ranges in which many keys were deleted and none exists, so that scans of the newest states skip their
- * tombstones. Scans discover the ranges ({@link EmptyRun}), and a write to a key inside a range invalidates it there.
- * The known ranges differ between members, and affect only performance.
+ * An index of the gaps between the existing keys, in those parts of the key space where most rows are of deleted keys.
+ * A {@link LatestCursor} discovers such a part once. The writer then keeps it exact: creating a key splits a range, and
+ * deleting it joins the two again. The index therefore grows with the existing keys, however many come and go. Its
+ * content differs between members, and affects only performance.
  *
- * <p>Correctness depends on two orderings. A written key is removed from its range before its revision becomes readable
- * ({@link MvccStore#write}). A range that a scan has found is recorded only if {@link RecentChanges} shows that no key
- * was written there since the scan's snapshot. Both happen under this object's lock.
+ * <p>Correctness depends on two orderings. A created key is removed from its range before its revision becomes readable
+ * ({@link MvccStore#write}). A range that a scan has found is recorded without the keys that were created since the
+ * scan's revision, which {@link RecentChanges} has before this index does.
  *
- * <p>The number of ranges is bounded; beyond the bound they are evicted round-robin.
- *
- * <p>Thread: {@link #written} on the writer, the others on any. {@link #end} never blocks.
+ * <p>Thread: {@link #created} and {@link #deleted} on the writer, the others on any.
  */
 final class EmptyRanges {
-    static final int RANGES_MAX = 1_024;
-
     /**
-     * One in this many deleted keys is recorded for {@link EmptyRangeFinder}. Scanning the others takes a few
-     * milliseconds.
+     * Ranges are not joined beyond this many rows. A read that is too old for {@link RecentChanges} must scan the ranges
+     * that have grown since its revision, and can still skip the others.
      */
-    static final int HINT_EVERY = 4_096;
+    static final int ROWS_MAX = 16_384;
 
-    private static final int HINTS_MAX = 64;
+    private final long bytesMax;
+    /** By their first keys. They do not overlap. */
+    private final NavigableMap<byte[], EmptyRange> ranges = new TreeMap<>(Arrays::compareUnsigned);
 
-    /** Longer ones are not worth their memory. */
-    private static final int KEY_BYTES_MAX = 1_024;
+    private long bytes;
 
-    private final RecentChanges recent;
-    private final ConcurrentSkipListMap<byte[], EmptyRange> ranges =
-            new ConcurrentSkipListMap<>(Arrays::compareUnsigned);
-    private final Deque<byte[]> hints = new ArrayDeque<>();
-    private int deletions;
-    private int size;
-    private byte[] goesNext = RowCodec.NOTHING;
-
-    EmptyRanges(RecentChanges recent) {
-        this.recent = recent;
+    EmptyRanges(long bytesMax) {
+        this.bytesMax = bytesMax;
     }
 
-    /** Up to where nothing exists from {@code key} on, for a read at this revision; null: not known. */
-    EmptyRange.@Nullable End end(byte[] key, long revision) {
+    /** The range that contains the key; null if there is none. */
+    synchronized @Nullable EmptyRange containing(byte[] key) {
         Map.Entry<byte[], EmptyRange> range = ranges.floorEntry(key);
-        return range == null ? null : range.getValue().end(key, revision);
+        return range != null && isBefore(key, range.getValue().to()) ? range.getValue() : null;
     }
 
-    /** Returns a range without keys at this revision that extends up to {@code bound}; null if none is known. */
-    @Nullable
-    EmptyRange reaching(byte[] bound, long revision) {
+    /** The range that contains the keys directly before a bound; null if there is none. */
+    synchronized @Nullable EmptyRange reaching(byte[] bound) {
         Map.Entry<byte[], EmptyRange> range = ranges.lowerEntry(bound);
-        EmptyRange.End end = range == null ? null : range.getValue().end(range.getKey(), revision);
-        return range == null || end == null || EmptyRange.isBefore(end.to(), bound)
-                ? null
-                : EmptyRange.of(range.getKey(), end);
+        return range != null && !isBefore(range.getValue().to(), bound) ? range.getValue() : null;
     }
 
-    /**
-     * A walk has found that nothing exists from {@code from} up to that end.
-     *
-     * @param seen a revision that the walk's state was not older than
-     */
-    synchronized void found(byte[] from, EmptyRange.End end, long seen) {
-        if (from.length > KEY_BYTES_MAX || end.to().length > KEY_BYTES_MAX || recent.mayHavePut(from, end.to(), seen)) {
-            return;
-        }
-        Map.Entry<byte[], EmptyRange> floor = ranges.floorEntry(from);
-        boolean grows = floor != null && !EmptyRange.isBefore(floor.getValue().to(), from);
-        EmptyRange range = grows ? floor.getValue().with(from, end) : EmptyRange.of(from, end);
-        // Ranges must not overlap, because the writer of a key looks up only one range that contains it.
-        Map.Entry<byte[], EmptyRange> next = ranges.higherEntry(range.from());
-        while (next != null && !EmptyRange.isBefore(range.to(), next.getKey())) {
-            range = range.with(next.getValue());
-            remove(next.getKey());
-            next = ranges.higherEntry(range.from());
-        }
-        put(range);
-        if (size > RANGES_MAX) {
-            dropOne();
+    /** Records a range that was empty at the revision of a scan. */
+    synchronized void found(EmptyRange range, KeyTurnover sinceScan) {
+        if (sinceScan.update()) {
+            cut(range.from(), range.to());
+            join(range);
+            sinceScan.keys().subSet(range.from(), range.to()).forEach(this::created);
+            evict();
         }
     }
 
-    /** These keys are about to be written. */
-    synchronized void written(ChangedKeys changed) {
-        for (int i = 0; i < changed.size(); i++) {
-            byte[] key = changed.key(i);
-            if (changed.deletes(i)) {
-                deleted(key);
-            } else if (size > 0) {
-                Map.Entry<byte[], EmptyRange> floor = ranges.floorEntry(key);
-                if (floor != null && EmptyRange.isBefore(key, floor.getValue().to())) {
-                    split(floor.getValue(), key);
+    synchronized void created(byte[] key) {
+        if (containing(key) != null) {
+            cut(key, after(key));
+            evict();
+        }
+    }
+
+    /** Returns false if the key is outside the indexed parts. */
+    synchronized boolean deleted(byte[] key, long revision) {
+        byte[] end = after(key);
+        if (reaching(key) == null && !ranges.containsKey(end)) {
+            return false;
+        }
+        join(new EmptyRange(key, end, revision, 1));
+        evict();
+        return true;
+    }
+
+    /** Halves the estimates of rows, because compaction has removed many, and joins the ranges that this allows. */
+    synchronized void halveRows() {
+        EmptyRange following = null;
+        for (EmptyRange old : ranges.descendingMap().values().toArray(EmptyRange[]::new)) {
+            EmptyRange range = new EmptyRange(old.from(), old.to(), old.since(), old.rows() / 2);
+            if (following != null && mayJoin(range, following)) {
+                range = range.followedBy(remove(following));
+            }
+            put(range);
+            following = range;
+        }
+    }
+
+    synchronized int size() {
+        return ranges.size();
+    }
+
+    /** Removes [from, to) from all ranges. */
+    private void cut(byte[] from, byte[] to) {
+        for (Map.Entry<byte[], EmptyRange> last = ranges.lowerEntry(to);
+                last != null && isBefore(from, last.getValue().to());
+                last = ranges.lowerEntry(to)) {
+            EmptyRange range = remove(last.getValue());
+            boolean hasStart = isBefore(range.from(), from);
+            int endRows = 0;
+            if (isBefore(to, range.to())) {
+                // Rounded down, so that the range after ascending new keys loses its rows and is evicted.
+                endRows = hasStart ? range.rows() / 2 : range.rows();
+                put(new EmptyRange(to, range.to(), range.since(), endRows));
+            }
+            if (hasStart) {
+                put(new EmptyRange(range.from(), from, range.since(), range.rows() - endRows));
+            }
+        }
+    }
+
+    /** Adds a range that overlaps no other. */
+    private void join(EmptyRange added) {
+        EmptyRange previous = reaching(added.from());
+        EmptyRange range = previous != null && mayJoin(previous, added) ? previous.followedBy(added) : added;
+        EmptyRange next = ranges.get(range.to());
+        put(next != null && mayJoin(range, next) ? range.followedBy(remove(next)) : range);
+    }
+
+    private static boolean mayJoin(EmptyRange first, EmptyRange second) {
+        return first.rows() + second.rows() <= ROWS_MAX && Arrays.equals(first.to(), second.from());
+    }
+
+    /** Beyond the bound, drops the half of the ranges that saves the least work. */
+    private void evict() {
+        while (bytes > bytesMax) {
+            int median =
+                    ranges.values().stream().mapToInt(EmptyRange::rows).sorted().toArray()[ranges.size() / 2];
+            for (Iterator<EmptyRange> all = ranges.values().iterator(); all.hasNext(); ) {
+                EmptyRange range = all.next();
+                if (range.rows() <= median) {
+                    all.remove();
+                    bytes -= range.sizeBytes();
                 }
             }
         }
     }
 
-    private void deleted(byte[] key) {
-        if (++deletions % HINT_EVERY == 0 && hints.size() < HINTS_MAX) {
-            hints.add(key);
-        }
-    }
-
-    /** A deleted key that is in no known range; null if there is none to examine. */
-    synchronized byte @Nullable [] hint() {
-        byte[] key = hints.poll();
-        while (key != null && end(key, Long.MAX_VALUE) != null) {
-            key = hints.poll();
-        }
-        return key;
-    }
-
-    /** The end of the range before a key; null if there is none. */
-    byte @Nullable [] endBefore(byte[] key) {
-        Map.Entry<byte[], EmptyRange> floor = ranges.floorEntry(key);
-        return floor == null ? null : floor.getValue().to();
-    }
-
-    int size() {
-        return size;
-    }
-
-    private void split(EmptyRange range, byte[] key) {
-        EmptyRange before = range.before(key);
-        if (before == null) {
-            remove(range.from());
-        } else {
-            put(before);
-        }
-        EmptyRange after = range.after(key);
-        if (after != null) {
-            put(after);
-        }
-        if (size > RANGES_MAX) {
-            dropOne();
-        }
-    }
-
     private void put(EmptyRange range) {
-        size += ranges.put(range.from(), range) == null ? 1 : 0;
+        EmptyRange replaced = ranges.put(range.from(), range);
+        bytes += range.sizeBytes() - (replaced == null ? 0 : replaced.sizeBytes());
     }
 
-    private void remove(byte[] from) {
-        size -= ranges.remove(from) == null ? 0 : 1;
-    }
-
-    private void dropOne() {
-        byte[] next = ranges.higherKey(goesNext);
-        goesNext = next == null ? ranges.firstKey() : next;
-        remove(goesNext);
+    private EmptyRange remove(EmptyRange range) {
+        ranges.remove(range.from());
+        bytes -= range.sizeBytes();
+        return range;
     }
 }

@@ -4,6 +4,7 @@ import io.ratiskv.server.storage.Family;
 import io.ratiskv.server.storage.KeyLayout;
 import io.ratiskv.server.storage.StoreCursor;
 import io.ratiskv.server.storage.StoreReader;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -37,6 +38,22 @@ final class History {
      */
     @Nullable
     KeyVersion find(byte[] key, long revision, long newer, int newerEvent) {
+        return find(key, revision, newer, newerEvent, HistoryIndex.EVERY, state -> {});
+    }
+
+    /**
+     * Like the other overload, for a reader that proceeds through history and will also need the following states.
+     *
+     * @param passed receives the newer states that the lookup has read
+     */
+    @Nullable
+    KeyVersion find(KeyVersion newer, long revision, Consumer<KeyVersion> passed) {
+        return find(newer.key(), revision, newer.modRevision(), newer.event(), 2, passed);
+    }
+
+    /** @param indexStep the step after which the index is used; it determines what a command is charged */
+    private @Nullable KeyVersion find(
+            byte[] key, long revision, long newer, int newerEvent, int indexStep, Consumer<KeyVersion> passed) {
         long mod = newer;
         int event = newerEvent;
         for (int steps = 1; ; steps++) {
@@ -53,9 +70,10 @@ final class History {
             if (before == null || before.modRevision() <= revision) {
                 return before;
             }
+            passed.accept(before);
             mod = before.modRevision();
             event = before.event();
-            if (steps == HistoryIndex.EVERY) {
+            if (steps == indexStep) {
                 try (StoreCursor above = reader.cursor(
                         Family.VERSIONS, KeyLayout.version(key, Long.MAX_VALUE), KeyLayout.version(key, revision))) {
                     // Newest first, so the last row is the oldest one above the revision.

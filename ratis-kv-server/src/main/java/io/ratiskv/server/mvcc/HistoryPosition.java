@@ -5,7 +5,7 @@ package io.ratiskv.server.mvcc;
  *
  * @param event the number of the event in the revision, from 0
  */
-public record HistoryPosition(long revision, int event) {
+public record HistoryPosition(long revision, int event) implements Comparable<HistoryPosition> {
     /** Before everything that happened after {@code revision}. */
     public static HistoryPosition after(long revision) {
         return new HistoryPosition(revision + 1, 0);
@@ -19,5 +19,16 @@ public record HistoryPosition(long revision, int event) {
     /** Everything up to this revision lies before it. */
     public long revisionBefore() {
         return revision - 1;
+    }
+
+    boolean isBefore(HistoryPosition other) {
+        return compareTo(other) < 0;
+    }
+
+    @Override
+    public int compareTo(HistoryPosition other) {
+        return revision == other.revision
+                ? Integer.compare(event, other.event)
+                : Long.compare(revision, other.revision);
     }
 }

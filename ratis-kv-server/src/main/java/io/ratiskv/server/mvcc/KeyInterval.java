@@ -60,6 +60,10 @@ public final class KeyInterval {
                 && (end == null || (otherEnd != null && Arrays.compareUnsigned(otherEnd, end) <= 0));
     }
 
+    static boolean isBefore(byte[] key, byte[] other) {
+        return Arrays.compareUnsigned(key, other) < 0;
+    }
+
     boolean isBeforeEnd(byte[] key) {
         byte[] end = to;
         return end == null || Arrays.compareUnsigned(key, end) < 0;

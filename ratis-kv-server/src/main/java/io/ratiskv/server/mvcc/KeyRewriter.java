@@ -32,7 +32,7 @@ public final class KeyRewriter {
     private @Nullable Deque<TableRange> sweep;
 
     /** For the next pass. Guarded by this. */
-    private ReplacedKeys replaced = new ReplacedKeys();
+    private KeySpans replaced = new KeySpans();
 
     private volatile long passRevision;
 
@@ -60,7 +60,7 @@ public final class KeyRewriter {
     public Progress rewrite(long bytesMax) {
         long stepBytes = bytesMax / STEPS_PER_CALL;
         if (pass.isEmpty()) {
-            ReplacedKeys keys = beginPass();
+            KeySpans keys = beginPass();
             pass.addAll(steps(range -> keys.intersects(range.from(), range.to()), stepBytes));
             passSteps = pass.size();
         }
@@ -100,7 +100,7 @@ public final class KeyRewriter {
         replaced.add(first, last);
     }
 
-    private ReplacedKeys beginPass() {
+    private KeySpans beginPass() {
         long upTo = newestRevision.getAsLong();
         ChangeHead change = new ChangeHead();
         try (StoreCursor changes = ChangeCursor.rowsBetween(store, passRevision, upTo)) {
@@ -111,8 +111,8 @@ public final class KeyRewriter {
         }
         passRevision = upTo;
         synchronized (this) {
-            ReplacedKeys keys = replaced;
-            replaced = new ReplacedKeys();
+            KeySpans keys = replaced;
+            replaced = new KeySpans();
             return keys;
         }
     }

@@ -1,5 +1,6 @@
 package io.ratiskv.server.mvcc;
 
+import io.ratiskv.server.mvcc.ChangedKeys.Effect;
 import io.ratiskv.server.storage.Family;
 import io.ratiskv.server.storage.KeyLayout;
 import io.ratiskv.server.storage.RocksStore;
@@ -25,6 +26,9 @@ public final class MvccStore {
         java.util.Arrays.fill(AFTER_EVERY_KEY, (byte) 0xFF);
     }
 
+    /** About 100,000 ranges. A member with a small cache of newest states uses a quarter of its size, or 1 MiB. */
+    private static final long EMPTY_RANGES_BYTES_MAX = 16 << 20;
+
     private final RocksStore store;
     private final long sortBytesMax;
     private final Compactor compactor;
@@ -33,6 +37,7 @@ public final class MvccStore {
     private final NewestStates newest;
     private final RecentChanges recent;
     private final EmptyRanges empty;
+    private final ChangeReader changes;
     private final EmptyRangeFinder finder;
     private volatile Counters counters;
 
@@ -45,7 +50,8 @@ public final class MvccStore {
         this.times = HistoryTimes.load(store);
         this.newest = new NewestStates(newestBytesMax);
         this.recent = new RecentChanges(counters.revision());
-        this.empty = new EmptyRanges(recent);
+        this.empty = new EmptyRanges(Math.min(EMPTY_RANGES_BYTES_MAX, Math.max(1 << 20, newestBytesMax / 4)));
+        this.changes = new ChangeReader(this);
         this.finder = new EmptyRangeFinder(this);
         store.writeWith(newest);
     }
@@ -92,7 +98,7 @@ public final class MvccStore {
 
     /** What happened, revision by revision. */
     public ChangeReader changes() {
-        return new ChangeReader(this);
+        return changes;
     }
 
     /**
@@ -127,10 +133,20 @@ public final class MvccStore {
     public void write(WriteTxn txn) {
         // In this order: see RecentChanges, EmptyRanges and NewestStates.
         recent.add(txn.changed());
-        empty.written(txn.changed());
+        updateEmptyRanges(txn.changed());
         store.writeLater(txn.batch(), () -> txn.newestTo(newest));
         counters = txn.counters();
         newest.evictOldest();
+    }
+
+    private void updateEmptyRanges(ChangedKeys changed) {
+        for (int i = 0; i < changed.size(); i++) {
+            if (changed.effect(i) == Effect.CREATE) {
+                empty.created(changed.key(i));
+            } else if (changed.effect(i) == Effect.DELETE && !empty.deleted(changed.key(i), changed.revision(i))) {
+                finder.deleted(changed.key(i));
+            }
+        }
     }
 
     /**
@@ -256,20 +272,6 @@ public final class MvccStore {
 
     NewestStates newest() {
         return newest;
-    }
-
-    /**
-     * For a walk over the newest states that wants what exists at a revision. To be made before the walk's state is
-     * frozen, if it is.
-     */
-    EmptyRun run(long revision) {
-        return new EmptyRun(empty, revision, revision());
-    }
-
-    /** For a walk over the newest states of {@link RocksStore#written}. */
-    EmptyRun runOverWritten() {
-        return new EmptyRun(
-                empty, VersionScanner.NEWEST, counters(store.written()).revision());
     }
 
     private static Counters counters(StoreReader reader) {

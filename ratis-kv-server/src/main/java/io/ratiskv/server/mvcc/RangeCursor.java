@@ -78,14 +78,12 @@ public final class RangeCursor implements AutoCloseable {
     }
 
     private RangeScan start() {
-        EmptyRun run = store.run(view.revision());
         StoreSnapshot frozen = store.store().snapshot();
         snapshot = frozen;
         // In this order: what is not compacted after the snapshot was taken cannot be missing from it.
         store.requireReadable(view.revision());
-        VersionScanner walk = query.sortBy() == RangeQuery.SortBy.KEY && query.descending()
-                ? VersionScanner.descending(frozen, query.interval(), view.revision(), run)
-                : new VersionScanner(frozen, query.interval(), view.revision(), null, run);
+        boolean descending = query.sortBy() == RangeQuery.SortBy.KEY && query.descending();
+        VersionScanner walk = new VersionScanner(store, frozen, query.interval(), view.revision(), descending);
         scanner = walk;
         long keptBytesMax = walk.hasOrderOf(query) ? Long.MAX_VALUE : store.sortBytesMax();
         return new RangeScan(walk, query, new WorkBudget(Long.MAX_VALUE, keptBytesMax));

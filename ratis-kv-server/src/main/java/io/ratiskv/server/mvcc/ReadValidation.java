@@ -148,8 +148,7 @@ final class ReadValidation {
     private byte @Nullable [] firstChangedIn(
             KeyInterval read, long readRevision, boolean compareChanges, WorkBudget budget) {
         int alive = 0;
-        try (VersionScanner scanner = VersionScanner.withTombstones(store, read, overlay, mvcc.run(readRevision))
-                .chargedTo(budget)) {
+        try (VersionScanner scanner = new VersionScanner(mvcc, read, readRevision, overlay, true).chargedTo(budget)) {
             while (scanner.next()) {
                 steps++;
                 KeyVersion newest = scanner.withoutValue();

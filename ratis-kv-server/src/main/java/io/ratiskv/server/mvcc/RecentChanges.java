@@ -2,6 +2,8 @@ package io.ratiskv.server.mvcc;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,7 +29,7 @@ final class RecentChanges {
     // A ring: the change with number n lies at n modulo the length, a power of two.
     private long[] revisions = new long[CHANGES_MIN];
     private byte[][] keys = new byte[CHANGES_MIN][];
-    private boolean[] deletions = new boolean[CHANGES_MIN];
+    private boolean[] updates = new boolean[CHANGES_MIN];
     private int[] readBytes = new int[CHANGES_MIN];
     private long oldest;
     private long next;
@@ -48,7 +50,7 @@ final class RecentChanges {
                 evictOldest();
             }
             revisions[at(next)] = changed.revision(i);
-            deletions[at(next)] = changed.deletes(i);
+            updates[at(next)] = changed.effect(i) == ChangedKeys.Effect.UPDATE;
             readBytes[at(next)] = changed.readBytes(i);
             keys[at(next++)] = key;
             keyBytes += key.length;
@@ -81,18 +83,23 @@ final class RecentChanges {
         return bytes;
     }
 
-    /** Whether a key in [from, to) was put after {@code revision}, or that is not known. */
-    synchronized boolean mayHavePut(byte[] from, byte[] to, long revision) {
+    /**
+     * Passes the keys that were created or deleted after a revision to a visitor, until it returns false.
+     *
+     * @return the revision up to which all were passed; empty if the visitor ended it, or they are not all here
+     */
+    synchronized OptionalLong visitTurnover(long revision, Predicate<byte[]> visitor) {
         if (revision < since) {
-            return true;
+            return OptionalLong.empty();
         }
+        long upTo = revision;
         for (long i = next - 1; i >= oldest && revisions[at(i)] > revision; i--) {
-            byte[] key = keys[at(i)];
-            if (!deletions[at(i)] && !EmptyRange.isBefore(key, from) && EmptyRange.isBefore(key, to)) {
-                return true;
+            if (!updates[at(i)] && !visitor.test(keys[at(i)])) {
+                return OptionalLong.empty();
             }
+            upTo = Math.max(upTo, revisions[at(i)]);
         }
-        return false;
+        return OptionalLong.of(upTo);
     }
 
     /**
@@ -152,18 +159,18 @@ final class RecentChanges {
         int held = keys.length;
         long[] newRevisions = new long[2 * held];
         byte[][] newKeys = new byte[2 * held][];
-        boolean[] newDeletions = new boolean[2 * held];
+        boolean[] newUpdates = new boolean[2 * held];
         int[] newReadBytes = new int[2 * held];
         for (int i = 0; i < held; i++) {
             int old = at(oldest + i);
             newRevisions[i] = revisions[old];
             newKeys[i] = keys[old];
-            newDeletions[i] = deletions[old];
+            newUpdates[i] = updates[old];
             newReadBytes[i] = readBytes[old];
         }
         revisions = newRevisions;
         keys = newKeys;
-        deletions = newDeletions;
+        updates = newUpdates;
         readBytes = newReadBytes;
         oldest = 0;
         next = held;

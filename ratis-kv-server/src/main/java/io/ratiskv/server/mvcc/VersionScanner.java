@@ -1,7 +1,5 @@
 package io.ratiskv.server.mvcc;
 
-import io.ratiskv.server.storage.Family;
-import io.ratiskv.server.storage.StoreCursor;
 import io.ratiskv.server.storage.StoreReader;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
@@ -15,9 +13,6 @@ final class VersionScanner implements AutoCloseable {
     /** As revision: newest, what the running command has done included. */
     static final long NEWEST = Long.MAX_VALUE;
 
-    /** Rows up to this size are copied whole when their head is read; larger values only when asked for. */
-    private static final int PREFIX_BYTES = 512;
-
     /**
      * What a tombstone counts towards a pause, though never towards a budget: the store may still hold the deleted
      * value, and reads past it unseen.
@@ -28,15 +23,12 @@ final class VersionScanner implements AutoCloseable {
     private final long revision;
     private final @Nullable Overlay overlay;
     private final boolean tombstones;
-    private final EmptyRun run;
-    private final StoreCursor latest;
+    private final boolean descending;
+    private final LatestCursor latest;
     private final History history;
-    private final RowCodec.Head head = new RowCodec.Head();
-    private final byte[] prefix = new byte[PREFIX_BYTES];
 
     private byte @Nullable [] storeKey;
     private @Nullable PendingKey pending;
-    private boolean descending;
     private boolean started;
     private boolean storeTaken;
     private boolean pendingTaken;
@@ -45,11 +37,6 @@ final class VersionScanner implements AutoCloseable {
     private @Nullable KeyVersion decoded;
 
     private byte[] key = RowCodec.NOTHING;
-    private int rowBytes;
-
-    /** Where the scan of the store continues, if not with the next row. */
-    private byte @Nullable [] further;
-
     /** Where the scan of the overlay continues, if not with the next key. */
     private byte @Nullable [] overlayFurther;
 
@@ -59,39 +46,30 @@ final class VersionScanner implements AutoCloseable {
     private long readBytesMax = Long.MAX_VALUE;
     private @Nullable WorkBudget budget;
 
-    VersionScanner(StoreReader reader, KeyInterval interval, long revision, @Nullable Overlay overlay, EmptyRun run) {
-        this(reader, interval, revision, overlay, run, false);
-    }
-
-    private VersionScanner(
-            StoreReader reader,
-            KeyInterval interval,
-            long revision,
-            @Nullable Overlay overlay,
-            EmptyRun run,
-            boolean tombstones) {
+    /** Scans a snapshot that contains the revision. */
+    VersionScanner(MvccStore mvcc, StoreReader reader, KeyInterval interval, long revision, boolean descending) {
         this.interval = interval;
         this.revision = revision;
-        this.overlay = overlay;
-        this.run = run;
-        this.tombstones = tombstones;
-        this.latest = reader.cursor(Family.LATEST, interval.from(), interval.to());
+        this.overlay = null;
+        this.tombstones = false;
+        this.descending = descending;
+        this.latest = new LatestCursor(mvcc, reader, interval, revision, descending);
         this.history = new History(reader, this::read);
     }
 
     /**
-     * Scans the newest states including tombstones, except those that {@code run} skips because they predate its
-     * revision.
+     * Scans the store together with the changes of the current entry.
+     *
+     * @param tombstones whether to return the newest states instead, including at least the tombstones after the revision
      */
-    static VersionScanner withTombstones(StoreReader reader, KeyInterval interval, Overlay overlay, EmptyRun run) {
-        return new VersionScanner(reader, interval, NEWEST, overlay, run, true);
-    }
-
-    /** Scans from the greatest key to the least. */
-    static VersionScanner descending(StoreReader reader, KeyInterval interval, long revision, EmptyRun run) {
-        VersionScanner scanner = new VersionScanner(reader, interval, revision, null, run);
-        scanner.descending = true;
-        return scanner;
+    VersionScanner(MvccStore mvcc, KeyInterval interval, long revision, Overlay overlay, boolean tombstones) {
+        this.interval = interval;
+        this.revision = tombstones ? NEWEST : revision;
+        this.overlay = overlay;
+        this.tombstones = tombstones;
+        this.descending = false;
+        this.latest = new LatestCursor(mvcc, mvcc.store(), interval, Math.min(revision, mvcc.revision()), false);
+        this.history = new History(mvcc.store(), this::read);
     }
 
     /** Whether it returns the keys in the order that the query asks for, so that they need not be sorted. */
@@ -140,41 +118,26 @@ final class VersionScanner implements AutoCloseable {
         return key;
     }
 
-    /** The size of the row that was last read from the store. */
-    int rowBytes() {
-        return rowBytes;
-    }
-
     /** The numbers of the state; its value may be missing. */
     KeyVersion withoutValue() {
         KeyVersion state = decoded;
-        return state == null ? head.withoutValue(key) : state.withoutValue();
+        return state == null ? latest.head().withoutValue(key) : state.withoutValue();
     }
 
     KeyVersion get() {
         KeyVersion state = decoded;
-        if (state != null) {
-            return state;
-        }
-        byte[] row = rowBytes <= PREFIX_BYTES ? Arrays.copyOf(prefix, rowBytes) : latest.row();
-        return head.of(key, row);
+        return state != null ? state : latest.head().of(key, latest.row());
     }
 
     @Override
     public void close() {
-        run.end();
         latest.close();
     }
 
     /** Moves store and overlay on, past what was taken last, and picks the smaller key of the two. */
     private boolean advance() {
         if (!started || storeTaken) {
-            boolean valid = descending ? moveDown() : moveUp();
-            further = null;
-            storeKey = valid ? latest.key() : null;
-            if (storeKey == null) {
-                run.end();
-            }
+            storeKey = latest.next() ? latest.key() : null;
         }
         if (overlay != null && (!started || pendingTaken)) {
             // Looked up again each time, because the caller may add cells for the keys that it passes.
@@ -196,19 +159,6 @@ final class VersionScanner implements AutoCloseable {
         return true;
     }
 
-    private boolean moveUp() {
-        byte[] target = started ? further : run.begin(interval.from());
-        return target == null ? latest.next() : latest.seek(target);
-    }
-
-    private boolean moveDown() {
-        byte[] bound = started ? further : run.beginBelow(interval.to());
-        if (bound == null) {
-            return started ? latest.previous() : latest.seekToLast();
-        }
-        return EmptyRange.isBefore(interval.from(), bound) && latest.seekBefore(bound);
-    }
-
     /** Continues behind the range if this entry has deleted one around the key: the store still holds its values. */
     private boolean skipsDeletedRange() {
         if (overlay == null || !pendingTaken || tombstones || revision != NEWEST) {
@@ -218,8 +168,7 @@ final class VersionScanner implements AutoCloseable {
         if (end == null) {
             return false;
         }
-        run.end();
-        further = end;
+        latest.jumpTo(end);
         overlayFurther = end;
         storeTaken = true;
         return true;
@@ -236,23 +185,14 @@ final class VersionScanner implements AutoCloseable {
     private boolean settle() {
         PendingKey picked = pending;
         if (pendingTaken && picked != null) {
-            if (storeTaken) {
-                run.end();
-            }
             read(KeyVersion.readBytes(picked.current()));
             return found(stateOf(picked));
         }
-        rowBytes = latest.rowPrefix(prefix);
-        head.read(prefix);
+        RowCodec.Head head = latest.head();
         if (head.isTombstone()) {
             readBytes += TOMBSTONE_PAUSE_BYTES;
         } else {
-            read(key.length + rowBytes - head.valueOffset());
-        }
-        if (head.isTombstone() && head.mod() <= run.revision()) {
-            further = run.passed(key, head.mod());
-        } else {
-            run.end();
+            read(key.length + latest.rowBytes() - head.valueOffset());
         }
         if (head.mod() > revision) {
             return found(history.find(key, revision, head.mod(), head.event()));

@@ -1,8 +1,8 @@
 package io.ratiskv.server.mvcc;
 
+import io.ratiskv.server.mvcc.ChangedKeys.Effect;
 import io.ratiskv.server.storage.Family;
 import io.ratiskv.server.storage.KeyLayout;
-import io.ratiskv.server.storage.RocksStore;
 import io.ratiskv.server.storage.StoreBatch;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -41,7 +41,7 @@ public final class WriteTxn {
     private static final long NEWEST = VersionScanner.NEWEST;
 
     private final MvccStore mvcc;
-    private final RocksStore store;
+
     private final StoreBatch batch;
     private final Overlay overlay;
     private final ChangedKeys changed = new ChangedKeys();
@@ -60,11 +60,11 @@ public final class WriteTxn {
         this.readBound = readBound;
         this.budget = new WorkBudget(
                 VISITS_MAX, ANSWER_BYTES_MAX, readBound == ReadBound.NONE ? Long.MAX_VALUE : READ_BYTES_MAX);
-        this.store = mvcc.store();
+
         this.counters = counters;
         this.layout = layout;
-        this.batch = store.newBatch();
-        this.overlay = new Overlay(store, mvcc.newest());
+        this.batch = mvcc.store().newBatch();
+        this.overlay = new Overlay(mvcc.store(), mvcc.newest());
         this.validation = new ReadValidation(mvcc, overlay, changed);
     }
 
@@ -188,7 +188,7 @@ public final class WriteTxn {
 
     /** A walk over the keys that exist, to be closed. */
     VersionScanner scan(KeyInterval interval, long revision) {
-        return new VersionScanner(store, interval, revision, overlay, mvcc.run(revision));
+        return new VersionScanner(mvcc, interval, revision, overlay, false);
     }
 
     /**
@@ -284,7 +284,8 @@ public final class WriteTxn {
             keys += (after.isTombstone() ? 0 : 1) - (existed ? 1 : 0);
             rowBytes += pending.key().length + after.row().length;
             listener.changed(change);
-            changed.add(revision, pending.key(), after.isTombstone(), readBytes(change));
+            Effect effect = after.isTombstone() ? Effect.DELETE : existed ? Effect.UPDATE : Effect.CREATE;
+            changed.add(revision, pending.key(), effect, readBytes(change));
             pending.keep();
         }
         touched.clear();

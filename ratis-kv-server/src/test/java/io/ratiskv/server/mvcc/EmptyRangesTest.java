@@ -53,6 +53,44 @@ class EmptyRangesTest {
     }
 
     @Test
+    @Tag("extended")
+    void a_scan_among_random_sessions_costs_in_proportion_to_the_live_ones_also_at_a_recent_revision() {
+        int live = 1_500;
+        for (int first = 0; first < 60_000; first += 100) {
+            replaceSessions(first, live);
+            mvcc.scrub(1, new ReentrantLock());
+        }
+
+        assertThat(stepsToAll(mvcc.revision(), false)).as("the first scan").isBetween((long) live, 5L * live);
+        assertThat(stepsToAll(mvcc.revision(), true)).isBetween((long) live, 2L * live);
+        assertThat(stepsToAll(mvcc.revision() - 2, false)).isBetween((long) live, 2L * live);
+        assertThat(mvcc.empty().size()).isLessThan(2 * live);
+    }
+
+    @Test
+    @Tag("extended")
+    void a_bulk_load_into_an_empty_range_leaves_the_index_small_and_keeps_the_range_with_the_deleted_keys() {
+        put(0, MANY);
+        delete(0, MANY);
+        stepsToAll(mvcc.revision(), false);
+
+        put(MANY, 20_000);
+
+        assertThat(mvcc.empty().size()).isLessThan(20);
+        assertThat(stepsToFirst(mvcc.revision())).isOne();
+    }
+
+    @Test
+    @Tag("extended")
+    void a_read_before_more_deletions_than_a_scan_tracks_finds_all_its_keys() {
+        put(0, 10_000);
+        delete(0, 10_000);
+        stepsToAll(mvcc.revision(), false);
+
+        assertThat(numbers(0, 10_000, mvcc.revision() - 1, 0)).hasSize(10_000);
+    }
+
+    @Test
     void a_descending_page_reads_only_its_own_keys_also_at_an_older_revision() {
         put(0, MANY);
         long revision = mvcc.revision();
@@ -72,14 +110,15 @@ class EmptyRangesTest {
         long revision = mvcc.revision();
         delete(1, 1);
 
-        assertThat(descending(0, 2 * MANY, revision, 2, 2 * EmptyRun.ROWS_MIN)).containsExactly(MANY - 1, 1);
+        assertThat(descending(0, 2 * MANY, revision, 2, 2 * LatestCursor.SURPLUS_MIN))
+                .containsExactly(MANY - 1, 1);
     }
 
     @Test
     void the_last_key_of_a_stack_is_found_in_a_few_steps_regardless_of_past_deletes() {
         put(0, 1_000);
         for (int top = 999; top > 1; top--) {
-            assertThat(descending(0, MANY, 0, 1, 2 * EmptyRun.ROWS_MIN)).containsExactly(top);
+            assertThat(descending(0, MANY, 0, 1, 2 * LatestCursor.SURPLUS_MIN)).containsExactly(top);
             delete(top, 1);
         }
     }
@@ -88,7 +127,7 @@ class EmptyRangesTest {
     void the_first_key_of_a_queue_is_found_in_a_few_steps_regardless_of_past_deletes() {
         put(0, 100);
         for (int i = 0; i < MANY; i++) {
-            assertThat(stepsToFirst(mvcc.revision())).isLessThanOrEqualTo(2 * EmptyRun.ROWS_MIN);
+            assertThat(stepsToFirst(mvcc.revision())).isLessThanOrEqualTo(2 * LatestCursor.SURPLUS_MIN);
             put(100 + i, 1);
             delete(i, 1);
         }
@@ -103,7 +142,7 @@ class EmptyRangesTest {
         }
 
         for (int ago = 1; ago < MANY; ago *= 2) {
-            assertThat(stepsToFirst(mvcc.revision() - ago)).isLessThanOrEqualTo(2 * ago + 2 * EmptyRun.ROWS_MIN);
+            assertThat(stepsToFirst(mvcc.revision() - ago)).isLessThanOrEqualTo(2 * ago + 2 * LatestCursor.SURPLUS_MIN);
         }
     }
 
@@ -153,7 +192,7 @@ class EmptyRangesTest {
     @Test
     void scrubbing_finds_empty_ranges_on_a_member_that_serves_no_reads() {
         put(0, 100);
-        for (int i = 0; i < 5 * EmptyRanges.HINT_EVERY; i += 10) {
+        for (int i = 0; i < 5 * EmptyRangeFinder.HINT_EVERY; i += 10) {
             put(100 + i, 10);
             delete(i, 10);
             if (i % 500 == 0) {
@@ -161,7 +200,7 @@ class EmptyRangesTest {
             }
         }
 
-        assertThat(stepsToFirst(mvcc.revision())).isLessThan(2 * EmptyRanges.HINT_EVERY);
+        assertThat(stepsToFirst(mvcc.revision())).isLessThan(2 * EmptyRangeFinder.HINT_EVERY);
     }
 
     @Test
@@ -175,10 +214,10 @@ class EmptyRangesTest {
             mvcc.scrub(1, new ReentrantLock());
         }
 
-        assertThat(mvcc.empty().size()).isEqualTo(1);
+        assertThat(stepsToAll(mvcc.revision(), false)).isLessThanOrEqualTo(20 + 2 * LatestCursor.SURPLUS_MIN);
         assertThat(numbers(5, keys, mvcc.revision(), 6)).containsExactly(5, 6, 7, 8, 9, keys - 10);
         delete(0, 10);
-        assertThat(stepsToFirst(mvcc.revision())).isLessThanOrEqualTo(10 + EmptyRun.ROWS_MIN + 1);
+        assertThat(stepsToFirst(mvcc.revision())).isLessThanOrEqualTo(10 + LatestCursor.SURPLUS_MIN + 1);
     }
 
     @Test
@@ -197,7 +236,7 @@ class EmptyRangesTest {
         mvcc.scrub(1, new ReentrantLock());
         assertThat(mvcc.empty().size()).isZero();
         mvcc.scrub(1, new ReentrantLock());
-        assertThat(mvcc.empty().size()).isEqualTo(1);
+        assertThat(mvcc.empty().containing(key(MANY))).isNotNull();
     }
 
     @Test
@@ -344,9 +383,33 @@ class EmptyRangesTest {
         return !page.isLast();
     }
 
+    /** Begins 100 sessions with scattered ids, and ends the oldest ones. */
+    private void replaceSessions(int first, int live) {
+        WriteTxn txn = mvcc.begin(HistoryLayout.WITH_CHANGES);
+        txn.beginCommand();
+        for (int i = first; i < first + 100; i++) {
+            txn.put(key(scattered(i)), ByteBuffer.allocate(1), 0);
+            txn.deleteRange(KeyInterval.single(key(scattered(i - live))));
+        }
+        write(txn);
+    }
+
+    /** A permutation, because 3 does not divide 999,982. */
+    private static int scattered(long number) {
+        return Math.floorMod(number * number * number, 999_983);
+    }
+
+    private long stepsToAll(long revision, boolean descending) {
+        try (VersionScanner scanner = new VersionScanner(mvcc, store, interval(0, 1_000_000), revision, descending)) {
+            while (scanner.next()) {
+                assertThat(scanner.withoutValue().modRevision()).isLessThanOrEqualTo(revision);
+            }
+            return scanner.steps();
+        }
+    }
+
     private long stepsToFirst(long revision) {
-        try (VersionScanner scanner =
-                new VersionScanner(store, interval(0, 1_000_000), revision, null, mvcc.run(revision))) {
+        try (VersionScanner scanner = new VersionScanner(mvcc, store, interval(0, 1_000_000), revision, false)) {
             assertThat(scanner.next()).isTrue();
             return scanner.steps();
         }

@@ -67,7 +67,7 @@ class RecentChangesTest {
     private void change(long revision, String... keys) {
         ChangedKeys changed = new ChangedKeys();
         for (String key : keys) {
-            changed.add(revision, bytes(key), false, key.length());
+            changed.add(revision, bytes(key), ChangedKeys.Effect.UPDATE, key.length());
         }
         recent.add(changed);
     }

@@ -7,18 +7,18 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-class ReplacedKeysTest {
-    private final ReplacedKeys keys = new ReplacedKeys();
+class KeySpansTest {
+    private final KeySpans keys = new KeySpans();
 
     @Test
     void many_keys_take_bounded_memory_and_a_prefix_between_them_stays_out() {
         List<byte[]> added = new Random(1)
-                .ints(5L * ReplacedKeys.SPANS_MAX)
+                .ints(5L * KeySpans.SPANS_MAX)
                 .mapToObj(n -> bytes((n % 2 == 0 ? "a/" : "z/") + n))
                 .toList();
         added.forEach(key -> keys.add(key, key));
 
-        assertThat(keys.spans()).isLessThanOrEqualTo(ReplacedKeys.SPANS_MAX);
+        assertThat(keys.spans()).isLessThanOrEqualTo(KeySpans.SPANS_MAX);
         assertThat(added).allMatch(key -> keys.intersects(key, key));
         assertThat(keys.intersects(bytes("m/"), bytes("m0"))).isFalse();
     }

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Not thread-safe.
  */
-final class ReplacedKeys {
+public final class KeySpans {
     static final int SPANS_MAX = 4_096;
     private static final int KEY_BYTES_MAX = 128;
 
@@ -23,7 +23,7 @@ final class ReplacedKeys {
     private final NavigableMap<byte[], byte[]> spans = new TreeMap<>(Arrays::compareUnsigned);
 
     /** Adds the keys in [first, last]; null means no upper bound. */
-    void add(byte[] first, byte @Nullable [] last) {
+    public void add(byte[] first, byte @Nullable [] last) {
         byte[] from = truncated(first);
         byte[] to = truncated(last);
         Map.Entry<byte[], byte[]> met = spans.floorEntry(to);
@@ -45,7 +45,7 @@ final class ReplacedKeys {
     }
 
     /** Whether it contains a key in [first, last]; null means no upper bound. */
-    boolean intersects(byte[] first, byte @Nullable [] last) {
+    public boolean intersects(byte[] first, byte @Nullable [] last) {
         Map.Entry<byte[], byte[]> span = spans.floorEntry(truncated(last));
         return span != null && Arrays.compareUnsigned(span.getValue(), truncated(first)) >= 0;
     }
