@@ -1,7 +1,9 @@
 package io.ratiskv.server.watch;
 
 import io.ratiskv.server.mvcc.KeyEvent;
+import io.ratiskv.server.mvcc.KeySpans;
 import io.ratiskv.server.mvcc.LeaseKind;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 
@@ -21,6 +23,24 @@ public record EventBatch(
 
     LeaseKind kindOf(long lease) {
         return leases.getOrDefault(lease, LeaseKind.ENDED);
+    }
+
+    /** Adds the keys of the events. Ascending deletions of one revision, as those of a range, become one span. */
+    void addKeysTo(KeySpans keys) {
+        int first = 0;
+        for (int i = 1; i <= events.size(); i++) {
+            if (i == events.size() || !continues(events.get(i - 1), events.get(i))) {
+                keys.add(events.get(first).key(), events.get(i - 1).key());
+                first = i;
+            }
+        }
+    }
+
+    private static boolean continues(KeyEvent event, KeyEvent next) {
+        return event.deletes()
+                && next.deletes()
+                && event.revision() == next.revision()
+                && Arrays.compareUnsigned(event.key(), next.key()) < 0;
     }
 
     /** The approximate memory that the events retain. */

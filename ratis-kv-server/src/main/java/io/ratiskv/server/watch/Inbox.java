@@ -1,5 +1,6 @@
 package io.ratiskv.server.watch;
 
+import io.ratiskv.server.mvcc.KeySpans;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.Executor;
@@ -23,8 +24,16 @@ final class Inbox {
             @Nullable Gap gap,
             @Nullable Runnable call) {}
 
-    /** What happened up to a revision was not handed over. */
-    record Gap(long revision, long compactRevision) {}
+    /**
+     * The events up to a revision were not handed over.
+     *
+     * @param keys contains their keys; null if they are unknown
+     */
+    record Gap(
+            long revision, long compactRevision, @Nullable KeySpans keys) {}
+
+    /** While more gaps are queued, a new one does not record its keys, which may take a megabyte. */
+    private static final int GAPS_WITH_KEYS_MAX = 4;
 
     private static final Logger LOG = LoggerFactory.getLogger(Inbox.class);
 
@@ -34,6 +43,10 @@ final class Inbox {
     private final Deque<Item> items = new ArrayDeque<>();
     private long bytes;
     private @Nullable Gap gap;
+    private int gaps;
+    /** The newest revision that has arrived, as events or as a gap. */
+    private long revision;
+
     private boolean scheduled;
     private long overflows;
 
@@ -49,20 +62,31 @@ final class Inbox {
         synchronized (items) {
             if (bytes + size > bytesMax) {
                 overflows++;
-                gap = new Gap(batch.revision(), batch.compactRevision());
+                gap = new Gap(batch.revision(), batch.compactRevision(), droppedKeys(batch));
             } else {
                 settleGap();
                 bytes += size;
                 items.add(new Item(batch, size, null, null));
             }
+            revision = batch.revision();
             schedule();
         }
+    }
+
+    private @Nullable KeySpans droppedKeys(EventBatch batch) {
+        KeySpans keys = gap == null ? new KeySpans() : gap.keys();
+        if (keys == null || gaps >= GAPS_WITH_KEYS_MAX || batch.after() > revision) {
+            return null;
+        }
+        batch.addKeysTo(keys);
+        return keys;
     }
 
     /** @param hurry whether a watch waits for it */
     void gap(Gap wider, boolean hurry) {
         synchronized (items) {
             gap = wider;
+            revision = wider.revision();
             if (hurry) {
                 schedule();
             }
@@ -90,6 +114,7 @@ final class Inbox {
                 return null;
             }
             bytes -= item.bytes();
+            gaps -= item.gap() == null ? 0 : 1;
             return item;
         }
     }
@@ -119,6 +144,7 @@ final class Inbox {
         if (gap != null) {
             items.add(new Item(null, 0, gap, null));
             gap = null;
+            gaps++;
         }
     }
 

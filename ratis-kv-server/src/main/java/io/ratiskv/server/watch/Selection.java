@@ -6,6 +6,7 @@ import io.ratiskv.server.command.RangeMessages;
 import io.ratiskv.server.mvcc.ChangeQuery;
 import io.ratiskv.server.mvcc.KeyEvent;
 import io.ratiskv.server.mvcc.KeyInterval;
+import io.ratiskv.server.mvcc.KeySpans;
 import io.ratiskv.server.mvcc.WaiterFilter;
 import org.jspecify.annotations.Nullable;
 
@@ -38,6 +39,11 @@ record Selection(
 
     KeyInterval interval() {
         return RangeMessages.interval(key, rangeEnd);
+    }
+
+    boolean intersects(KeySpans keys) {
+        KeyInterval interval = interval();
+        return keys.intersects(interval.from(), interval.to());
     }
 
     /** Whether it takes the event, whose key is known to be in its range. */

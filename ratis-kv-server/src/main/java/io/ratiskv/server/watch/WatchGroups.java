@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * Routes events to the watches that they match. Watches with equal selections form one {@link WatchGroup}; single keys
@@ -144,15 +145,16 @@ final class WatchGroups {
     }
 
     /**
-     * Events up to {@code revision} were missed, so no earlier frame can be continued from. All events taken so far are
-     * sealed.
+     * Events up to {@code revision} were missed, so the affected groups cannot continue from an earlier frame. All events
+     * taken so far are sealed.
      */
-    void breakAt(long revision) {
+    void breakAt(long revision, Predicate<WatchGroup> affected) {
         for (WatchGroup group : all.values()) {
-            recentBytes -= group.breakAt(revision);
+            if (affected.test(group)) {
+                recentBytes -= group.breakAt(revision);
+                holding.remove(group);
+            }
         }
-        holding.clear();
-        unsealed.clear();
         skipTo(revision);
     }
 

@@ -8,6 +8,7 @@ import io.ratiskv.server.access.Caller;
 import io.ratiskv.server.access.Permissions;
 import io.ratiskv.server.access.RequestNeeds;
 import io.ratiskv.server.consensus.Refusal;
+import io.ratiskv.server.mvcc.KeySpans;
 import io.ratiskv.server.watch.CatchUp.Outcome;
 import io.ratiskv.server.watch.Watcher.State;
 import java.util.ArrayList;
@@ -90,33 +91,34 @@ final class WatchHub {
     void applied(EventBatch batch) {
         arrived = Math.max(arrived, batch.revision());
         if (batch.after() > groups.taken()) {
-            skipped(batch.after(), compactRevision);
+            skipped(batch.after(), compactRevision, null);
         }
         groups.take(batch);
         compacted(batch.compactRevision());
     }
 
-    /** Events up to {@code revision} did not come here. */
-    void skipped(long revision, long compacted) {
+    /** Events up to {@code revision} did not come here. If their keys are known, other watches stay synced. */
+    void skipped(long revision, long compacted, @Nullable KeySpans keys) {
         arrived = Math.max(arrived, revision);
         seal();
         if (revision > groups.taken()) {
-            parts.dropped(() -> fallBehind(revision));
+            parts.dropped(() -> fallBehind(
+                    revision, group -> keys == null || group.selection().intersects(keys)));
         }
         compacted(compacted);
     }
 
     /** Makes the synced watches read the events that were dropped up to {@code revision} from history. */
-    private void fallBehind(long revision) {
+    private void fallBehind(long revision, Predicate<WatchGroup> affected) {
         List<Watcher> lagging = new ArrayList<>();
         for (Watcher watcher : watches.all()) {
-            if (watcher.isSynced()) {
+            if (watcher.isSynced() && affected.test(watcher.group())) {
                 delivery.fallBehind(watcher);
                 lagging.add(watcher);
                 fallsBehind++;
             }
         }
-        groups.breakAt(revision);
+        groups.breakAt(revision, affected);
         lagging.forEach(delivery::advance);
     }
 

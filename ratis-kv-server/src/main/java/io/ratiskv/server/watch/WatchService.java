@@ -91,7 +91,7 @@ public final class WatchService {
      * from history. Thread: apply, or the thread that opens a store.
      */
     public void skipped(long revision, long compactRevision) {
-        inbox.gap(new Inbox.Gap(revision, compactRevision), isWanted());
+        inbox.gap(new Inbox.Gap(revision, compactRevision, null), isWanted());
     }
 
     /**
@@ -240,7 +240,7 @@ public final class WatchService {
         if (batch != null) {
             hub.applied(batch);
         } else if (gap != null) {
-            hub.skipped(gap.revision(), gap.compactRevision());
+            hub.skipped(gap.revision(), gap.compactRevision(), gap.keys());
         } else if (call != null) {
             call.run();
         }

@@ -138,6 +138,23 @@ class SlowWatchTest {
     }
 
     @Test
+    void a_delete_that_overflows_the_hand_over_buffer_makes_only_the_watches_of_its_keys_read_history() {
+        member = new WatchedState(SmallFrames.limits(500, LIMITS.recentBytesMax()));
+        member.apply(put("a1", "x".repeat(600)), put("a2", ""), put("a3", ""));
+        ReceivedEvents deleted = member.open(range("a2", "a3"));
+        ReceivedEvents unrelated = member.open(range("m", "n"));
+
+        member.apply(delete("a", "b"), put("z", ""));
+        member.apply(put("m", "1"));
+        member.hub.runAll();
+
+        assertThat(revisions(unrelated)).containsExactly(7L);
+        assertThat(member.pool.size()).isOne();
+        member.run();
+        assertThat(revisions(deleted)).containsExactly(5L);
+    }
+
+    @Test
     void watches_that_fell_behind_together_share_what_is_read() {
         member = new WatchedState(SmallFrames.limits(500, LIMITS.recentBytesMax()));
         List<ReceivedEvents> all = new ArrayList<>();
