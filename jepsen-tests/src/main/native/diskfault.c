@@ -1,6 +1,6 @@
 /*
  * Preloaded into a member: writes and syncs of its files can be slow, fail, or find the disk full; and what was written but
- * not synced is remembered, so that it can be taken back after a kill -9, as a power cut would.
+ * not synced is remembered, so that it can be taken back after a kill -9, as a power cut would. Random reads can be slow.
  *
  *   RKV_DISK          file with what DiskFault.java writes, and counters
  *   RKV_DISK_BELOW    only files whose path begins so
@@ -24,10 +24,12 @@
 #include <unistd.h>
 
 #define FDS 65536
+#define SCANS 256
 
 struct control {
     volatile int64_t sync_delay_us, sync_errno, sync_errors_left, write_errno, write_errors_left;
     volatile int64_t slow_syncs, failed_syncs, failed_writes, journaled_writes;
+    volatile int64_t read_delay_us, slow_reads;
 };
 struct record { int64_t offset, old_size, old_length; };
 
@@ -44,6 +46,11 @@ static ssize_t raw_write(int fd, const void *b, size_t n) {
     static ssize_t (*original)(int, const void *, size_t);
     if (!original) original = (__typeof__(original))dlsym(RTLD_NEXT, "write");
     return original(fd, b, n);
+}
+
+static ssize_t raw_pread(int fd, void *b, size_t n, off64_t at) {
+    ORIGINAL(pread64);
+    return original(fd, b, n, at);
 }
 
 static int raw_close(int fd) {
@@ -116,7 +123,7 @@ static void note(int fd, off_t offset, size_t length) {
         char link[64];
         snprintf(link, sizeof link, "/proc/self/fd/%d", fd);
         int reader = open(link, O_RDONLY | O_CLOEXEC);
-        got = reader < 0 ? 0 : pread(reader, entry + sizeof(struct record), old, offset);
+        got = reader < 0 ? 0 : raw_pread(reader, entry + sizeof(struct record), old, offset);
         if (reader >= 0) raw_close(reader);
         if (got < 0) got = 0;
     }
@@ -177,6 +184,22 @@ ssize_t pwritev64(int fd, const struct iovec *v, int count, off64_t at) {
     ORIGINAL(pwritev64);
     return ours(fd) && before_write(fd, at, total(v, count)) ? -1 : original(fd, v, count, at);
 }
+
+/* A read that continues the thread's previous one in that file is not delayed, because the kernel would have read ahead. */
+ssize_t pread64(int fd, void *b, size_t n, off64_t at) {
+    static __thread off64_t scanned_to[SCANS];
+    int64_t delay = control ? control->read_delay_us : 0;
+    if (delay > 0 && ours(fd)) {
+        if (at != scanned_to[fd % SCANS]) {
+            usleep((useconds_t)delay);
+            __atomic_add_fetch(&control->slow_reads, 1, __ATOMIC_RELAXED);
+        }
+        scanned_to[fd % SCANS] = at + (off64_t)n;
+    }
+    return raw_pread(fd, b, n, at);
+}
+
+ssize_t pread(int fd, void *b, size_t n, off_t at) { return pread64(fd, b, n, at); }
 
 static int synced(int fd, int (*original)(int)) {
     if (!ours(fd)) return original(fd);

@@ -34,6 +34,7 @@ public final class ClusterSpec {
     int firstPort;
     boolean clockFaults;
     boolean diskFaults;
+    boolean powerCuts = true;
     boolean diskRecords;
     long seed;
     String mainClass = ServerCommand.SERVER_MAIN;
@@ -170,6 +171,12 @@ public final class ClusterSpec {
     public ClusterSpec diskFaults() {
         diskFaults = true;
         return this;
+    }
+
+    /** Enables the disk faults that do not slow down a healthy disk, for measurements. */
+    public ClusterSpec diskFaultsWithoutPowerCuts() {
+        powerCuts = false;
+        return diskFaults();
     }
 
     /** Enables power cuts that also affect directory entries. Only for short runs; see {@link DiskRecord}. */

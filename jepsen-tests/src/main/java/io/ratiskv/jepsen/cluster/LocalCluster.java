@@ -139,7 +139,9 @@ public final class LocalCluster implements AutoCloseable {
                 place = place.preloading(ClockFault.library().toString(), clock.variables());
             }
             if (disk != null) {
-                place = place.preloading(DiskFault.library().toString(), disk.variables());
+                place = place.preloading(
+                        DiskFault.library().toString(),
+                        spec.powerCuts ? disk.variables() : disk.variablesWithoutPowerCuts());
             }
             DiskRecord record = spec.diskRecords ? new DiskRecord(home, data, false) : null;
             if (record != null) {

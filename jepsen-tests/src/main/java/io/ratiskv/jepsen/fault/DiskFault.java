@@ -39,6 +39,8 @@ public final class DiskFault {
     private static final int SLOW_SYNCS = 5;
     private static final int FAILED_SYNCS = 6;
     private static final int FAILED_WRITES = 7;
+    private static final int READ_DELAY = 9;
+    private static final int SLOW_READS = 10;
 
     private static final int RECORD_BYTES = 3 * Long.BYTES;
 
@@ -73,10 +75,24 @@ public final class DiskFault {
 
     /** What the library reads. */
     public Map<String, String> variables() {
-        return Map.of(
-                "RKV_DISK", page.file().toString(),
-                "RKV_DISK_BELOW", data + "/",
-                "RKV_DISK_JOURNAL", journal.toString());
+        Map<String, String> variables = new HashMap<>(variablesWithoutPowerCuts());
+        variables.put("RKV_DISK_JOURNAL", journal.toString());
+        return variables;
+    }
+
+    /** With these variables, the library keeps no undo log, so writes have their normal speed. */
+    public Map<String, String> variablesWithoutPowerCuts() {
+        return Map.of("RKV_DISK", page.file().toString(), "RKV_DISK_BELOW", data + "/");
+    }
+
+    /** Delays each positional read that is not sequential. The delays of different threads overlap. */
+    public void slowReads(Duration by) {
+        page.set(READ_DELAY, by.toNanos() / 1_000);
+    }
+
+    /** Returns the number of reads that were delayed so far. */
+    public long slowReads() {
+        return page.get(SLOW_READS);
     }
 
     /** Delays each sync by this time. */
@@ -104,6 +120,7 @@ public final class DiskFault {
     /** The disk works again. */
     public void heal() {
         page.set(SYNC_DELAY, 0);
+        page.set(READ_DELAY, 0);
         failSyncs(0, 0);
         failWrites(0, 0);
     }

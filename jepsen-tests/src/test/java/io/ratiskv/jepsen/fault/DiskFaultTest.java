@@ -33,6 +33,19 @@ class DiskFaultTest {
     }
 
     @Test
+    void only_random_reads_are_delayed_and_only_until_the_disk_is_healed() throws IOException {
+        try (ProgramProcess program = program()) {
+            program.ask("write abcdef");
+            disk.slowReads(Duration.ofMillis(1));
+            assertThat(program.ask("read 3") + program.ask("read 4") + program.ask("read 1"))
+                    .isEqualTo("deb");
+            disk.heal();
+            assertThat(program.ask("read 5")).isEqualTo("f");
+            assertThat(disk.slowReads()).isEqualTo(2);
+        }
+    }
+
+    @Test
     void a_power_cut_discards_exactly_the_writes_since_the_last_sync() throws IOException {
         try (ProgramProcess program = program()) {
             program.ask("write one,");

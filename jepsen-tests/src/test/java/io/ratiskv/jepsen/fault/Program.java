@@ -22,8 +22,8 @@ public final class Program {
     /** Starts; ends with its input. */
     public static void main(String[] args) throws IOException {
         BufferedReader in = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
-        try (FileChannel file =
-                FileChannel.open(Path.of(args[0]), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+        try (FileChannel file = FileChannel.open(
+                Path.of(args[0]), StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
             String line;
             while ((line = in.readLine()) != null) {
                 System.out.println(answer(line, file, Path.of(args[0])));
@@ -40,6 +40,11 @@ public final class Program {
             if (line.startsWith("write ")) {
                 file.write(ByteBuffer.wrap(line.substring(6).getBytes(StandardCharsets.UTF_8)));
                 return "ok";
+            }
+            if (line.startsWith("read ")) {
+                ByteBuffer one = ByteBuffer.allocate(1);
+                file.read(one, Long.parseLong(line.substring(5)));
+                return Character.toString(one.get(0));
             }
             return switch (line) {
                 case "sync" -> {

@@ -14,7 +14,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Writes a large number of keys to an empty cluster, then kills and restarts all members. */
 final class BulkLoad {
-    private static final double MIB = 1024.0 * 1024;
 
     private static final int IN_FLIGHT = 1_000;
 
@@ -39,11 +38,8 @@ final class BulkLoad {
                     .with(Metric.PER_SECOND, data.keys() / seconds)
                     .with(Metric.CPU, (cpuSeconds() - cpu) * 1e6 / data.keys());
         }
-        long resident = cluster.allProcesses().stream()
-                .mapToLong(process -> process.residentBytes().orElse(0))
-                .max()
-                .orElse(0);
-        return sample.with(Metric.RESIDENT_MAX, resident / MIB).with(Metric.RESTART, restartSeconds());
+        return sample.with(Metric.RESIDENT_MAX, cluster.residentMebibytesMax().orElse(0))
+                .with(Metric.RESTART, restartSeconds());
     }
 
     /** Writes every key once, each with its own request. */

@@ -38,6 +38,12 @@ record ComparisonPlan(
     /** The keys of a scenario without a warm-up. They are written beforehand, because ZooKeeper needs them. */
     static final int FIRST_KEYS = 1_000;
 
+    /** The duration of a random read in a {@code slow:} scenario, which is typical of a network disk. */
+    static final Duration SLOW_READ = Duration.ofMillis(1);
+
+    /** A shorter measurement can miss the flushes, compactions and garbage collections that its load causes. */
+    static final int SUSTAINED_SECONDS = 30;
+
     /** Enough to fill the caches of a store without a JIT compiler. */
     private static final Duration WARM_UP_NATIVE_MAX = Duration.ofSeconds(15);
 
@@ -75,6 +81,9 @@ record ComparisonPlan(
                 valueSize,
                 seconds(timing.settle()),
                 seconds(timing.measured())));
+        if (timing.measured().toSeconds() < SUSTAINED_SECONDS) {
+            lines.add("Measurements of less than " + SUSTAINED_SECONDS + " s can overstate sustained throughput.");
+        }
         if (scenarios.stream().anyMatch(Scenario::first)) {
             lines.add(String.format(
                     Locale.ROOT,

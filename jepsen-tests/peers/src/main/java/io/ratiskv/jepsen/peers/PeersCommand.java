@@ -3,6 +3,7 @@ package io.ratiskv.jepsen.peers;
 import io.ratiskv.jepsen.cluster.Hosts;
 import io.ratiskv.jepsen.cluster.Links;
 import io.ratiskv.jepsen.cluster.ShippedPrograms;
+import io.ratiskv.jepsen.fault.NativeCode;
 import io.ratiskv.jepsen.peers.harness.Benchmark;
 import io.ratiskv.jepsen.peers.harness.Machine;
 import io.ratiskv.jepsen.peers.harness.Timing;
@@ -63,6 +64,8 @@ import picocli.CommandLine.ParseResult;
             "Workloads: put@N, get@N, local-get@N, mixed@N, cas@N, txn@N, queue@N, add@N and transact@N keep N"
                     + " operations in flight; add and transact increment one key;"
                     + " put:R/s and the others start R operations per second, and put:R/s:random does so at random times;"
+                    + " put:half and the others do so at half of etcd's throughput in a preceding put@N;"
+                    + " slow:WORKLOAD makes each random disk read of ratis-kv take 1 ms;"
                     + " first:WORKLOAD runs a workload on a new cluster without a warm-up;"
                     + " watch@NxW keeps N puts in flight for W watchers; load writes many keys and restarts the"
                     + " cluster; failover kills the leader, and failover:frozen, failover:isolated and failover:disk"
@@ -71,7 +74,7 @@ import picocli.CommandLine.ParseResult;
             "  " + Scenario.ALL_NAMES,
             "",
             "Examples:",
-            "  bin/peers --etcd=/opt/etcd/etcd                     all workloads; takes about 90 minutes",
+            "  bin/peers --etcd=/opt/etcd/etcd                     all workloads; takes about three hours",
             "  bin/peers --workloads=put,get --rounds=5 -o md      puts and gets, as Markdown",
             "  bin/peers --stores=ours,rabbitmq --workloads=queue  messages",
             "  bin/peers tpcc --help                               the options of a command"
@@ -129,7 +132,7 @@ public final class PeersCommand extends Benchmark {
     private double settle = 2;
 
     @Option(names = "--seconds", paramLabel = "SECONDS", description = "Duration of each measurement.")
-    private double seconds = 6;
+    private double seconds = ComparisonPlan.SUSTAINED_SECONDS;
 
     @Option(
             names = "--first-seconds",
@@ -224,6 +227,12 @@ public final class PeersCommand extends Benchmark {
             });
         }
         List<Scenario> scenarios = Scenario.parseAll(workloads);
+        EtcdPeaks.validate(stores, scenarios);
+        if (scenarios.stream().anyMatch(Scenario::hasSlowReads)) {
+            NativeCode.unavailable().ifPresent(reason -> {
+                throw new IllegalArgumentException("slow reads are unavailable: " + reason);
+            });
+        }
         List<Store> selected = stores.stream().map(this::store).toList();
         if (selected.stream().noneMatch(store -> scenarios.stream().anyMatch(scenario -> scenario.runsOn(store)))) {
             throw new IllegalArgumentException("none of the stores " + stores + " supports " + workloads);
@@ -244,9 +253,10 @@ public final class PeersCommand extends Benchmark {
                 trials,
                 directory());
         List<Sample> samples = new ArrayList<>();
+        EtcdPeaks peaks = new EtcdPeaks();
         for (int round = 1; round <= rounds; round++) {
             for (Store store : plan.order(round)) {
-                new StoreRound(plan, store, round, sample -> {
+                new StoreRound(plan, store, round, peaks, sample -> {
                             samples.add(logged(sample));
                             save(tables(plan, samples));
                         })

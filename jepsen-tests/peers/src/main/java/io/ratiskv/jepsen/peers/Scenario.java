@@ -28,6 +28,9 @@ record Scenario(String name, Optional<Workload> workload, int watchers, boolean 
 
     private static final String FIRST = "first";
 
+    private static final String SLOW = "slow:";
+    private static final String HALF = ":half";
+
     private static final Pattern WATCH = Pattern.compile("watch@(\\d{1,6})x(\\d{1,6})");
     private static final int WATCHERS_MAX = 100_000;
 
@@ -62,11 +65,23 @@ record Scenario(String name, Optional<Workload> workload, int watchers, boolean 
         }
         if (name.startsWith(FIRST + ":")) {
             Scenario warm = parse(name.substring(FIRST.length() + 1));
-            if (warm.workload.isEmpty() || warm.watchers > 0 || warm.first) {
+            if (warm.workload.isEmpty()
+                    || warm.watchers > 0
+                    || warm.first
+                    || warm.hasSlowReads()
+                    || warm.isAtHalfPeak()) {
                 throw new IllegalArgumentException("workload '" + name
                         + "' is invalid; first: precedes a workload other than a watch, as in first:put@1");
             }
             return new Scenario(name, warm.workload, 0, true);
+        }
+        if (name.startsWith(SLOW)) {
+            Scenario fast = parse(Workload.parse(name.substring(SLOW.length())).typed());
+            return new Scenario(name, fast.workload, 0, false);
+        }
+        if (name.endsWith(HALF)) {
+            // EtcdPeaks replaces the rate.
+            return new Scenario(name, parse(name.replace(HALF, ":1/s")).workload, 0, false);
         }
         Matcher watch = WATCH.matcher(name);
         if (watch.matches()) {
@@ -93,12 +108,23 @@ record Scenario(String name, Optional<Workload> workload, int watchers, boolean 
                 .findFirst();
     }
 
+    /** Returns whether the members' disks delay reads, as in {@code slow:put@1000}. */
+    boolean hasSlowReads() {
+        return name.startsWith(SLOW);
+    }
+
+    /** Returns whether this is an open loop at half of etcd's peak throughput, as in {@code txn:half}. */
+    boolean isAtHalfPeak() {
+        return name.endsWith(HALF);
+    }
+
     boolean needsHosts() {
         return name.equals(LeaderFault.ISOLATED.workload);
     }
 
     boolean runsOn(Store store) {
-        return store.supports(workload.map(Workload::kind));
+        return store.supports(workload.map(Workload::kind))
+                && (!hasSlowReads() || store.withSlowReads().isPresent());
     }
 
     private String kind() {

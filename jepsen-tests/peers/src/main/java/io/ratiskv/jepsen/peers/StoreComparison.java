@@ -24,8 +24,12 @@ final class StoreComparison {
     /** The table shows these metrics; the JSON output has all. */
     private static final List<Metric> SHOWN = List.of(
             Metric.PER_SECOND,
+            Metric.SLOW_RATIO,
+            Metric.SLOW_READS,
             Metric.P50,
             Metric.P99,
+            Metric.P999,
+            Metric.MAX,
             Metric.FAILED,
             Metric.CPU,
             Metric.RESIDENT_MAX,

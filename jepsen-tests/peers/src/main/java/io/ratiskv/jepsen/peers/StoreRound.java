@@ -8,6 +8,7 @@ import io.ratiskv.cli.bench.load.Result;
 import io.ratiskv.cli.bench.load.Settings;
 import io.ratiskv.cli.bench.load.Target;
 import io.ratiskv.cli.bench.load.Workload;
+import io.ratiskv.jepsen.fault.DiskFault;
 import io.ratiskv.jepsen.peers.harness.ClusterSize;
 import io.ratiskv.jepsen.peers.report.Metric;
 import io.ratiskv.jepsen.peers.report.Sample;
@@ -17,8 +18,11 @@ import java.math.BigDecimal;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalDouble;
 import java.util.function.Consumer;
 
 /**
@@ -36,14 +40,16 @@ final class StoreRound {
     private final ComparisonPlan plan;
     private final Store store;
     private final int round;
+    private final EtcdPeaks peaks;
     private final Consumer<Sample> samples;
     /** Follows the name of each workload while the members are separated. */
     private String distance = "";
 
-    StoreRound(ComparisonPlan plan, Store store, int round, Consumer<Sample> samples) {
+    StoreRound(ComparisonPlan plan, Store store, int round, EtcdPeaks peaks, Consumer<Sample> samples) {
         this.plan = plan;
         this.store = store;
         this.round = round;
+        this.peaks = peaks;
         this.samples = samples;
     }
 
@@ -101,7 +107,10 @@ final class StoreRound {
         boolean onHosts = scenarios.get(0).needsHosts() || !plan.roundTrips().isEmpty();
         succeeds(scenarios, () -> {
             Path directory = plan.directory().resolve(store.name());
-            try (StoreCluster cluster = onHosts ? store.startOnHosts(directory) : store.start(directory)) {
+            Store variant = scenarios.stream().anyMatch(Scenario::hasSlowReads)
+                    ? store.withSlowReads().orElseThrow()
+                    : store;
+            try (StoreCluster cluster = onHosts ? variant.startOnHosts(directory) : variant.start(directory)) {
                 measurement.of(cluster);
             }
         });
@@ -125,6 +134,7 @@ final class StoreRound {
     }
 
     private void workloads(StoreCluster cluster, List<Scenario> scenarios) throws Exception {
+        samples.accept(StoreComparison.labeled(withMemory(Sample.EMPTY, cluster), store.name(), round, "idle"));
         Data data = data(plan.keys());
         if (scenarios.stream()
                 .flatMap(scenario -> scenario.workload().stream())
@@ -143,18 +153,43 @@ final class StoreRound {
         if (!plan.roundTrips().isEmpty()) {
             Thread.sleep(ADAPTATION.toMillis());
         }
+        Map<Workload, Double> withFastReads = new HashMap<>();
         for (Scenario scenario : scenarios) {
             succeeds(List.of(scenario), () -> {
                 restartDeadMembers(cluster);
-                run(
-                                cluster,
-                                data,
-                                scenario,
-                                plan.timing().settle(),
-                                plan.timing().measured())
-                        .ifPresent(result -> report(scenario, Sample.of(result)));
+                if (scenario.hasSlowReads()) {
+                    double fast = withFastReads.getOrDefault(scenario.workload().orElseThrow(), 0.0);
+                    report(scenario, withMemory(withSlowReads(cluster, data, scenario, fast), cluster));
+                    return;
+                }
+                run(cluster, data, scenario).ifPresent(result -> {
+                    withFastReads.put(result.workload(), result.perSecond());
+                    peaks.record(store.name(), result.workload(), result.perSecond());
+                    report(scenario, withMemory(Sample.of(result), cluster));
+                });
             });
         }
+    }
+
+    private Sample withSlowReads(StoreCluster cluster, Data data, Scenario scenario, double fastPerSecond)
+            throws Exception {
+        List<DiskFault> disks = cluster.disks();
+        long before = disks.stream().mapToLong(DiskFault::slowReads).sum();
+        long started = System.nanoTime();
+        disks.forEach(disk -> disk.slowReads(ComparisonPlan.SLOW_READ));
+        try {
+            Result result = run(cluster, data, scenario).orElseThrow();
+            long reads = disks.stream().mapToLong(DiskFault::slowReads).sum() - before;
+            Sample sample = Sample.of(result).with(Metric.SLOW_READS, reads * 1e9 / (System.nanoTime() - started));
+            return fastPerSecond > 0 ? sample.with(Metric.SLOW_RATIO, result.perSecond() / fastPerSecond) : sample;
+        } finally {
+            disks.forEach(DiskFault::heal);
+        }
+    }
+
+    private static Sample withMemory(Sample sample, StoreCluster cluster) {
+        OptionalDouble resident = cluster.residentMebibytesMax();
+        return resident.isPresent() ? sample.with(Metric.RESIDENT_MAX, resident.getAsDouble()) : sample;
     }
 
     /** Reports the first part of the cluster's life as several samples, which show how soon it gets faster. */
@@ -200,6 +235,7 @@ final class StoreRound {
                 boolean isWatch = scenario.watchers() > 0;
                 Duration time = isWatch ? share.multipliedBy(ComparisonPlan.WARM_UP_PASSES) : share;
                 if ((pass == 0 || !isWatch)
+                        && peaks.workloadOf(scenario).isPresent()
                         && !succeeds(List.of(scenario), () -> run(cluster, data, scenario, time, NO_TIME))) {
                     working.remove(scenario);
                 }
@@ -217,10 +253,16 @@ final class StoreRound {
         cluster.awaitServing();
     }
 
+    private Optional<Result> run(StoreCluster cluster, Data data, Scenario scenario) throws Exception {
+        return run(
+                cluster, data, scenario, plan.timing().settle(), plan.timing().measured());
+    }
+
     /** Returns an empty result if the store does not support the workload. */
     private Optional<Result> run(StoreCluster cluster, Data data, Scenario scenario, Duration settle, Duration measured)
             throws Exception {
-        Workload workload = scenario.workload().orElseThrow();
+        Workload workload = peaks.workloadOf(scenario)
+                .orElseThrow(() -> new IllegalStateException("the measurement of etcd's peak has failed"));
         try (Target target = cluster.connect(data, access(workload.kind()))) {
             return target.supports(workload.kind())
                     ? Optional.of(BenchRun.run(

@@ -32,6 +32,8 @@ class PeersCommandTest {
                 "--stores=previous --previous=. | is not an unpacked release archive",
                 "--stores=limit --workloads=get@1 | none of the stores",
                 "--round-trip=2ms,10        | --round-trip accepts times",
+                "--workloads=txn@8,txn:half | name etcd first",
+                "--stores=etcd --workloads=put@8,txn:half | such as txn@256",
                 "-o xml                     | --output",
                 "keyz                       | Unmatched argument",
                 "keys --keys=1000000,1      | --keys must be at least 1,000",

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ratiskv.cli.bench.load.Kind;
+import io.ratiskv.cli.bench.load.Workload;
 import io.ratiskv.jepsen.peers.harness.Timing;
 import io.ratiskv.jepsen.peers.store.RatisKvStore;
 import io.ratiskv.jepsen.peers.store.Store;
@@ -40,6 +41,30 @@ class ScenarioTest {
                 .containsExactly("put@1 true", "put:20/s true", "put@1 false");
         assertThatThrownBy(() -> Scenario.parse("first:failover")).hasMessageContaining("first:put@1");
         assertThatThrownBy(() -> Scenario.parse("first:watch@16x100")).hasMessageContaining("other than a watch");
+    }
+
+    @Test
+    void half_of_the_peak_is_that_of_etcd_and_stays_the_same_in_later_rounds() {
+        EtcdPeaks peaks = new EtcdPeaks();
+        Scenario half = Scenario.parse("txn:half");
+        peaks.record("ours", Workload.parse("txn@256"), 3_000);
+        peaks.record("etcd", Workload.parse("put@256"), 9_000);
+        assertThat(peaks.workloadOf(half)).isEmpty();
+
+        peaks.record("etcd", Workload.parse("txn@256"), 1_200);
+        peaks.record("etcd", Workload.parse("txn@1"), 400);
+        assertThat(peaks.workloadOf(half)).contains(Workload.parse("txn:600/s:random"));
+
+        peaks.record("etcd", Workload.parse("txn@256"), 1_500);
+        assertThat(peaks.workloadOf(half)).contains(Workload.parse("txn:600/s:random"));
+    }
+
+    @Test
+    void slow_reads_are_skipped_on_stores_whose_reads_cannot_be_delayed() {
+        Scenario slow = Scenario.parse("slow:put@8");
+        assertThat(slow.workload()).contains(Workload.parse("put@8"));
+        assertThat(slow.runsOn(RatisKvStore.product("1g"))).isTrue();
+        assertThat(slow.runsOn(new ZooKeeperStore("1g"))).isFalse();
     }
 
     @Test

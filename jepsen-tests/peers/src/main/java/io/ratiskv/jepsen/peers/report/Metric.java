@@ -16,6 +16,10 @@ public enum Metric {
     ROWS("rows/s"),
     /** The rows per second of a set, divided by those of single-table jobs in the same round. */
     SET_RATIO("ratio to single tables"),
+    /** The throughput with slow reads, divided by that of the same workload and cluster without them. */
+    SLOW_RATIO("ratio to fast reads"),
+    /** The delayed reads of all members. Without any, the caches hold all data. */
+    SLOW_READS("slow reads/s"),
     LOWEST_RATIO("min ratio"),
     HIGHEST_RATIO("max ratio"),
     /** Messages that were committed but not yet in their queue. */

@@ -8,6 +8,7 @@ import io.ratiskv.jepsen.cluster.Hosts;
 import io.ratiskv.jepsen.cluster.LocalCluster;
 import io.ratiskv.jepsen.cluster.Member;
 import io.ratiskv.jepsen.cluster.ServerProcess;
+import io.ratiskv.jepsen.fault.DiskFault;
 import io.ratiskv.jepsen.wire.WireConnection;
 import io.ratiskv.jepsen.workload.Clients;
 import io.ratiskv.protocol.Consistency;
@@ -35,6 +36,13 @@ final class RatisKvCluster implements StoreCluster {
     @Override
     public List<ServerProcess> processes() {
         return cluster.members().stream().map(Member::process).toList();
+    }
+
+    @Override
+    public List<DiskFault> disks() {
+        return cluster.members().stream()
+                .flatMap(member -> member.disk().stream())
+                .toList();
     }
 
     @Override

@@ -18,12 +18,18 @@ public final class RatisKvStore implements Store {
     private final ShippedPrograms programs;
     private final String heap;
     private final boolean limit;
+    private final boolean slowReads;
 
     private RatisKvStore(String name, ShippedPrograms programs, String heap, boolean limit) {
+        this(name, programs, heap, limit, false);
+    }
+
+    private RatisKvStore(String name, ShippedPrograms programs, String heap, boolean limit, boolean slowReads) {
         this.programs = programs;
         this.name = name;
         this.heap = heap;
         this.limit = limit;
+        this.slowReads = slowReads;
     }
 
     /** Returns the complete product, with this maximum heap for each member, such as {@code 1g}. */
@@ -68,6 +74,11 @@ public final class RatisKvStore implements Store {
         return !limit || kind.filter(Kind.PUT::equals).isPresent();
     }
 
+    @Override
+    public Optional<Store> withSlowReads() {
+        return Optional.of(new RatisKvStore(name, programs, heap, limit, true));
+    }
+
     /** The ratis-kv client retries on other members by itself. */
     @Override
     public Duration attemptTimeout() {
@@ -91,6 +102,6 @@ public final class RatisKvStore implements Store {
         if (limit) {
             spec.sabotage(EMPTY_STATE);
         }
-        return spec;
+        return slowReads ? spec.diskFaultsWithoutPowerCuts() : spec;
     }
 }

@@ -26,6 +26,11 @@ public interface Store {
         return true;
     }
 
+    /** Returns a variant whose clusters have {@link StoreCluster#disks}; empty if its reads cannot be delayed. */
+    default Optional<Store> withSlowReads() {
+        return Optional.empty();
+    }
+
     /** Returns whether the members have a JIT compiler, and therefore get faster for minutes after they start. */
     default boolean compilesWhileRunning() {
         return true;

@@ -6,10 +6,12 @@ import io.ratiskv.jepsen.cluster.Host;
 import io.ratiskv.jepsen.cluster.Hosts;
 import io.ratiskv.jepsen.cluster.Poll;
 import io.ratiskv.jepsen.cluster.ServerProcess;
+import io.ratiskv.jepsen.fault.DiskFault;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalDouble;
 import java.util.OptionalInt;
 
 /** A running cluster of a {@link Store}. Members are numbered from 0. Not thread-safe. */
@@ -23,6 +25,19 @@ public interface StoreCluster extends AutoCloseable {
     /** The processes whose CPU time and memory count: the members, and whatever else the store needs. */
     default List<ServerProcess> allProcesses() {
         return processes();
+    }
+
+    /** Returns the resident memory of the largest process, in MiB; empty if it is unknown. */
+    default OptionalDouble residentMebibytesMax() {
+        return allProcesses().stream()
+                .flatMapToLong(process -> process.residentBytes().stream())
+                .mapToDouble(bytes -> bytes / (1024.0 * 1024))
+                .max();
+    }
+
+    /** The controls of the members' disks; see {@link Store#withSlowReads}. */
+    default List<DiskFault> disks() {
+        return List.of();
     }
 
     /** The members' hosts; empty on the loopback interface. */

@@ -90,7 +90,7 @@ public final class TpccCommand extends Benchmark {
     private double warmUpSeconds = 90;
 
     @Option(names = "--seconds", paramLabel = "SECONDS", description = "Duration of each measurement.")
-    private double seconds = 6;
+    private double seconds = 30;
 
     @Option(names = "--rounds", paramLabel = "N", description = "Measurements for each store and number of threads.")
     private int rounds = 3;
