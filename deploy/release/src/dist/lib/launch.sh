@@ -52,6 +52,16 @@ class_path() {
     echo "${jars[*]}"
 }
 
+# server_options NAME HEAP: sets `options` to the JVM options of a member or a gateway.
+server_options() {
+    options=("@$root/lib/$1.options")
+    # Makes G1 the default also with one CPU or less than 2 GiB, without selecting it. Java 26 deprecates the option.
+    ((java_version >= 26)) || options+=(-XX:+AlwaysActAsServerClassMachine)
+    ((java_version < 24)) || options+=(--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow)
+    # By default, the initial heap is 1/64 of the machine's memory, and the JVM fills it before it collects old objects.
+    options+=(-Xms192m "-Xmx$2")
+}
+
 # allow_collector OPTIONS: if the user selects a garbage collector, adds to `options` what deselects the launcher's. A
 # JVM does not start with two.
 allow_collector() {

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fabric8.kubernetes.api.model.Quantity;
 import io.ratiskv.server.config.ServerConfig;
+import io.ratiskv.testing.Checkout;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -292,7 +293,8 @@ class ManifestRulesTest {
 
     @Test
     void a_member_resolves_the_new_address_of_a_replaced_pod_within_a_second() throws IOException {
-        assertThat(Files.readAllLines(OPTIONS)).contains("-Dsun.net.inetaddr.ttl=1");
+        assertThat(Files.readAllLines(Path.of("..", Checkout.SHARED_JVM_OPTIONS)))
+                .contains("-Dsun.net.inetaddr.ttl=1");
     }
 
     @Test

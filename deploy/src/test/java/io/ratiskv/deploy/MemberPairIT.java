@@ -3,6 +3,7 @@ package io.ratiskv.deploy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ratiskv.deploy.hook.HookMain;
+import io.ratiskv.testing.Checkout;
 import io.ratiskv.testing.Jvms;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -112,6 +113,7 @@ class MemberPairIT {
         ProcessBuilder builder = Jvms.process(
                 main,
                 List.of(
+                        "@../" + Checkout.SHARED_JVM_OPTIONS,
                         "@src/image/app/member.options",
                         "-Xmx448m",
                         "-Djdk.net.hosts.file=" + names,

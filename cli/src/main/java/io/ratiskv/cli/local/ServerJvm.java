@@ -2,12 +2,15 @@ package io.ratiskv.cli.local;
 
 import io.ratiskv.protocol.platform.Platform;
 import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -39,19 +42,9 @@ public record ServerJvm(String classPath, String heap, List<String> javaOptions,
 
     private static final String MAIN_CLASS = "io.ratiskv.server.KvServerMain";
 
-    private static final List<String> COMPILE_THRESHOLDS = List.of(
-            "-XX:Tier0InvokeNotifyFreqLog=5",
-            "-XX:Tier3InvocationThreshold=60",
-            "-XX:Tier3InvokeNotifyFreqLog=8",
-            "-XX:Tier4InvocationThreshold=600",
-            "-XX:Tier4MinInvocationThreshold=200",
-            "-XX:Tier4CompileThreshold=2000");
     private static final int FIRST_HEAP_MIB = 192;
 
     private static final Path HUGE_PAGES = Path.of("/sys/kernel/mm/transparent_hugepage/enabled");
-
-    /** A JVM does not start if two collectors are selected. */
-    private static final Pattern OTHER_COLLECTOR = Pattern.compile("-XX:\\+Use(Serial|G1|Z|Shenandoah|Epsilon)GC");
 
     private static final Pattern SIZE = Pattern.compile("(\\d{1,9})([kmg])");
 
@@ -83,6 +76,9 @@ public record ServerJvm(String classPath, String heap, List<String> javaOptions,
     List<String> detachedJava(List<String> flags) {
         List<String> line = new ArrayList<>(Platform.CURRENT.detach());
         line.addAll(java(flags));
+        if (Runtime.version().feature() < 26) { // As in server_options of launch.sh.
+            line.add("-XX:+AlwaysActAsServerClassMachine");
+        }
         return line;
     }
 
@@ -121,17 +117,11 @@ public record ServerJvm(String classPath, String heap, List<String> javaOptions,
         List<String> line = new ArrayList<>();
         line.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         line.add("-Xmx" + heap);
-        // The same options as in the image (member.options). By default, direct memory could grow as large as the heap.
+        // As in member.options. By default, direct memory could grow as large as the heap.
         line.add("-XX:MaxDirectMemorySize=256m");
-        String given = javaOptions + " " + System.getenv("JAVA_TOOL_OPTIONS") + " " + System.getenv("JDK_JAVA_OPTIONS");
-        if (!OTHER_COLLECTOR.matcher(given).find()) {
-            line.add("-XX:+UseParallelGC");
-        }
-        line.add("-XX:MaxNewSize=96m");
-        line.addAll(List.of("-XX:MaxInlineLevel=6", "-XX:InlineSmallCode=1000", "-XX:FreqInlineSize=150"));
-        line.add("-XX:Tier3LoadFeedback=10000");
-        if (!javaOptions.contains("-XX:TieredStopAtLevel=1")) { // That option asks for as little compiling as possible.
-            line.addAll(COMPILE_THRESHOLDS);
+        line.addAll(sharedOptions());
+        if (javaOptions.contains("-XX:TieredStopAtLevel=1")) { // That option asks for as little compiling as possible.
+            line.removeIf(option -> option.matches("-XX:Tier.*(Threshold|FreqLog)=.*"));
         }
         // As in bin/ratis-kv-server of a release. The JVM does not start if the initial heap exceeds the maximum.
         if (!isSmallerThan(heap, FIRST_HEAP_MIB) && javaOptions.stream().noneMatch(ServerJvm::boundsHeap)) {
@@ -140,10 +130,6 @@ public record ServerJvm(String classPath, String heap, List<String> javaOptions,
         if (Platform.CURRENT.hasKernelFiles()) {
             line.addAll(hugePages(HUGE_PAGES));
         }
-        line.add("-XX:+ExitOnOutOfMemoryError");
-        // Members re-resolve names frequently. Java reads this property only once, and an agent may resolve a name
-        // before the member can set it.
-        line.add("-Dsun.net.inetaddr.ttl=1");
         if (Runtime.version().feature() >= 24) {
             line.add("--enable-native-access=ALL-UNNAMED");
             line.add("--sun-misc-unsafe-memory-access=allow");
@@ -153,6 +139,17 @@ public record ServerJvm(String classPath, String heap, List<String> javaOptions,
         line.add("-cp");
         line.add(classPath);
         return line;
+    }
+
+    private static List<String> sharedOptions() {
+        try (InputStream file = Objects.requireNonNull(ServerJvm.class.getResourceAsStream("jvm.options"))) {
+            return new String(file.readAllBytes(), StandardCharsets.UTF_8)
+                    .lines()
+                    .filter(line -> line.startsWith("-"))
+                    .toList();
+        } catch (IOException e) {
+            throw new LocalClusterException("cannot read jvm.options in the jar of kvctl: " + e.getMessage(), e);
+        }
     }
 
     /**

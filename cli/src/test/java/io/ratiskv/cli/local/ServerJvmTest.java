@@ -2,8 +2,10 @@ package io.ratiskv.cli.local;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ratiskv.testing.Checkout;
 import java.io.File;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -39,11 +41,15 @@ final class ServerJvmTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"-XX:+UseG1GC, false", "-XX:+UseZGC, false", "-XX:+UseMaximumCompactionOnSystemGC, true"})
-    void a_collector_in_the_options_replaces_the_default(String option, boolean hasDefault) {
-        List<String> line = new ServerJvm("server.jar", "512m", List.of(option), List.of()).java(List.of());
+    @CsvSource({"-XX:ActiveProcessorCount=1, G1", "-XX:+UseParallelGC, Parallel", "-XX:+UseSerialGC, Serial"})
+    void the_collector_is_g1_unless_an_option_selects_another(String option, String collector) throws IOException {
+        List<String> line =
+                new ServerJvm("server.jar", "512m", List.of(option), List.of()).detachedJava(List.of("-Xlog:gc"));
+        line.add("-version");
 
-        assertThat(line.contains("-XX:+UseParallelGC")).isEqualTo(hasDefault);
+        Process java = new ProcessBuilder(line).redirectErrorStream(true).start();
+
+        assertThat(java.getInputStream()).asString(StandardCharsets.UTF_8).contains("Using " + collector);
     }
 
     @Test
@@ -56,7 +62,7 @@ final class ServerJvmTest {
 
     @Test
     void local_members_use_the_same_jit_compiler_options_as_the_image() throws IOException {
-        List<String> ofImage = Files.readAllLines(Path.of("../deploy/src/image/app/member.options")).stream()
+        List<String> ofImage = Files.readAllLines(Path.of("..", Checkout.SHARED_JVM_OPTIONS)).stream()
                 .filter(option -> option.matches("-XX:.*(Inline|Tier).*"))
                 .toList();
 

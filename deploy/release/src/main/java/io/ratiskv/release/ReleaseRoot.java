@@ -70,8 +70,10 @@ public final class ReleaseRoot {
         copy(checkout.resolve("deploy/roll-out"), "deploy/roll-out");
         copy(checkout.resolve("LICENSE"), "LICENSE");
         copy(checkout.resolve("NOTICE"), "NOTICE");
-        copy(checkout.resolve("deploy/src/image/app/member.options"), "lib/member.options");
-        copy(checkout.resolve("deploy/src/image/app/gateway.options"), "lib/gateway.options");
+        String shared = Files.readString(checkout.resolve("cli/src/main/resources/io/ratiskv/cli/local/jvm.options"));
+        for (String file : List.of("member.options", "gateway.options")) {
+            write("lib/" + file, shared + Files.readString(checkout.resolve("deploy/src/image/app/" + file)));
+        }
     }
 
     /**

@@ -101,6 +101,61 @@ class ImageFilesIT {
         assertThat(run(line)).contains("ratis-kv-server " + System.getProperty("release.version"));
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "JAVA_TOOL_OPTIONS=-XX:ActiveProcessorCount=1, G1",
+        "JAVA_TOOL_OPTIONS=-XX:+UseParallelGC, Parallel",
+        "JDK_JAVA_OPTIONS=-XX:+UseSerialGC, Serial",
+        "_JAVA_OPTIONS=-XX:+UseParallelGC, Parallel",
+        "_JAVA_OPTIONS=-XX:-UseParallelGC -XX:+UseZGC, The Z"
+    })
+    void the_collector_is_g1_unless_a_variable_selects_another(String variable, String collector) throws Exception {
+        for (String file : List.of("member.options", "gateway")) {
+            assertThat(run(List.of(
+                            "env",
+                            variable,
+                            JAVA,
+                            "-Xmx512m",
+                            "-Xlog:gc",
+                            "--dry-run",
+                            "@" + app.resolve(file),
+                            "@" + app.resolve("class-path"),
+                            "io.ratiskv.deploy.PodMain")))
+                    .contains("Using " + collector);
+        }
+        assertThat(launch("server", variable, "")).contains("Using " + collector);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "server, -XX:+UseParallelGC, Parallel",
+        "gateway, -XX:-UseParallelGC -XX:+UseSerialGC, Serial",
+        "gateway, -Xmx1g, G1"
+    })
+    void the_variable_of_a_launcher_selects_the_collector(String program, String options, String collector)
+            throws Exception {
+        assertThat(launch(program, "JAVA_TOOL_OPTIONS=-XX:ActiveProcessorCount=1", options))
+                .contains("Using " + collector);
+    }
+
+    @Test
+    void members_and_gateways_have_the_shared_options() {
+        assertThat(List.of("member.options", "gateway"))
+                .allSatisfy(
+                        file -> assertThat(app.resolve(file)).content().contains("\n-XX:+ExitOnOutOfMemoryError\n"));
+    }
+
+    /** Runs a launcher of the release, whose JVM only prints its collector and version. */
+    private static String launch(String program, String variable, String options) throws Exception {
+        String own = program.equals("server") ? "RATISKV_JAVA_OPTS=" : "RATISKV_GATEWAY_JAVA_OPTS=";
+        return run(List.of(
+                "env",
+                "CACHE_DIRECTORY=" + directory,
+                variable,
+                own + options + " -Xlog:gc -version",
+                release + "/bin/ratis-kv-" + program));
+    }
+
     @AfterEach
     void stop_the_member() throws Exception {
         if (Files.exists(cluster)) {

@@ -54,12 +54,16 @@ public final class ImageRoot {
         kvctl.add(find(release.resolve("lib"), "cli-*.jar"));
         kvctl.addAll(listed("kvctl"));
 
-        write("member.options", read("lib/member.options"));
+        // As in server_options of launch.sh. This program runs on the Java of the image.
+        String g1 = Runtime.version().feature() < 26 ? "-XX:+AlwaysActAsServerClassMachine\n" : "";
+        write("member.options", g1 + read("lib/member.options"));
         write("hook.options", read("image/hook.options"));
         write("class-path", install(member));
         // An argument file cannot include another one.
         write("kvctl", read("image/kvctl.options") + install(kvctl) + "io.ratiskv.cli.Kvctl\n");
-        write("gateway", read("lib/gateway.options") + install(listed("gateway")) + "io.ratiskv.gateway.GatewayMain\n");
+        write(
+                "gateway",
+                g1 + read("lib/gateway.options") + install(listed("gateway")) + "io.ratiskv.gateway.GatewayMain\n");
         // Fails if the release was built without this architecture.
         find(app.resolve("native"), "librocksdbjni-*");
     }

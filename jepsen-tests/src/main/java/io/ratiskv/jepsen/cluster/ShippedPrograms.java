@@ -24,7 +24,6 @@ public final class ShippedPrograms {
     public static final ShippedPrograms WITH_TEST_CLASSES = new ShippedPrograms(null, true);
 
     private static final String SERVER_JAR = "ratis-kv-server-.*(?<!tests)\\.jar";
-    private static final Path OPTIONS_IN_CHECKOUT = Path.of("deploy/src/image/app");
 
     /** The {@code lib} directory of a release; null for this build. */
     private final @Nullable Path lib;
@@ -120,20 +119,18 @@ public final class ShippedPrograms {
 
     /** Returns the options of {@code bin/ratis-kv-server}, with this maximum heap. */
     List<String> memberFlags(String heap) {
-        return List.of(
-                options("member.options"),
-                "-Xms192m",
-                "-Xmx" + heap,
-                "-XX:+UseTransparentHugePages",
-                "-Xlog:pagesize=off");
+        return options("member", "-Xms192m", "-Xmx" + heap, "-XX:+UseTransparentHugePages", "-Xlog:pagesize=off");
     }
 
     /** Returns the options of {@code bin/ratis-kv-gateway}, with this maximum heap. */
     public List<String> gatewayFlags(String heap) {
-        return List.of(options("gateway.options"), "-Xms192m", "-Xmx" + heap);
+        return options("gateway", "-Xms192m", "-Xmx" + heap);
     }
 
-    private String options(String file) {
-        return "@" + (lib == null ? Checkout.root().resolve(OPTIONS_IN_CHECKOUT) : lib).resolve(file);
+    private List<String> options(String program, String... more) {
+        List<String> files = lib == null
+                ? Checkout.jvmOptions(Checkout.root(), program)
+                : List.of("@" + lib.resolve(program + ".options"));
+        return Stream.concat(files.stream(), Stream.of(more)).toList();
     }
 }

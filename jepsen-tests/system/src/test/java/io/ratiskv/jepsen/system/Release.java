@@ -69,7 +69,7 @@ record Release(Path root, String version) {
         String classPath = Checkout.classPath(root.resolve("cli/target"), program);
         List<String> line = new ArrayList<>();
         line.add(Jvms.JAVA);
-        line.add("@" + root.resolve("deploy/src/image/app/" + program + ".options"));
+        line.addAll(Checkout.jvmOptions(root, program));
         line.addAll(Jvms.FRUGAL);
         if (program.equals("member")) {
             line.addAll(ClassArchive.flags(classPath));
