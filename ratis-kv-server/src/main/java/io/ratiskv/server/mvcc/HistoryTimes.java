@@ -29,7 +29,7 @@ public final class HistoryTimes {
     /** Samples are at least this far apart. */
     static final long SPACING_MILLIS = 1_000;
 
-    /** The maximum number of samples. Beyond it, every second sample of the older half is dropped. */
+    /** The maximum number of samples. Beyond it, the older half is thinned. */
     static final int SAMPLES_MAX = 4_096;
 
     private static final char ROW = 't';
@@ -106,7 +106,10 @@ public final class HistoryTimes {
         put(batch, logTimeMillis, new Sample(revision, null));
         forget(batch, compactRevision);
         if (samples.size() > SAMPLES_MAX) {
-            thin(batch);
+            // As precise as possible, but with room for a while. A share of 64 suffices for ten years.
+            for (int share = SAMPLES_MAX; samples.size() > SAMPLES_MAX - SAMPLES_MAX / 16; share /= 2) {
+                thin(batch, share);
+            }
         }
     }
 
@@ -173,10 +176,18 @@ public final class HistoryTimes {
         return false;
     }
 
-    private void thin(StoreBatch batch) {
+    /**
+     * Drops samples where the resulting gap is at most 1/{@code share} of its age. The others keep their revisions, so
+     * thinning can delay a compaction but never advance it.
+     */
+    private void thin(StoreBatch batch, int share) {
         List<Long> times = List.copyOf(samples.keySet());
-        for (int position = 1; position < times.size() / 2; position += 2) {
+        for (int position = 1; position < times.size() - SAMPLES_MAX / 2; position++) {
             long time = times.get(position);
+            long next = times.get(position + 1);
+            if ((next - samples.lowerKey(time)) * share > samples.lastKey() - next) {
+                continue;
+            }
             Span span = requireNonNull(samples.remove(time)).span();
             batch.delete(Family.META, KeyLayout.row(ROW, time));
             if (span != null) {

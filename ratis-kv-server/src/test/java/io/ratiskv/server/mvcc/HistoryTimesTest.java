@@ -87,6 +87,28 @@ final class HistoryTimesTest {
         assertThat(HistoryTimes.load(store).spans()).isEqualTo(times.spans());
     }
 
+    @Test
+    void samples_that_release_0_6_has_merged_never_cause_an_early_compaction() {
+        long minute = 60_000;
+        int merged = 50_000;
+        int retained = 10_000;
+        // Revision N is written in minute N. One row covers all that precede the upgrade.
+        ByteBuffer row = ByteBuffer.allocate(5 * Long.BYTES);
+        row.asLongBuffer().put(new long[] {2, 2, merged, 2 * minute, merged * minute});
+        StoreBatch batch = store.newBatch();
+        batch.put(Family.META, KeyLayout.row('t', 2 * minute), row.array());
+        store.write(batch);
+        times = HistoryTimes.load(store);
+        revision = merged;
+
+        for (long now = merged + 1; now <= merged + 2 * retained; now++) {
+            entry(now * minute, 1, now * minute);
+            long oldest = now - retained;
+            compactRevision = Math.max(compactRevision, times.revisionAt(oldest * minute));
+            assertThat(compactRevision).isBetween(oldest <= merged ? 2 : oldest - retained / 50, oldest);
+        }
+    }
+
     private void entry(long logTimeMillis, int revisions, long wallTimeMillis) {
         StoreBatch batch = store.newBatch();
         times.sample(batch, logTimeMillis, revision + revisions, compactRevision);
