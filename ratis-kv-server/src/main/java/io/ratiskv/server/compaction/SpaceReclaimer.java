@@ -30,7 +30,8 @@ import org.slf4j.LoggerFactory;
  * Reclaims disk space while it is low. A round rewrites the tables in which rows were replaced or deleted,
  * and then takes a snapshot, which releases the log and the tables that older snapshots retained. {@link ReclaimPace}
  * decides when a round runs. A round rewrites about a gibibyte of keys if the free space allows, and the next one continues. Between
- * rounds, {@link EarlyCompaction} decides whether history must be compacted too.
+ * rounds, {@link EarlyCompaction} decides whether history must be compacted too. With enough space, only
+ * {@link IdleRewrite} runs.
  *
  * <p>Runs on its own threads, {@code space}.
  */
@@ -60,6 +61,8 @@ public final class SpaceReclaimer implements AutoCloseable {
     private final ReclaimPace pace = new ReclaimPace(System.nanoTime());
     private long snapshotNanos = System.nanoTime();
     private final EarlyCompaction early;
+    private final IdleRewrite idle = new IdleRewrite();
+    private int snapshotsDue;
     private @Nullable SpaceReport reportAfterRound;
     private volatile long compactRevisionNeeded;
 
@@ -108,10 +111,10 @@ public final class SpaceReclaimer implements AutoCloseable {
         boolean worse = level.compareTo(levelBefore) > 0;
         levelBefore = level;
         snapshots.spaceIsShort(level.isAtLeast(SpaceLevel.PRESSED), level.isAtLeast(SpaceLevel.FULL));
-        if (!level.isAtLeast(SpaceLevel.PRESSED)) {
+        boolean roomy = !level.isAtLeast(SpaceLevel.PRESSED);
+        if (roomy) {
             early.roomy(now.figures());
             compactRevisionNeeded = 0;
-            return;
         }
         if (now.figures().freeBytes() - now.figures().bufferedBytes() < FLUSH_MARGIN_BYTES) {
             // A round begins with a flush, and RocksDB refuses all writes after a flush has failed.
@@ -123,6 +126,10 @@ public final class SpaceReclaimer implements AutoCloseable {
             if (live.get().damage().found().isPresent()) {
                 // A damaged store is not compacted, so giving up history would free nothing.
                 compactRevisionNeeded = 0;
+                return;
+            }
+            if (roomy) {
+                reclaimIfIdle();
                 return;
             }
             StateSpace state = live.get().space();
@@ -159,6 +166,17 @@ public final class SpaceReclaimer implements AutoCloseable {
             LOG.debug("Cannot reclaim space at the moment: {}", e.toString());
         } catch (StoreException e) {
             faults.halt("The store could not be compacted. " + e.remedy(), e);
+        }
+    }
+
+    /** The two retained snapshots hold the replaced tables. Each new one needs an entry, which can take a minute. */
+    private void reclaimIfIdle() {
+        if (idle.runIfDue(live.get(), ROUND_BYTES, System.nanoTime())) {
+            snapshotsDue = 2;
+        }
+        if (snapshotsDue > 0 && live.get().applied().index() > snapshots.last().index()) {
+            snapshotsDue--;
+            takeSnapshot();
         }
     }
 

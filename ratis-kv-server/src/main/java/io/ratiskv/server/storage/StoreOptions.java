@@ -62,6 +62,15 @@ final class StoreOptions implements AutoCloseable {
      */
     private static final long TABLES_PER_BUFFER = 4;
 
+    /**
+     * Each snapshot copies the MANIFEST while applying is paused. RocksDB starts a new one at this fraction of the
+     * write buffer, or at six times its initial size if that is more.
+     */
+    private static final long MANIFESTS_PER_BUFFER = 128;
+
+    /** Each compaction of history deletes a range, and the next read processes all unflushed ones again. */
+    private static final int UNFLUSHED_RANGE_DELETIONS_MAX = 1_000;
+
     /** The thresholds: a number of deletions within a window of adjacent rows, or a ratio of a whole table. */
     private static final long DELETIONS_WINDOW = 1_024;
 
@@ -93,6 +102,7 @@ final class StoreOptions implements AutoCloseable {
                 .setMaxOpenFiles(config.openFilesMax())
                 .setMaxBackgroundJobs(config.backgroundJobs())
                 .setSstFileManager(gate.tables())
+                .setMaxManifestFileSize(config.writeBufferBytes() / MANIFESTS_PER_BUFFER)
                 .setStatsDumpPeriodSec(0)
                 .setKeepLogFileNum(INFO_LOG_FILES)
                 .setMaxLogFileSize(INFO_LOG_BYTES)
@@ -167,6 +177,7 @@ final class StoreOptions implements AutoCloseable {
         }
         return options.setTableFormatConfig(table)
                 .setWriteBufferSize(Math.max(1, config.writeBufferBytes() / MEMTABLES_PER_BUFFER))
+                .setMemtableMaxRangeDeletions(UNFLUSHED_RANGE_DELETIONS_MAX)
                 .setLevel0FileNumCompactionTrigger(FIRST_LEVEL_TABLES)
                 .setLevel0SlowdownWritesTrigger(STALL_TABLES)
                 .setLevel0StopWritesTrigger(STALL_TABLES)

@@ -23,8 +23,10 @@ import io.ratiskv.server.space.SpaceMeasurement;
 import io.ratiskv.server.space.SpacePolicy;
 import io.ratiskv.server.space.SpaceReport;
 import io.ratiskv.testing.FreePorts;
+import java.io.File;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -33,6 +35,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.apache.ratis.util.ExitUtils;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -177,6 +180,51 @@ class SpaceReclaimerIT {
             await().atMost(TIMEOUT).until(() -> reclaimer.rounds() > 0);
             assertThat(faults).isEmpty();
         }
+    }
+
+    @Test
+    @Tag("extended")
+    void the_space_of_a_large_delete_returns_to_a_roomy_disk_although_nothing_more_is_written() throws Exception {
+        ExitUtils.disableSystemExit();
+        SpaceReport roomy = new SpaceReport(
+                SpaceLevel.ROOMY,
+                SpaceLevel.ROOMY,
+                FULL.limits(),
+                full(1L << 40).figures(),
+                0);
+        try (DataDirectory directory = DataDirectory.open(root, "test", "n1");
+                RatisMember member = start(directory);
+                SpaceReclaimer reclaimer = new SpaceReclaimer(
+                        member.state(), member.snapshots(), () -> roomy, (sentence, cause) -> faults.add(sentence))) {
+            await().atMost(TIMEOUT).until(() -> member.log().status().leaderReady());
+            fill(member, "deleted", 40);
+            propose(member, parsed("delete_range { key: 'd' range_end: 'e' }"));
+            member.snapshots().takeNow().get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+            propose(member, parsed("compact { revision: " + member.state().get().revision() + " }"));
+            assertThat(member.state().get().scrub(1_000)).isFalse();
+            assertThat(bytesOfAllTables(root.toFile())).isGreaterThan(80 << 20);
+
+            reclaimer.start();
+
+            // As an idle leader does once a minute.
+            CommandBatch empty =
+                    CommandBatch.newBuilder().setFormat(LogFormat.VERSION).build();
+            await().atMost(TIMEOUT).until(() -> {
+                member.log().propose(empty).get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+                return bytesOfAllTables(root.toFile()) < 1 << 20;
+            });
+            assertThat(faults).isEmpty();
+        }
+    }
+
+    private static long bytesOfAllTables(File file) {
+        File[] children = file.listFiles();
+        if (children == null) {
+            return file.getName().endsWith(".sst") ? file.length() : 0;
+        }
+        return Arrays.stream(children)
+                .mapToLong(SpaceReclaimerIT::bytesOfAllTables)
+                .sum();
     }
 
     private static SpaceReport full(long freeBytes) {
