@@ -11,5 +11,7 @@ public enum Bound {
     /** The round trip to the followers, because the number of entries in flight is limited. */
     NETWORK,
     /** The fsync latency, because the number of entries in flight is limited. */
-    DISKS
+    DISKS,
+    /** The disk's read latency, because the number of concurrent reads is limited. */
+    DISK_READS
 }

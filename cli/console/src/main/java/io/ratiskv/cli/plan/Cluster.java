@@ -21,8 +21,14 @@ public record Cluster(List<LogNormal> syncs, List<Double> roundTripsMillis, Mach
      * @param cores CPU cores per machine
      * @param membersOnEach members per machine
      * @param clientsToo whether the clients also run on them and share their CPUs
+     * @param diskReadMillis the latency of a random read from the disk
      */
-    public record Machines(int cores, int membersOnEach, boolean clientsToo) {
+    public record Machines(int cores, int membersOnEach, boolean clientsToo, double diskReadMillis) {
+        /** Creates machines whose page cache holds the whole store. */
+        public Machines(int cores, int membersOnEach, boolean clientsToo) {
+            this(cores, membersOnEach, clientsToo, 0);
+        }
+
         public Machines {
             if (cores < 1 || membersOnEach < 1) {
                 throw new IllegalArgumentException(cores + " cores, " + membersOnEach + " members on each");

@@ -5,6 +5,7 @@ final class Reads {
     private final Cluster cluster;
     private final Load load;
     private final Processors processors;
+    private final ColdReads cold;
     private final double path;
     /** The rounds in flight under a steady load: one per millisecond of their latency, and at most 16. */
     private final double rounds;
@@ -18,6 +19,7 @@ final class Reads {
         this.cluster = cluster;
         this.load = load;
         this.processors = new Processors(cluster, load, costs);
+        this.cold = ColdReads.of(cluster, load.data());
         this.path = processors.pathOfRead();
         this.rounds = Math.max(1, Math.min(16, cluster.majorityRoundTripMillis()));
     }
@@ -45,8 +47,9 @@ final class Reads {
         double network = cluster.majorityRoundTripMillis();
         double wait = callers <= rounds ? 0 : untilNextRound();
         double work = (1 + (1 - 1.0 / callers) / 2) * (path - network) + Math.max(0, (callers - 1) * each - wait);
-        double mean = load.clientRoundTripMillis() + work + network + wait;
-        return expected(callers / mean, work, network + wait, inRound);
+        double alone = load.clientRoundTripMillis() + work + network + wait + cold.meanMillis();
+        double queued = Math.max(0, cold.occupied(callers) - alone);
+        return expected(callers / (alone + queued), work, network + wait + queued, inRound);
     }
 
     /**
@@ -63,7 +66,7 @@ final class Reads {
 
     private Expected expected(double perMilli, double work, double network, double inRound) {
         LogNormal busy = LogNormal.ofMean(work, Costs.READ_SPREAD);
-        double away = load.clientRoundTripMillis() + network;
+        double away = load.clientRoundTripMillis() + network + cold.meanMillis();
         return new Expected(
                 perMilli * 1_000,
                 away + busy.medianMillis(),

@@ -37,6 +37,7 @@ final class Writes {
     private final Costs costs;
     private final Processors processors;
     private final CommitTime commit;
+    private final ColdReads cold;
     private final double path;
 
     Writes(Cluster cluster, Load load, Costs costs, CommitTime commit) {
@@ -45,7 +46,8 @@ final class Writes {
         this.costs = costs;
         this.processors = new Processors(cluster, load, costs);
         this.commit = commit;
-        this.path = processors.pathOfEntry();
+        this.cold = ColdReads.of(cluster, load.data());
+        this.path = processors.pathOfEntry() + cold.meanMillis();
     }
 
     /**
@@ -62,9 +64,11 @@ final class Writes {
         return Math.max(1, Math.min(BATCH, BATCH_BYTES / load.data().bytes()));
     }
 
-    /** Returns how long an entry occupies the shared resource: the CPUs or the apply thread. */
+    /** Returns how long an entry occupies the shared resource: the CPUs, the disk reads or the apply thread. */
     private double occupied(double writes) {
-        return Math.max(processors.entry(writes), writes * costs.operations() * Costs.WRITE_APPLIED);
+        return Math.max(
+                Math.max(processors.entry(writes), cold.occupied(writes)),
+                writes * costs.operations() * Costs.WRITE_APPLIED);
     }
 
     /** Returns the maximum throughput for any number of callers. */
@@ -75,13 +79,17 @@ final class Writes {
 
     /** Returns the bottleneck of this load. */
     Bound bound() {
-        if (processors.connectionThreads()
+        double readers = cold.occupied(load.readsPerSecond() / 1_000);
+        if (Math.max(readers, processors.connectionThreads())
                 > Math.max(1 - processors.free(), load.writesPerSecond() / 1_000 / perMilliMax())) {
-            return Bound.CONNECTIONS;
+            return readers > processors.connectionThreads() ? Bound.DISK_READS : Bound.CONNECTIONS;
         }
         double writes = batchMax();
         double occupied = occupied(writes);
         if (occupied >= intervalMin(writes)) {
+            if (load.writesPerSecond() > 0 && cold.occupied(writes) >= occupied) {
+                return Bound.DISK_READS;
+            }
             return processors.entry(writes) >= occupied ? Bound.PROCESSORS : Bound.APPLYING;
         }
         return cluster.majorityRoundTripMillis() > commit.mean() / 2 ? Bound.NETWORK : Bound.DISKS;
@@ -134,7 +142,10 @@ final class Writes {
 
     /** Returns whether this write rate can be sustained together with the reads. */
     boolean fits(double perMilli) {
-        return perMilli < perMilliMax() && processors.free() > 0 && processors.connectionThreads() < 1;
+        return perMilli < perMilliMax()
+                && processors.free() > 0
+                && processors.connectionThreads() < 1
+                && cold.occupied(load.readsPerSecond() / 1_000) < 1;
     }
 
     /** Returns the CPU utilization. */

@@ -171,4 +171,17 @@ class FormulasTest {
                         .diskBytes())
                 .isPositive();
     }
+
+    @Test
+    void a_slow_disk_limits_reads_and_writes_of_uncached_keys() {
+        Cluster cluster = Cluster.of(3, always(1), 0.5, new Cluster.Machines(4, 1, false, 4));
+        Load.Data halfCached = new Load.Data(1 << 20, 16, 1_008);
+        for (Load load : List.of(new Load(1, 0, 0, 0, halfCached), new Load(0, 1, 0, 0, halfCached))) {
+            Plan plan = new Plan(new Situation(cluster, load, Costs.REFERENCE));
+            // 32 reads every 4 ms, for every second key.
+            assertThat(plan.limit().times()).isCloseTo(16_000, within(1.0));
+            assertThat(plan.limit().why()).isEqualTo(Bound.DISK_READS);
+            assertThat(plan.readsOf(4_000).perSecond()).isCloseTo(16_000, within(1.0));
+        }
+    }
 }

@@ -161,6 +161,13 @@ final class PlanOptions {
                 description = "Assume that clients run on the members' machines and share their CPUs.")
         private boolean clientsToo;
 
+        @Option(
+                names = "--disk-read",
+                paramLabel = "TIME",
+                converter = Millis.class,
+                description = "Latency of a random read from the disk; 0ms if memory holds all keys. Default: 0.2ms.")
+        private double diskRead = 0.2;
+
         Cluster.Machines machines(Cluster.Machines usual) {
             return new Cluster.Machines(
                     (int) inRange("--cores", cores == null ? usual.cores() : cores, 1, CORES_MAX),
@@ -169,7 +176,8 @@ final class PlanOptions {
                             each == null ? usual.membersOnEach() : each,
                             1,
                             Cluster.MEMBERS_MAX),
-                    clientsToo || usual.clientsToo());
+                    clientsToo || usual.clientsToo(),
+                    diskRead);
         }
     }
 

@@ -162,6 +162,7 @@ final class PlanReport {
             case CONNECTIONS -> "limited by the leader's 2 network threads";
             case APPLYING -> "limited by the thread that applies writes";
             case NETWORK -> "limited by network latency, with at most 4 log entries in flight";
+            case DISK_READS -> "limited by the disk's read latency, with 32 reads at a time";
             case DISKS -> "limited by fsync latency, with at most 4 log entries in flight";
         };
     }
