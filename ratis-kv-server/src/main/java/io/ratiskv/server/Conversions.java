@@ -120,6 +120,8 @@ final class Conversions {
                 page,
                 page,
                 defaults.openStreamsMax(),
+                defaults.rangeBytesMax(),
+                config.limits().maxSortBytes(),
                 defaults.retryAfter());
     }
 
@@ -159,6 +161,9 @@ final class Conversions {
                 limits.maxConnections(),
                 new FrontEndLimits.Memory(
                         FrontEndLimits.partialFrameBytes(heapBytes, HeapBounds.spareBytes(config, heapBytes)),
+                        Math.max(
+                                defaults.memory().requestBytesMax(),
+                                config.proposer().maxPendingBytes() / 4 * 5),
                         defaults.memory().pendingReplyBytesMax(),
                         defaults.memory().bufferBytesMax()),
                 defaults.reply(),

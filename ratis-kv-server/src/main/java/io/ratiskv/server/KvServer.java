@@ -217,7 +217,7 @@ public final class KvServer implements AutoCloseable {
         monitoring.gauges().of(logWrites);
         monitoring.gauges().of(writing.space());
         monitoring.gauges().of(writing.writes());
-        monitoring.gauges().of(reading.reads(), reading.pool());
+        monitoring.gauges().of(reading.reads(), reading.queued());
         monitoring.gauges().of(reading.watches());
         QueueGauges.connect(
                 monitoring.metrics(),

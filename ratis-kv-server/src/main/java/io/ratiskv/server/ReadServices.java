@@ -11,6 +11,7 @@ import io.ratiskv.server.live.LiveHistory;
 import io.ratiskv.server.live.LiveStateReader;
 import io.ratiskv.server.peer.MemberConnections;
 import io.ratiskv.server.raft.LiveState;
+import io.ratiskv.server.read.KeyReads;
 import io.ratiskv.server.read.ReadBarrier;
 import io.ratiskv.server.read.ReadLimits;
 import io.ratiskv.server.read.ReadPool;
@@ -19,15 +20,20 @@ import io.ratiskv.server.read.StateReader;
 import io.ratiskv.server.runtime.AlarmClock;
 import io.ratiskv.server.watch.WatchService;
 import java.util.List;
+import java.util.function.IntSupplier;
 
 /** Holds the services that serve the applied state: reads, watches and deliveries to consumers. */
 record ReadServices(
         ReadPool pool,
+        IntSupplier queued,
         ReadBarrier barrier,
         ReadService reads,
         WatchService watches,
         DeliveryService deliveries,
         LiveAccess access) {
+    /** Enough for 30,000 reads per second from a disk that takes 1 ms for each. */
+    private static final int COLD_THREADS = 32;
+
     /** Terminates all watches and all waiting queue consumers. */
     void endAll(Refusal why) {
         if (watches.watches() > 0) {
@@ -62,8 +68,12 @@ record ReadServices(
     /** @param applied receives applied entries, and forwards them to these services from now on */
     static ReadServices open(CoreServices on, AppliedRelay applied) {
         ReadLimits limits = Conversions.reads(on.config());
-        ReadPool pool = new ReadPool(limits);
-        on.stops().push(pool::close);
+        ReadPool pool = pool(on, limits.threads(), limits);
+        boolean keysApart = on.config().read().keysApart();
+        ReadPool warm = keysApart ? pool(on, limits.threads(), limits) : pool;
+        ReadPool cold = keysApart ? pool(on, COLD_THREADS, limits) : pool;
+        int prefetchesMax = Math.min(limits.queueMax() / 2, (keysApart ? COLD_THREADS : limits.threads()) - 1);
+        IntSupplier queued = () -> pool.queued() + (keysApart ? warm.queued() + cold.queued() : 0);
         AlarmClock roundsDue = on.alarm(System::nanoTime);
         ReadBarrier barrier = new ReadBarrier(
                 on.member().leadership(),
@@ -82,6 +92,7 @@ record ReadServices(
                 reader,
                 on.log()::status,
                 pool,
+                new KeyReads(warm, cold, prefetchesMax),
                 limits,
                 on.parts().readClock(),
                 readsDue);
@@ -99,8 +110,7 @@ record ReadServices(
         watchesDue.runs("maintain watches", watches::tick);
         AlarmClock deliveriesDue = on.alarm(System::nanoTime);
         // Consumers must not wait behind the pages of other clients' scans.
-        ReadPool deliveryPool = new ReadPool(limits);
-        on.stops().push(deliveryPool::close);
+        ReadPool deliveryPool = pool(on, limits.threads(), limits);
         DeliveryService deliveries = new DeliveryService(
                 reader.queues(),
                 (deadline, ready, refused) -> reads.whenFresh(0, deadline, ready, refused),
@@ -111,6 +121,12 @@ record ReadServices(
         applied.relayTo(on.parts().applied(reads::applied));
         applied.events.relayTo(watches);
         applied.events.relayTo(deliveries);
-        return new ReadServices(pool, barrier, reads, watches, deliveries, access(on));
+        return new ReadServices(pool, queued, barrier, reads, watches, deliveries, access(on));
+    }
+
+    private static ReadPool pool(CoreServices on, int threads, ReadLimits limits) {
+        ReadPool pool = new ReadPool(threads, limits);
+        on.stops().push(pool::close);
+        return pool;
     }
 }

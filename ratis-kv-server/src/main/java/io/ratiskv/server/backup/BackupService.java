@@ -89,11 +89,16 @@ public final class BackupService {
 
     /** Handles one step of a backup. The future fails with {@link BackupRefused}, or with the source's exception. */
     public CompletableFuture<BackupResponse> handle(BackupRequest request, long deadlineNanos) {
+        return handle(request, deadlineNanos, reads);
+    }
+
+    /** As above; {@code logReads} may delay or drop a read of the log. */
+    public CompletableFuture<BackupResponse> handle(BackupRequest request, long deadlineNanos, Executor logReads) {
         return switch (request.getStepCase()) {
             case OPEN -> open(request.getOpen(), deadlineNanos);
             case READ -> read(request.getRead());
             case CLOSE -> close(request.getClose());
-            case READ_LOG -> readLog(request.getReadLog(), deadlineNanos);
+            case READ_LOG -> readLog(request.getReadLog(), deadlineNanos, logReads);
             case ARCHIVED -> {
                 CompletableFuture<BackupResponse> answer = new CompletableFuture<>();
                 run(reads, () -> answer.complete(log.archived(request.getArchived())), answer);
@@ -268,11 +273,11 @@ public final class BackupService {
         }
     }
 
-    private CompletableFuture<BackupResponse> readLog(ArchiveRead request, long deadlineNanos) {
+    private CompletableFuture<BackupResponse> readLog(ArchiveRead request, long deadlineNanos, Executor logReads) {
         CompletableFuture<BackupResponse> answer = new CompletableFuture<>();
         source.whenFresh(
                 deadlineNanos,
-                () -> run(reads, () -> answer.complete(log.read(request)), answer),
+                () -> run(logReads, () -> answer.complete(log.read(request)), answer),
                 refusal -> answer.completeExceptionally(BackupRefused.because(refusal)));
         return answer;
     }

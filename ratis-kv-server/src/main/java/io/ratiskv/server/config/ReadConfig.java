@@ -7,12 +7,18 @@ import java.util.List;
  * Settings for serving reads.
  *
  * @param threads the number of threads that read from the store
+ * @param keysApart whether single keys are read by additional threads
  * @param queue the maximum number of reads that wait for a thread; further reads are rejected
  * @param confirmTimeout the timeout of one round in which the leader asks the members for their term
  */
-public record ReadConfig(int threads, int queue, Duration confirmTimeout) {
+public record ReadConfig(int threads, boolean keysApart, int queue, Duration confirmTimeout) {
     static final Setting<Integer> THREADS = Setting.count(
-            "read.threads", 2, 1, 256, "Number of threads for reads from the store, which may access the disk.");
+            "read.threads",
+            2,
+            1,
+            256,
+            "Number of threads for reads from the store, which may access the disk. Unless this is set,"
+                    + " single keys have threads of their own: 2, or 32 while their reads wait for the disk.");
 
     static final Setting<Integer> QUEUE = Setting.count(
             "read.queue",
@@ -32,6 +38,7 @@ public record ReadConfig(int threads, int queue, Duration confirmTimeout) {
     static final List<Setting<?>> SETTINGS = List.of(THREADS, QUEUE, CONFIRM_TIMEOUT);
 
     static ReadConfig from(Settings settings) {
-        return new ReadConfig(settings.get(THREADS), settings.get(QUEUE), settings.get(CONFIRM_TIMEOUT));
+        return new ReadConfig(
+                settings.get(THREADS), settings.isDefault(THREADS), settings.get(QUEUE), settings.get(CONFIRM_TIMEOUT));
     }
 }

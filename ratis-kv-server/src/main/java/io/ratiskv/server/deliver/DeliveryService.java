@@ -189,6 +189,10 @@ public final class DeliveryService {
             if (changes.getAndIncrement() > 0) {
                 return;
             }
+            enqueue();
+        }
+
+        private void enqueue() {
             reply.woken(nanoTime.getAsLong());
             try {
                 pool.execute(this::ask);
@@ -202,8 +206,16 @@ public final class DeliveryService {
             try {
                 int seen = changes.get();
                 while (!answered.get() && seen > 0) {
+                    if (reply.isGone()) {
+                        ends();
+                        return;
+                    }
                     boolean wasFresh = fresh;
-                    TakeResponse response = queues.take(request);
+                    TakeResponse response = reply.isWritable() ? queues.take(request) : null;
+                    if (response == null || !reply.accepts(response.getSerializedSize())) {
+                        reply.whenWritable(this::enqueue);
+                        return;
+                    }
                     Refusal forbidden = reply.forbidden();
                     if (forbidden != null) {
                         refuse(forbidden);

@@ -17,7 +17,6 @@ import io.ratiskv.server.propose.WriteBatcher;
 import io.ratiskv.server.raft.RatisMember;
 import io.ratiskv.server.raft.disk.LogWrites;
 import io.ratiskv.server.raft.disk.UnarchivedLog;
-import io.ratiskv.server.read.ReadPool;
 import io.ratiskv.server.read.ReadService;
 import io.ratiskv.server.space.SpaceLevel;
 import io.ratiskv.server.storage.StoreStatistics;
@@ -33,6 +32,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -161,8 +161,8 @@ public final class MemberGauges {
         metrics.propose.pendingBytes.from(writes::pendingBytes);
     }
 
-    public void of(ReadService reads, ReadPool pool) {
-        metrics.read.queuedTasks.from(pool::queued);
+    public void of(ReadService reads, IntSupplier queued) {
+        metrics.read.queuedTasks.from(queued::getAsInt);
         metrics.read.openStreams.from(reads::openStreams);
     }
 

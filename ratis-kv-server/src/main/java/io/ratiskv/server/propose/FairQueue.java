@@ -22,6 +22,9 @@ final class FairQueue {
     /** A client is light while its pending writes cost no more than this. */
     static final long LIGHT_COST_MAX = 32 * PendingWrite.OPERATION_COST;
 
+    /** The writes in flight that {@link PendingWrite#returnsUnstored}. Each may return 8 MiB, on every member. */
+    private static final int UNSTORED_MAX = 4;
+
     /** A client with pending writes. */
     private static final class Flow {
         final ArrayDeque<PendingWrite> waiting = new ArrayDeque<>(2);
@@ -45,6 +48,7 @@ final class FairQueue {
     private long waitingCost;
     private long pendingCost;
     private long heavyCostInFlight;
+    private int unstoredInFlight;
 
     void add(PendingWrite write) {
         Flow flow = flows.computeIfAbsent(write.client, client -> new Flow());
@@ -76,6 +80,7 @@ final class FairQueue {
             PendingWrite write = flow.waiting.element();
             boolean heavy = flow.pendingCost > LIGHT_COST_MAX;
             if ((heavy && heavyCostInFlight >= limit)
+                    || (write.returnsUnstored && unstoredInFlight >= UNSTORED_MAX)
                     || (write.deletesRange && flow.rangeDeletes >= flow.rangeDeletesMax)) {
                 passedOver.add(turns.remove());
                 continue;
@@ -87,6 +92,7 @@ final class FairQueue {
             flow.waiting.remove();
             count(flow, -write.cost, 0);
             write.heavy = heavy;
+            unstoredInFlight += write.returnsUnstored ? 1 : 0;
             heavyCostInFlight += heavy ? write.cost : 0;
             flow.rangeDeletes += write.deletesRange ? 1 : 0;
             virtualTime = Math.max(virtualTime, flow.due);
@@ -102,6 +108,7 @@ final class FairQueue {
     void release(PendingWrite write) {
         Flow flow = Objects.requireNonNull(flows.get(write.client));
         count(flow, 0, -write.cost);
+        unstoredInFlight -= write.returnsUnstored ? 1 : 0;
         heavyCostInFlight -= write.heavy ? write.cost : 0;
         if (write.deletesRange) {
             flow.rangeDeletes--;

@@ -31,6 +31,9 @@ final class PendingWrite {
 
     /** Whether it removes an unknown number of keys or messages. */
     boolean deletesRange;
+    /** Whether it returns values that the limit on the stored responses of sessions does not cover. */
+    boolean returnsUnstored;
+
     /** Whether its client was heavy when it left the {@link FairQueue}. */
     boolean heavy;
     /** Whether its entry took long enough to delay others. */
@@ -69,6 +72,9 @@ final class PendingWrite {
                 || !command.getDeleteRange().getRangeEnd().isEmpty();
         int operations =
                 inspect(command.getTxn(), copies) + inspect(command.getCommit().getWritesList(), copies);
+        returnsUnstored |=
+                command.getPut().getPrevKv() || command.getDeleteRange().getPrevKv();
+        returnsUnstored &= !command.hasWriteId();
         this.cost = bytes + OPERATION_COST * Math.max(1, operations + revokedKeys);
     }
 
@@ -76,11 +82,14 @@ final class PendingWrite {
         return Math.max(inspect(txn.getSuccessList(), copies), inspect(txn.getFailureList(), copies));
     }
 
-    /** Counts the operations, with each copy of a message as one, and notes a range delete among them. */
+    /** Counts the operations, with each copy of a message as one, and notes range deletes and reads among them. */
     private int inspect(List<Operation> operations, ToIntFunction<SendRequest> copies) {
         int count = 0;
         for (Operation operation : operations) {
             deletesRange |= !operation.getDeleteRange().getRangeEnd().isEmpty();
+            returnsUnstored |= operation.hasRange()
+                    || operation.getPut().getPrevKv()
+                    || operation.getDeleteRange().getPrevKv();
             count += operation.hasTxn()
                     ? inspect(operation.getTxn(), copies)
                     : operation.hasSend() ? copies.applyAsInt(operation.getSend()) : 1;
@@ -91,6 +100,10 @@ final class PendingWrite {
     /** Nanosecond clocks wrap: only differences compare. */
     boolean expired(long nowNanos) {
         return deadlineNanos - nowNanos <= 0;
+    }
+
+    boolean lacksResponseMemory() {
+        return returnsUnstored && !reply.takesLargeResponse();
     }
 
     RequestOrigin origin() {

@@ -278,7 +278,10 @@ public final class WriteBatcher implements AutoCloseable {
     private List<PendingWrite> admitted(List<PendingWrite> polled) {
         List<PendingWrite> admitted = new ArrayList<>(polled.size());
         for (PendingWrite write : polled) {
-            Admission decision = decide(write.command);
+            Admission decision = write.lacksResponseMemory()
+                    ? new Admission.Refused(
+                            Refusal.overloaded("too many responses are pending on this member", 0, limits.retryAfter()))
+                    : decide(write.command);
             if (decision instanceof Admission.Granted granted) {
                 write.reservation = granted;
                 admitted.add(write);

@@ -17,6 +17,11 @@ public interface WriteReply {
         return WriteReply.class;
     }
 
+    /** Whether the member has memory for a large response. */
+    default boolean takesLargeResponse() {
+        return true;
+    }
+
     /** Whose write it is. */
     default RequestOrigin origin() {
         return RequestOrigin.UNKNOWN;

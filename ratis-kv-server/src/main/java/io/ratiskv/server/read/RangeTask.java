@@ -5,12 +5,12 @@ import static java.util.Objects.requireNonNull;
 import com.google.protobuf.CodedOutputStream;
 import io.ratiskv.protocol.Consistency;
 import io.ratiskv.protocol.ErrorCode;
+import io.ratiskv.protocol.KeyValue;
 import io.ratiskv.protocol.RangeRequest;
 import io.ratiskv.protocol.RangeResponse;
+import io.ratiskv.protocol.SortTarget;
 import io.ratiskv.server.consensus.Refusal;
-import io.ratiskv.server.runtime.Earliest;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -21,7 +21,10 @@ import org.slf4j.LoggerFactory;
  * no keys to send, as during a count, it sends empty parts so that the client does not consider the member unresponsive
  * and retry. Before each turn it checks whether the client is still waiting.
  *
- * <p>Thread: {@code read-*}, one at a time. {@link #start} and {@link #expire} may be called on any thread and do not
+ * <p>The first page shows what the range needs. If there is no memory for the response, or for what the range holds
+ * between pages, the task discards that page and waits without a view. A small range therefore waits for no budget.
+ *
+ * <p>Thread: {@code read-*}, one at a time. {@link #start} and {@link #wake} may be called on any thread and do not
  * block.
  */
 final class RangeTask implements Runnable {
@@ -35,12 +38,24 @@ final class RangeTask implements Runnable {
     // A request's further ranges do not yield the thread, so none of them begins after this time.
     private static final long FURTHER_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(50);
 
+    // How long a range may wait for its client while other ranges wait for its memory; less than the default deadline.
+    private static final long STALL_NANOS_MAX = TimeUnit.SECONDS.toNanos(4);
+
+    // The charge for a cursor and the blocks that it pins.
+    private static final int CURSOR_BYTES = 128 * 1024;
+
+    private static final int PREFETCHED_KEYS_MAX = 64;
+
     private final ReadService reads;
     private final RangeRequest request;
     private final int pageBytes;
     private final long deadlineNanos;
     private final ReadReply<RangeResponse> reply;
-    private final AtomicBoolean parked = new AtomicBoolean();
+    private volatile Runnable wake = () -> {};
+    private @Nullable RangeBudget budget;
+    private long heldBytes;
+    private long revision;
+    private boolean waitedForDisk;
     private StateReader.@Nullable View view;
     private StateReader.@Nullable Pages pages;
     private long ageMs;
@@ -98,7 +113,7 @@ final class RangeTask implements Runnable {
             refuse(Refusal.of(ErrorCode.INTERNAL, "the read failed on this member: " + e));
             return true;
         }
-        if (whole == null) {
+        if (whole == null || !reply.accepts(whole.length)) {
             return false;
         }
         reply.answered(whole);
@@ -109,15 +124,14 @@ final class RangeTask implements Runnable {
         return ageMs == 0 ? page : page.toBuilder().setAgeMs(ageMs).build();
     }
 
-    /**
-     * Resumes the task so that it ends, if it is parked past its deadline; otherwise adds the deadline to {@code due}.
-     */
-    void expire(long nowNanos, Earliest due) {
-        if (deadlineNanos - nowNanos <= 0) {
-            unpark();
-        } else {
-            due.add(deadlineNanos);
-        }
+    long heldBytes() {
+        return heldBytes;
+    }
+
+    /** Resumes the task if it waits for its {@link RangeBudget}. */
+    void wake() {
+        // The timer does that, because a full pool would end the task within the release of another.
+        reads.pause(reads.nanoTime(), () -> wake.run());
     }
 
     @Override
@@ -129,10 +143,14 @@ final class RangeTask implements Runnable {
                 refuse(Refusal.of(ErrorCode.CANCELLED, "the client cancelled the read"));
             } else if (deadlineNanos - reads.nanoTime() <= 0) {
                 refuse(Refusal.of(ErrorCode.DEADLINE_EXCEEDED, "the deadline passed before the range was read"));
+            } else if (budget != null && !budget.admits(this)) {
+                awaitBudget(budget);
             } else if (!reply.isWritable()) {
                 park(); // Responses to other requests have filled the client's buffer in the meantime.
+            } else if (view != null) {
+                read(false);
             } else if (open()) {
-                read();
+                read(true);
             }
         } catch (ReadRefusedException e) {
             refuse(e.refusal());
@@ -143,9 +161,7 @@ final class RangeTask implements Runnable {
     }
 
     private boolean open() {
-        if (view != null) {
-            return true;
-        }
+
         // Computed before the view is taken, so the view can only be newer.
         ageMs = reads.ageMs(request);
         if (request.getConsistency() == Consistency.BOUNDED && ageMs > request.getMaxAgeMs()) {
@@ -162,17 +178,24 @@ final class RangeTask implements Runnable {
         return true;
     }
 
-    private void read() {
+    private void read(boolean begins) {
         StateReader.Pages from = pages;
         if (from == null) {
             throw new IllegalStateException("a range is read before it is opened");
         }
         for (int i = 0; i < PAGES_PER_TURN; i++) {
-            RangeResponse page = from.next();
+            RangeResponse page = next(from, request);
+            if (from.isDone() && request.getFurtherCount() > 0) {
+                page = withFurther(page);
+            }
+            if (begins && i == 0 && !admitted(page, from.isDone())) {
+                closeView();
+                enqueue();
+                return;
+            }
             if (from.isDone()) {
-                RangeResponse last = request.getFurtherCount() == 0 ? page : withFurther(page);
                 close();
-                reply.part(aged(last), false);
+                reply.part(aged(page), false);
                 return;
             }
             long now = reads.nanoTime();
@@ -192,17 +215,92 @@ final class RangeTask implements Runnable {
         enqueue();
     }
 
+    private boolean admitted(RangeResponse first, boolean isLast) {
+        if (isLast) {
+            return reply.accepts(first.getSerializedSize());
+        }
+        if (!reply.accepts(request.getCountOnly() ? 0 : Integer.MAX_VALUE)) {
+            return false;
+        }
+        if (budget == null) {
+            boolean sorts = request.getSortTarget() != SortTarget.KEY && !request.getCountOnly();
+            // A scan holds the key that did not fit into its page, which is assumed to resemble the others.
+            heldBytes = sorts
+                    ? reads.limits.sortBytesMax()
+                    : first.getKvsList().stream()
+                            .mapToInt(KeyValue::getSerializedSize)
+                            .reduce(CURSOR_BYTES, Math::max);
+            revision = first.getRevision();
+            budget = sorts ? reads.sorts : reads.scans;
+            budget.request(this);
+        }
+        return budget.admits(this);
+    }
+
+    private void awaitBudget(RangeBudget awaited) {
+        long now = reads.nanoTime();
+        if (now - silentSinceNanos >= progressNanos() && reply.isWritable()) {
+            silentSinceNanos = now;
+            reply.part(RangeResponse.newBuilder().setRevision(revision).build(), true);
+        }
+        wake = reads.pause(now + Math.min(deadlineNanos - now, progressNanos()), this::enqueue);
+        if (awaited.admits(this)) {
+            wake.run();
+        }
+    }
+
+    private RangeResponse next(StateReader.Pages from, RangeRequest range) {
+        long begunNanos = reads.nanoTime();
+        RangeResponse page = from.next();
+        // Afterwards, the prefetches wait for the disk instead, and are measured.
+        if (!waitedForDisk && isKey(range)) {
+            waitedForDisk = reads.keys.record(reads.nanoTime() - begunNanos, page.getSerializedSize());
+        }
+        return page;
+    }
+
+    private static boolean isKey(RangeRequest range) {
+        return range.getRangeEnd().isEmpty();
+    }
+
+    /** Starts to prefetch further keys, and returns the index at which to continue. */
+    private int prefetch(int from, int to) {
+        for (int i = from; i < to; i++) {
+            RangeRequest further = request.getFurther(i);
+            if (isKey(further) && reply.mayInclude(further) && !reads.keys.prefetch(() -> load(further))) {
+                return i;
+            }
+        }
+        return to;
+    }
+
+    private void load(RangeRequest key) {
+        long begunNanos = reads.nanoTime();
+        try (StateReader.View own = reads.open(request)) {
+            int bytes = own.range(key, pageBytes).next().getSerializedSize();
+            reads.keys.record(reads.nanoTime() - begunNanos, bytes);
+        } catch (RuntimeException e) {
+            LOG.debug("A prefetch failed; the read of the key reports the cause", e);
+        }
+    }
+
     /** Fills the last page with the results of further ranges. The client requests those that are missing. */
     private RangeResponse withFurther(RangeResponse page) {
         RangeResponse.Builder filled = page.toBuilder();
         int roomBytes = pageBytes - page.getSerializedSize();
         long endNanos = reads.nanoTime() + FURTHER_NANOS_MAX;
-        for (RangeRequest further : request.getFurtherList()) {
+        int prefetched = 0;
+        for (int i = 0; i < request.getFurtherCount(); i++) {
+            RangeRequest further = request.getFurther(i);
             if (roomBytes <= 0 || endNanos - reads.nanoTime() <= 0 || !reply.mayInclude(further)) {
                 break;
             }
+            if (waitedForDisk) {
+                prefetched = prefetch(
+                        Math.max(prefetched, i + 1), Math.min(request.getFurtherCount(), i + PREFETCHED_KEYS_MAX));
+            }
             StateReader.Pages of = requireNonNull(view).range(further, roomBytes);
-            RangeResponse result = aged(of.next());
+            RangeResponse result = aged(next(of, further));
             roomBytes -= CodedOutputStream.computeMessageSize(RangeResponse.FURTHER_FIELD_NUMBER, result);
             if (!of.isDone() || roomBytes < 0) {
                 break;
@@ -218,24 +316,24 @@ final class RangeTask implements Runnable {
     }
 
     private void park() {
-        if (!reads.parked(this, view != null)) {
+        long now = reads.nanoTime();
+        boolean blocksOthers = budget != null && now - silentSinceNanos >= STALL_NANOS_MAX && budget.hasWaiting();
+        if (blocksOthers || (view != null && !reads.parked(this))) {
             refuse(reads.overloaded("too many ranges wait for their readers", 0));
             return;
         }
-        parked.set(true);
-        reads.expireAt(deadlineNanos);
-        reply.whenWritable(this::unpark);
-    }
-
-    private void unpark() {
-        if (parked.compareAndSet(true, false)) {
+        long endNanos = budget == null ? deadlineNanos : now + Math.min(deadlineNanos - now, STALL_NANOS_MAX);
+        reply.whenWritable(reads.pause(endNanos, () -> {
             reads.resumed(this);
             enqueue();
-        }
+        }));
     }
 
     private void enqueue() {
-        if (!reads.execute(this)) {
+        boolean readsKeys = isKey(request)
+                && (request.getFurtherCount() == 0
+                        || request.getFurtherList().stream().allMatch(RangeTask::isKey));
+        if (!reads.execute(this, readsKeys)) {
             refuse(reads.overloaded("too many reads wait on this member", 0));
         }
     }
@@ -246,6 +344,13 @@ final class RangeTask implements Runnable {
     }
 
     private void close() {
+        closeView();
+        if (budget != null) {
+            budget.release(this);
+        }
+    }
+
+    private void closeView() {
         StateReader.View open = view;
         view = null;
         pages = null;

@@ -13,6 +13,8 @@ import java.time.Duration;
  * @param pageBytesMax the largest page size that a request may specify
  * @param openStreamsMax the number of multi-page ranges that may be parked, each holding a view of the store, until
  *     their clients accept more
+ * @param rangeBytesMax the heap that sorted ranges hold between their pages; other ranges have as much
+ * @param sortBytesMax the heap that one sorted range may need
  * @param retryAfter the retry delay suggested with OVERLOADED and UNAVAILABLE
  */
 public record ReadLimits(
@@ -23,11 +25,22 @@ public record ReadLimits(
         int pageBytesDefault,
         int pageBytesMax,
         int openStreamsMax,
+        long rangeBytesMax,
+        long sortBytesMax,
         Duration retryAfter) {
 
     /** The limits that apply unless configured otherwise. */
     public static ReadLimits defaults() {
         return new ReadLimits(
-                2, 16_384, 65_536, Duration.ofSeconds(1), 1024 * 1024, 1024 * 1024, 256, Duration.ofMillis(50));
+                2,
+                16_384,
+                65_536,
+                Duration.ofSeconds(1),
+                1024 * 1024,
+                1024 * 1024,
+                256,
+                Runtime.getRuntime().maxMemory() / 32,
+                16 << 20,
+                Duration.ofMillis(50));
     }
 }

@@ -8,19 +8,18 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * The {@code read-*} thread pool. It has few threads, because they share the machine, and a bounded queue that rejects
- * excess tasks.
+ * A pool of {@code read-*} threads, with a bounded queue that rejects excess tasks.
  */
 public final class ReadPool implements Executor, AutoCloseable {
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
 
     private final ThreadPoolExecutor threads;
 
-    public ReadPool(ReadLimits limits) {
+    public ReadPool(int size, ReadLimits limits) {
         AtomicInteger number = new AtomicInteger();
         threads = new ThreadPoolExecutor(
-                limits.threads(),
-                limits.threads(),
+                size,
+                size,
                 0,
                 TimeUnit.SECONDS,
                 new ArrayBlockingQueue<>(limits.queueMax()),

@@ -47,6 +47,14 @@ public interface ReadReply<T> {
     boolean isWritable();
 
     /**
+     * Whether there is memory for a response of this size. If not, the read discards it and starts again once the reply
+     * {@link #isWritable}, which from then on requires that memory. Small responses thus never wait for large ones.
+     */
+    default boolean accepts(@SuppressWarnings("unused") int bytes) { // only connections have a budget
+        return true;
+    }
+
+    /**
      * Runs {@code resume} once, on any thread, when the client can accept more or has disconnected; immediately if that
      * is already so. It may also run early, so check again.
      */

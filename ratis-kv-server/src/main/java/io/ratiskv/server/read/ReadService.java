@@ -2,6 +2,7 @@ package io.ratiskv.server.read;
 
 import static java.util.Objects.requireNonNull;
 
+import com.google.protobuf.MessageLite;
 import io.ratiskv.protocol.Consistency;
 import io.ratiskv.protocol.ErrorCode;
 import io.ratiskv.protocol.RangeRequest;
@@ -44,16 +45,18 @@ public final class ReadService {
     private final StateReader state;
     private final Supplier<LogStatus> status;
     private final Executor pool;
-    private final ReadLimits limits;
+    final ReadLimits limits;
     private final LongSupplier nanoTime;
     private final Alarm alarm;
     private final Freshness freshness;
     private final AppliedIndexWaiters indexes;
     private final AppliedIndexWaiters revisions;
-    // Ranges that are parked until their clients accept more. Those that hold a view are bounded by
-    // limits.openStreamsMax, the others by the number of requests that a connection may have open.
+    private final Set<Pause> pauses = ConcurrentHashMap.newKeySet();
+    // The ranges that hold a view while they wait for their clients.
     private final Set<RangeTask> openStreams = ConcurrentHashMap.newKeySet();
-    private final Set<RangeTask> notStarted = ConcurrentHashMap.newKeySet();
+    final RangeBudget sorts;
+    final RangeBudget scans;
+    final KeyReads keys;
     private volatile @Nullable Thread applying;
 
     /**
@@ -66,6 +69,7 @@ public final class ReadService {
             StateReader state,
             Supplier<LogStatus> status,
             Executor pool,
+            KeyReads keys,
             ReadLimits limits,
             LongSupplier nanoTime,
             Alarm alarm) {
@@ -73,6 +77,9 @@ public final class ReadService {
         this.state = state;
         this.status = status;
         this.pool = pool;
+        this.keys = keys;
+        this.sorts = new RangeBudget(limits.rangeBytesMax());
+        this.scans = new RangeBudget(limits.rangeBytesMax());
         this.limits = limits;
         this.nanoTime = nanoTime;
         this.alarm = alarm;
@@ -98,8 +105,13 @@ public final class ReadService {
         indexes.tick(now, due);
         revisions.tick(now, due);
         readIndexes.tick(now, due);
-        openStreams.forEach(stream -> stream.expire(now, due));
-        notStarted.forEach(stream -> stream.expire(now, due));
+        for (Pause pause : pauses) {
+            if (pause.endNanos - now <= 0) {
+                pause.run();
+            } else {
+                due.add(pause.endNanos);
+            }
+        }
         due.set(alarm);
     }
 
@@ -129,26 +141,52 @@ public final class ReadService {
     }
 
     /** Runs a query against the newest state, linearizably, and responds in one part. */
-    public <T> void ask(Function<StateReader, T> question, long deadlineNanos, ReadReply<T> reply) {
+    public <T extends MessageLite> void ask(Function<StateReader, T> question, long deadlineNanos, ReadReply<T> reply) {
         linearizable(deadlineNanos, failure -> {
             if (failure != null) {
                 reply.refused(refusalOf(failure));
                 return;
             }
             reply.fresh(nanoTime.getAsLong());
-            answerOnceTaken(question, deadlineNanos, reply);
+            serve(respond -> answer(question, reply, respond), deadlineNanos, reply);
         });
     }
 
-    private <T> void answerOnceTaken(Function<StateReader, T> question, long deadlineNanos, ReadReply<T> reply) {
-        if (reply.isGone()) {
-            return;
-        }
-        if (!reply.isWritable()) {
-            reply.whenWritable(() -> answerOnceTaken(question, deadlineNanos, reply));
-        } else if (!execute(() -> answer(question, reply))) {
-            reply.refused(overloaded("too many reads wait on this member", limits.queueMax()));
-        }
+    /**
+     * Starts a read on the pool once the client can accept a response, and repeats it if there is no memory for that.
+     *
+     * @param read passes the response to its argument, or refuses the request
+     */
+    public <T extends MessageLite> void serve(Consumer<Consumer<T>> read, long deadlineNanos, ReadReply<T> reply) {
+        Runnable later = () -> reply.whenWritable(pause(deadlineNanos, () -> serve(read, deadlineNanos, reply)));
+        Consumer<T> respond = response -> {
+            if (reply.accepts(response.getSerializedSize())) {
+                reply.part(response, false);
+            } else {
+                later.run();
+            }
+        };
+        onPool(
+                () -> {
+                    try {
+                        if (reply.isGone()) {
+                            return;
+                        }
+                        if (reply.isWritable()) {
+                            read.accept(respond);
+                        } else if (deadlineNanos - nanoTime() > 0) {
+                            later.run();
+                        } else {
+                            reply.refused(Refusal.of(
+                                    ErrorCode.DEADLINE_EXCEEDED,
+                                    "the deadline passed while earlier responses were being sent"));
+                        }
+                    } catch (RuntimeException | Error e) {
+                        LOG.error("A query of the state failed", e);
+                        reply.refused(Refusal.of(ErrorCode.INTERNAL, "the read failed on this member: " + e));
+                    }
+                },
+                reply::refused);
     }
 
     /**
@@ -181,7 +219,7 @@ public final class ReadService {
 
     /** Runs a task that may read from the disk on the pool, or {@code refused} if the pool's queue is full. */
     public void onPool(Runnable task, Consumer<Refusal> refused) {
-        if (!execute(task)) {
+        if (!execute(task, false)) {
             refused.accept(overloaded("too many reads wait on this member", limits.queueMax()));
         }
     }
@@ -202,27 +240,22 @@ public final class ReadService {
         }
     }
 
-    private <T> void answer(Function<StateReader, T> question, ReadReply<T> reply) {
+    private <T> void answer(Function<StateReader, T> question, ReadReply<T> reply, Consumer<T> respond) {
+        T answer = null;
+        Refusal refusal = null;
         try {
-            T answer = null;
-            Refusal refusal = null;
-            try {
-                answer = question.apply(state);
-            } catch (ReadRefusedException e) {
-                refusal = e.refusal();
-            }
-            // Check permissions first, so that an unauthorized caller does not learn what is absent either.
-            Refusal forbidden = reply.forbidden();
-            if (forbidden != null) {
-                reply.refused(forbidden);
-            } else if (refusal != null) {
-                reply.refused(refusal);
-            } else {
-                reply.part(requireNonNull(answer), false);
-            }
-        } catch (RuntimeException | Error e) {
-            LOG.error("A query of the state failed", e);
-            reply.refused(Refusal.of(ErrorCode.INTERNAL, "the read failed on this member: " + e));
+            answer = question.apply(state);
+        } catch (ReadRefusedException e) {
+            refusal = e.refusal();
+        }
+        // Check permissions first, so that an unauthorized caller does not learn what is absent either.
+        Refusal forbidden = reply.forbidden();
+        if (forbidden != null) {
+            reply.refused(forbidden);
+        } else if (refusal != null) {
+            reply.refused(refusal);
+        } else {
+            respond.accept(requireNonNull(answer));
         }
     }
 
@@ -308,9 +341,9 @@ public final class ReadService {
     }
 
     /** Runs {@code task} on the pool, or returns false if its queue is full. */
-    boolean execute(Runnable task) {
+    boolean execute(Runnable task, boolean readsKeys) {
         try {
-            pool.execute(task);
+            (readsKeys ? keys : pool).execute(task);
             return true;
         } catch (RejectedExecutionException e) {
             return false;
@@ -318,22 +351,40 @@ public final class ReadService {
     }
 
     /** Whether the stream may be parked. If so, it must be {@link #resumed} later. */
-    boolean parked(RangeTask stream, boolean holdsView) {
-        if (holdsView && openStreams.size() >= limits.openStreamsMax()) {
-            return false;
-        }
-        (holdsView ? openStreams : notStarted).add(stream);
-        return true;
-    }
-
-    /** Records that a stream is parked, at most until the deadline. */
-    void expireAt(long deadlineNanos) {
-        alarm.by(deadlineNanos);
+    boolean parked(RangeTask stream) {
+        return openStreams.size() < limits.openStreamsMax() && openStreams.add(stream);
     }
 
     void resumed(RangeTask stream) {
         openStreams.remove(stream);
-        notStarted.remove(stream);
+    }
+
+    /** Runs {@code resume} once: at the given time, or earlier when the result is run. */
+    Runnable pause(long endNanos, Runnable resume) {
+        Pause pause = new Pause(endNanos, resume);
+        pauses.add(pause);
+        alarm.by(endNanos);
+        return pause;
+    }
+
+    /** Forgets its read when it ends, because a stalled connection may refer to it for much longer. */
+    private final class Pause implements Runnable {
+        private final long endNanos;
+        private Runnable resume;
+
+        Pause(long endNanos, Runnable resume) {
+            this.endNanos = endNanos;
+            this.resume = resume;
+        }
+
+        @Override
+        public void run() {
+            if (pauses.remove(this)) {
+                Runnable read = resume;
+                resume = () -> {};
+                read.run();
+            }
+        }
     }
 
     /** Ranges whose readers have not taken all pages. */

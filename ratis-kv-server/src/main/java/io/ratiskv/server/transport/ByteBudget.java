@@ -24,8 +24,13 @@ public final class ByteBudget {
         return true;
     }
 
+    /** Reserves the bytes even if that exceeds the limit. */
+    void hold(int bytes) {
+        held.addAndGet(bytes);
+    }
+
     /** Releases reserved bytes. */
-    void release(int bytes) {
+    void release(long bytes) {
         held.addAndGet(-bytes);
     }
 

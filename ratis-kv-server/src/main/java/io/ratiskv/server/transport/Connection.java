@@ -103,6 +103,7 @@ final class Connection extends ChannelInboundHandlerAdapter
     private final FrontEndLimits limits;
     private final FrameReader frames;
     private final OpenRequests requests;
+    private final RequestMemory requestMemory;
     /** The open watches, by request id. */
     private final Map<Long, WatchRequest> watches = new ConcurrentHashMap<>();
 
@@ -128,6 +129,7 @@ final class Connection extends ChannelInboundHandlerAdapter
         this.observer = shared.observer();
         this.limits = shared.limits();
         this.requests = new OpenRequests(limits.inFlightMax());
+        this.requestMemory = new RequestMemory(shared.memory().requests());
         this.caller = new ConnectionAuthenticator(this, security);
         this.frames = new FrameReader(
                 limits.request().frameBytesMax(), shared.memory().frames(), this);
@@ -143,6 +145,10 @@ final class Connection extends ChannelInboundHandlerAdapter
 
     OpenRequests requests() {
         return requests;
+    }
+
+    RequestMemory requestMemory() {
+        return requestMemory;
     }
 
     boolean isTunnel() {
@@ -181,6 +187,16 @@ final class Connection extends ChannelInboundHandlerAdapter
     @Override
     public void whenWritable(Runnable resume) {
         writer().whenWritable(resume);
+    }
+
+    @Override
+    public boolean accepts(int bytes) {
+        return writer().accepts(bytes);
+    }
+
+    @Override
+    public void whenAccepts(int bytes, Runnable resume) {
+        writer().whenTakesReads(bytes, resume);
     }
 
     @Override
@@ -372,6 +388,7 @@ final class Connection extends ChannelInboundHandlerAdapter
         caller.leave();
         caller.releaseToken();
         writer().close();
+        requestMemory.close();
         shared.open().remove(this);
         security.releaseSlot(this);
         shared.dispatcher().get().closed(this);
@@ -532,7 +549,12 @@ final class Connection extends ChannelInboundHandlerAdapter
         // In this order: the topology is set before the dispatcher that serves data.
         Dispatcher dispatcher = shared.dispatcher().get();
         announceTopology();
-        dispatcher.dispatch(request, new PendingReply(this, request, observer, security.audit(), nowNanos()));
+        PendingReply reply = new PendingReply(this, request, observer, security.audit(), nowNanos());
+        if (reply.reserve(RequestMemory.bytesOf(request, body.length))) {
+            dispatcher.dispatch(request, reply);
+        } else {
+            reply.refused(MemberRequests.overloaded(limits));
+        }
     }
 
     /** Sends the topology if the client follows it and does not have it yet. */

@@ -33,11 +33,13 @@ public record FrontEndLimits(
      * The memory limits that all connections share.
      *
      * @param partialFrameBytesMax the heap for large frames that are being received
+     * @param requestBytesMax the heap for decoded requests
      * @param pendingReplyBytesMax the heap for pending responses; the fuller it is, the earlier connections are
      *     throttled
      * @param bufferBytesMax the direct memory for responses that are being written to sockets
      */
-    public record Memory(long partialFrameBytesMax, long pendingReplyBytesMax, long bufferBytesMax) {}
+    public record Memory(
+            long partialFrameBytesMax, long requestBytesMax, long pendingReplyBytesMax, long bufferBytesMax) {}
 
     /**
      * The limits on the pending responses of one slow client.
@@ -104,6 +106,7 @@ public record FrontEndLimits(
                 10_000,
                 new Memory(
                         FRAME_BYTES_OF_ALL,
+                        Runtime.getRuntime().maxMemory() / PART_OF_HEAP,
                         Runtime.getRuntime().maxMemory() / PART_OF_HEAP,
                         PlatformDependent.maxDirectMemory() / PART_OF_DIRECT_MEMORY),
                 new Reply(1024 * 1024, 512 * 1024, 64L * 1024 * 1024, Duration.ofSeconds(4)),

@@ -1,5 +1,7 @@
 package io.ratiskv.server.transport;
 
+import io.ratiskv.protocol.BackupRequest;
+import io.ratiskv.protocol.BackupResponse;
 import io.ratiskv.protocol.ErrorCode;
 import io.ratiskv.protocol.ReadIndexRequest;
 import io.ratiskv.protocol.ReadIndexResponse;
@@ -8,17 +10,23 @@ import io.ratiskv.protocol.Response;
 import io.ratiskv.protocol.StatusResponse;
 import io.ratiskv.protocol.TermRequest;
 import io.ratiskv.protocol.TermResponse;
+import io.ratiskv.protocol.WatchListResponse;
+import io.ratiskv.protocol.backup.BackupFormat;
 import io.ratiskv.server.access.Visibility;
 import io.ratiskv.server.backup.BackupRefused;
+import io.ratiskv.server.backup.BackupService;
 import io.ratiskv.server.consensus.FailoverState;
 import io.ratiskv.server.consensus.NotAppendedException;
 import io.ratiskv.server.consensus.Refusal;
 import io.ratiskv.server.membership.MembershipRefused;
+import io.ratiskv.server.read.ReadService;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -52,14 +60,14 @@ final class MemberRequests {
             case IDENTIFY -> answer(services.admin().identify(), reply, Response.Builder::setIdentify);
             case MEMBERSHIP ->
                 answer(services.membership().handle(request.getMembership()), reply, Response.Builder::setMembership);
-            case BACKUP ->
-                answer(
-                        services.backups().handle(request.getBackup(), deadlineNanos),
-                        reply,
-                        Response.Builder::setBackup);
+            case BACKUP -> backup(request.getBackup(), deadlineNanos, reply);
             case WATCH_LIST -> {
                 Visibility visible = services.admin().access().permissions().visibility(reply.caller());
-                answer(services.watches().list(visible::showsWatch), reply, Response.Builder::setWatchList);
+                services.reads()
+                        .<WatchListResponse>serve(
+                                respond -> whenDone(services.watches().list(visible::showsWatch), reply, respond),
+                                deadlineNanos,
+                                new StreamedReply<>(reply, Response.Builder::setWatchList, () -> null));
             }
             default -> throw new IllegalArgumentException("not about members: " + request.getBodyCase());
         }
@@ -116,12 +124,28 @@ final class MemberRequests {
         answer(index, reply, Response.Builder::setReadIndex);
     }
 
+    private void backup(BackupRequest request, long deadlineNanos, PendingReply reply) {
+        ReadService reads = services.reads();
+        BackupService backups = services.backups();
+        StreamedReply<BackupResponse> parts = new StreamedReply<>(reply, Response.Builder::setBackup, () -> null);
+        parts.accepts(BackupFormat.PIECE_BYTES_MAX); // Nothing is read until there is memory for a whole piece.
+        if (request.hasRead()) {
+            reads.serve(
+                    respond -> whenDone(backups.handle(request, deadlineNanos), reply, respond), deadlineNanos, parts);
+        } else {
+            Executor logReads = task -> reads.serve(respond -> task.run(), deadlineNanos, parts);
+            answer(backups.handle(request, deadlineNanos, logReads), reply, Response.Builder::setBackup);
+        }
+    }
+
     private <T> void answer(CompletableFuture<T> answer, PendingReply reply, BiConsumer<Response.Builder, T> put) {
+        whenDone(answer, reply, value -> new StreamedReply<>(reply, put, () -> null).part(value, false));
+    }
+
+    private <T> void whenDone(CompletableFuture<T> answer, PendingReply reply, Consumer<T> respond) {
         answer.whenComplete((value, failure) -> {
             if (failure == null) {
-                Response.Builder response = Response.newBuilder();
-                put.accept(response, value);
-                reply.answered(response);
+                respond.accept(value);
                 return;
             }
             Throwable cause =

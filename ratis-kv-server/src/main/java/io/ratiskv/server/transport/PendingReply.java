@@ -35,6 +35,7 @@ final class PendingReply implements WriteReply, RequestOrigin {
 
     private volatile long freshNanos = -1;
     private final AtomicBoolean ended = new AtomicBoolean();
+    private int reservedBytes;
     private volatile boolean cancellable;
     private volatile boolean cancelled;
     private volatile @Nullable Consumer<byte[]> whenEnded;
@@ -53,6 +54,12 @@ final class PendingReply implements WriteReply, RequestOrigin {
         this.countedFromNanos = nowNanos;
     }
 
+    /** Reserves memory until the request ends, or returns false. Must be called before it is dispatched. */
+    boolean reserve(int bytes) {
+        reservedBytes = connection.requestMemory().reserve(bytes) ? bytes : 0;
+        return reservedBytes == bytes;
+    }
+
     @Override
     public void answered(byte[] response) {
         end(response, false);
@@ -63,6 +70,7 @@ final class PendingReply implements WriteReply, RequestOrigin {
             if (cancellable) {
                 connection.requests().removeCancellable(this);
             }
+            connection.requestMemory().release(reservedBytes);
             connection.requests().answering();
             try {
                 connection.reply(requestId, response);
@@ -76,6 +84,11 @@ final class PendingReply implements WriteReply, RequestOrigin {
             }
             observer.answered(kind, connection.nowNanos() - countedFromNanos, freshNanos, this, refused);
         }
+    }
+
+    @Override
+    public boolean takesLargeResponse() {
+        return connection.writer().accepts(Integer.MAX_VALUE);
     }
 
     @Override

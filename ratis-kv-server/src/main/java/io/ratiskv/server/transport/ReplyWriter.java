@@ -29,18 +29,18 @@ final class ReplyWriter {
     // The size of one pooled Netty buffer.
     private static final int CHUNK_BYTES = 64 * 1024;
 
+    // Concurrent reads may exceed a connection's high-water mark by this factor before their results are discarded.
+    private static final int OVERSHOOT = 8;
+
     private static final class Reply {
         final long requestId;
         final byte[] answer;
         final int frameBytes;
-        // Its heap usage, as counted in the budget.
-        final int heldBytes;
 
-        Reply(long requestId, byte[] answer, int frameBytes, int heldBytes) {
+        Reply(long requestId, byte[] answer, int frameBytes) {
             this.requestId = requestId;
             this.answer = answer;
             this.frameBytes = frameBytes;
-            this.heldBytes = heldBytes;
         }
     }
 
@@ -61,6 +61,8 @@ final class ReplyWriter {
     private final AtomicLong takenBytes = new AtomicLong();
     private final List<Runnable> waitingForCapacity = new ArrayList<>();
     private final List<Runnable> waitingReads = new ArrayList<>();
+    // The smallest response that one of those reads waits to send. Guarded by waitingReads.
+    private int awaitedBytes;
     // Whether this writer is in the budget's wait queue.
     private final AtomicBoolean waitsForMemory = new AtomicBoolean();
     private final Supplier<String> client;
@@ -98,18 +100,6 @@ final class ReplyWriter {
 
     /** Like {@link #send}, but the response is sent with the next {@link #flush} or send. */
     void queue(long requestId, byte[] answer) {
-        queue(requestId, answer, answer.length);
-    }
-
-    /**
-     * Like {@link #queue}, for a response that many connections share. It is retained anyway, and so is not counted in
-     * the budget.
-     */
-    void queueShared(long requestId, byte[] answer) {
-        queue(requestId, answer, 0);
-    }
-
-    private void queue(long requestId, byte[] answer, int bytesOnHeap) {
         if (closed) {
             return;
         }
@@ -117,12 +107,12 @@ final class ReplyWriter {
         if (pendingBytes.getAndAdd(frameBytes) == 0) {
             waitingSinceNanos.set(System.nanoTime());
         }
-        heldBytes.addAndGet(bytesOnHeap);
-        memory.answers().hold(bytesOnHeap);
-        queue.add(new Reply(requestId, answer, frameBytes, bytesOnHeap));
+        heldBytes.addAndGet(answer.length);
+        memory.answers().hold(answer.length);
+        queue.add(new Reply(requestId, answer, frameBytes));
         if (closed) {
             dropAll(); // close() has already emptied the queue.
-        } else if (bytesOnHeap > 0 && memory.answers().isHalfFull()) {
+        } else if (memory.answers().isHalfFull()) {
             memoryShort.run();
         }
     }
@@ -139,14 +129,22 @@ final class ReplyWriter {
         }
     }
 
-    /** Returns whether the client can take more shared responses, which do not use the budget. */
+    /** Returns whether the client can take more responses, regardless of the budget. */
     boolean isWritable() {
         return pendingBytes.get() < limits.reply().bytesHigh();
     }
 
-    /** Returns whether the client can take more responses, and there is memory for them. */
-    boolean takesReads() {
-        return isWritable() && !holdsItsPart() && !memory.answers().isFull();
+    /** Returns whether a read may start whose response is known to have at least this size. */
+    boolean takesReads(int bytes) {
+        return isWritable() && !holdsItsPart() && accepts(bytes);
+    }
+
+    /** Returns whether there is memory to queue a response that has been read. */
+    boolean accepts(int bytes) {
+        ResponseBudget all = memory.answers();
+        return all.isFull()
+                ? heldBytes.get() + bytes <= ConnectionMemory.allowance(all.held(), all.bytesMax())
+                : heldBytes.get() / OVERSHOOT < limits.reply().bytesHigh();
     }
 
     private boolean holdsItsPart() {
@@ -182,8 +180,9 @@ final class ReplyWriter {
     }
 
     /** Runs {@code resume} once {@link #takesReads} may be true again, or the connection is closed. */
-    void whenTakesReads(Runnable resume) {
+    void whenTakesReads(int bytes, Runnable resume) {
         synchronized (waitingReads) {
+            awaitedBytes = waitingReads.isEmpty() ? bytes : Math.min(awaitedBytes, bytes);
             waitingReads.add(resume);
         }
         resumeReads();
@@ -199,14 +198,17 @@ final class ReplyWriter {
         if (!closed && (pendingBytes.get() >= limits.reply().bytesLow() || holdsItsPart())) {
             return false; // They resume when this connection's own responses have been sent.
         }
-        if (closed || !memory.answers().isFull()) {
+        int bytes;
+        synchronized (waitingReads) {
+            if (waitingReads.isEmpty()) {
+                return false;
+            }
+            bytes = awaitedBytes;
+        }
+        if (closed || accepts(bytes)) {
             return runAll(waitingReads);
         }
-        boolean waiting;
-        synchronized (waitingReads) {
-            waiting = !waitingReads.isEmpty();
-        }
-        if (waiting && waitsForMemory.compareAndSet(false, true)) {
+        if (waitsForMemory.compareAndSet(false, true)) {
             memory.answers().await(this);
             memoryShort.run();
         }
@@ -256,8 +258,8 @@ final class ReplyWriter {
     }
 
     private void release(Reply reply) {
-        heldBytes.addAndGet(-reply.heldBytes);
-        memory.answers().release(reply.heldBytes);
+        heldBytes.addAndGet(-reply.answer.length);
+        memory.answers().release(reply.answer.length);
     }
 
     /**

@@ -2,6 +2,7 @@ package io.ratiskv.server.transport;
 
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
+import com.google.protobuf.MessageLite;
 import io.ratiskv.protocol.AccessQueryRequest;
 import io.ratiskv.protocol.AccessQueryResponse;
 import io.ratiskv.protocol.Error;
@@ -397,7 +398,7 @@ final class RequestDispatcher implements Dispatcher {
                 .take(take, reply.begunNanos() + waits, streamed(request, reply, Response.Builder::setTake));
     }
 
-    private <T> void ask(
+    private <T extends MessageLite> void ask(
             Optional<Error> invalid,
             Function<StateReader, T> question,
             Request request,

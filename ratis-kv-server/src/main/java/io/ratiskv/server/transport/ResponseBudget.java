@@ -1,12 +1,12 @@
 package io.ratiskv.server.transport;
 
-import java.util.Queue;
-import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.Deque;
+import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Limits the heap that the pending responses of all connections use together. The fuller the budget is, the less each
- * connection may have pending before its reads wait. When it is full, all reads wait until responses have been sent.
+ * connection may have pending before its reads wait. When it is full, only small responses are produced.
  *
  * <p>Responses that already exist are always accepted and counted: those of writes, and of the few reads that were
  * running when the budget became full.
@@ -24,8 +24,10 @@ final class ResponseBudget {
 
     private final long bytesMax;
     private final AtomicLong held = new AtomicLong();
-    // Connections whose reads wait for the responses of others to be sent, in order of arrival.
-    private final Queue<ReplyWriter> waiting = new ConcurrentLinkedQueue<>();
+    // Connections whose reads wait for the responses of others to be sent.
+    private final Deque<ReplyWriter> waiting = new ConcurrentLinkedDeque<>();
+    // The oldest and the newest take turns, so that a new read does not wait for a whole backlog of stalled clients.
+    private final AtomicLong turns = new AtomicLong();
 
     ResponseBudget(long bytesMax) {
         this.bytesMax = bytesMax;
@@ -87,9 +89,9 @@ final class ResponseBudget {
     /** Resumes one connection per free page, and at least one if any memory is free. */
     void resumeWaiting() {
         long free = bytesMax - held.get();
-        ReplyWriter next;
-        while (free > 0 && !isFull() && (next = waiting.poll()) != null) {
-            if (next.memoryIsFree()) {
+        while (free > 0 && !isFull() && hasWaiting()) {
+            ReplyWriter next = turns.getAndIncrement() % 2 == 0 ? waiting.pollFirst() : waiting.pollLast();
+            if (next != null && next.memoryIsFree()) {
                 free -= PAGE_BYTES;
             }
         }

@@ -15,6 +15,7 @@ final class StreamedReply<T> implements ReadReply<T> {
     private final BiConsumer<Response.Builder, T> put;
     private final Supplier<@Nullable Refusal> forbidden;
     private final Predicate<RangeRequest> mayInclude;
+    private volatile int neededBytes;
 
     /**
      * @param put sets the response's body
@@ -83,12 +84,18 @@ final class StreamedReply<T> implements ReadReply<T> {
 
     @Override
     public boolean isWritable() {
-        return reply.connection().writer().takesReads();
+        return reply.connection().writer().takesReads(neededBytes);
+    }
+
+    @Override
+    public boolean accepts(int bytes) {
+        neededBytes = bytes;
+        return reply.connection().writer().accepts(bytes);
     }
 
     @Override
     public void whenWritable(Runnable resume) {
-        reply.connection().writer().whenTakesReads(resume);
+        reply.connection().writer().whenTakesReads(neededBytes, resume);
     }
 
     @Override

@@ -14,6 +14,9 @@ final class WatchConnection {
     /** It will report when its client can accept more. */
     boolean waiting;
 
+    /** The smallest frame that waits for memory. */
+    int awaitedBytes = Integer.MAX_VALUE;
+
     WatchConnection(WatchLink link) {
         this.link = link;
     }

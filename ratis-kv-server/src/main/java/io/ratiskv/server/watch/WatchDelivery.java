@@ -124,7 +124,7 @@ final class WatchDelivery {
                 // Nothing for it happened until then; history before that may be compacted by the time it is needed.
                 watcher.next = HistoryPosition.after(frame.covers());
             }
-            if (!sender.takes(watcher)) {
+            if (!sender.takes(watcher, frame.answerBytes())) {
                 return;
             }
             sender.sendEvents(watcher, frame);
@@ -133,7 +133,7 @@ final class WatchDelivery {
     }
 
     private void readOn(Watcher watcher) {
-        if (watcher.reading != null || !sender.takes(watcher)) {
+        if (watcher.reading != null || !sender.takes(watcher, watcher.neededBytes)) {
             return;
         }
         watcher.group().joining(1);
@@ -183,6 +183,9 @@ final class WatchDelivery {
     private void readEvents(Watcher watcher, Outcome.Events events) {
         boolean stuck = watcher.next.equals(events.next());
         EventFrame frame = events.frame();
+        if (frame != null && discards(watcher, frame.frame())) {
+            return;
+        }
         if (frame != null) {
             sender.sendEvents(watcher, frame);
         } else if (watcher.inParts && events.next().revision() > watcher.next.revision()) {
@@ -199,7 +202,20 @@ final class WatchDelivery {
         }
     }
 
+    /** A page for which there is no memory is read again once there is. */
+    private boolean discards(Watcher watcher, Frame page) {
+        boolean fits = watcher.connected.link.accepts(page.answer().length);
+        watcher.neededBytes = fits ? 0 : page.answer().length;
+        if (!fits) {
+            readOn(watcher);
+        }
+        return !fits;
+    }
+
     private void readState(Watcher watcher, Outcome.State state) {
+        if (discards(watcher, state.frame())) {
+            return;
+        }
         sender.send(watcher, state.frame());
         ByteString nextKey = state.nextKey();
         if (nextKey != null) {

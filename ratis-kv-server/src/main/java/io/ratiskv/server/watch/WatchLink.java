@@ -19,6 +19,16 @@ public interface WatchLink {
      */
     void whenWritable(Runnable resume);
 
+    /** Whether the member has memory to queue a frame of this size for the client. */
+    default boolean accepts(@SuppressWarnings("unused") int bytes) { // only connections have a budget
+        return true;
+    }
+
+    /** Like {@link #whenWritable}, for {@link #accepts}. */
+    default void whenAccepts(@SuppressWarnings("unused") int bytes, Runnable resume) { // as above
+        whenWritable(resume);
+    }
+
     /** Who the client is. */
     default Caller caller() {
         return Caller.NOBODY;

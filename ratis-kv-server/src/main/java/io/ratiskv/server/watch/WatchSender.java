@@ -51,8 +51,17 @@ final class WatchSender {
      * Whether the watch can accept a frame now. If its connection is the obstacle, that reports when it is writable
      * again.
      */
-    boolean takes(Watcher watcher) {
-        return watcher.hasWindow() && isWritable(watcher.connected);
+    boolean takes(Watcher watcher, int bytes) {
+        WatchConnection connected = watcher.connected;
+        if (!watcher.hasWindow() || !isWritable(connected)) {
+            return false;
+        }
+        boolean accepts = connected.link.accepts(bytes);
+        if (!accepts && bytes < connected.awaitedBytes) {
+            connected.awaitedBytes = bytes;
+            connected.link.whenAccepts(bytes, () -> later.accept(() -> resume(connected)));
+        }
+        return accepts;
     }
 
     /** Whether the connection is writable now. If not, it reports when it is again. */
@@ -69,6 +78,7 @@ final class WatchSender {
 
     private void resume(WatchConnection connected) {
         connected.waiting = false;
+        connected.awaitedBytes = Integer.MAX_VALUE;
         writable.accept(connected);
     }
 

@@ -61,6 +61,9 @@ final class Watcher {
     @Nullable
     CatchUp reading;
 
+    /** The size of the page that was discarded for lack of memory, or 0. */
+    int neededBytes;
+
     /** Sent and not yet consumed. */
     long windowUsed;
 

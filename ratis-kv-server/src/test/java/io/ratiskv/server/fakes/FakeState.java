@@ -34,6 +34,7 @@ public final class FakeState implements StateReader {
     private final AtomicInteger pauses = new AtomicInteger();
     private volatile boolean inMemory;
     private volatile boolean broken;
+    private volatile Runnable beforePage = () -> {};
     private volatile boolean txnsReadTooMuch;
 
     public void become(long newRevision, int newPages, int newPageBytes) {
@@ -80,6 +81,10 @@ public final class FakeState implements StateReader {
     @Override
     public void probeReads(Command command) {
         throw new ReadRefusedException(Refusal.tooLarge("txn", "reads too much", 1, 0));
+    }
+
+    public void beforeEachPage(Runnable action) {
+        beforePage = action;
     }
 
     public int openViews() {
@@ -177,6 +182,7 @@ public final class FakeState implements StateReader {
                     if (broken) {
                         throw new InternalError("on purpose");
                     }
+                    beforePage.run();
                     pagesRead.incrementAndGet();
                     if (pauses.getAndUpdate(left -> Math.max(0, left - 1)) > 0) {
                         return RangeResponse.newBuilder().setRevision(at).build();

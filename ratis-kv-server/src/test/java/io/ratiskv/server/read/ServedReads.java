@@ -30,6 +30,8 @@ abstract class ServedReads {
     final FakeState state = new FakeState();
     final List<CompletableFuture<Long>> rounds = new ArrayList<>();
     TaskQueue pool = new TaskQueue();
+    final TaskQueue coldPool = new TaskQueue();
+    final KeyReads keys = new KeyReads(task -> pool.execute(task), coldPool, 8);
     ReadService reads = service();
 
     void prove() {
@@ -61,14 +63,14 @@ abstract class ServedReads {
     }
 
     ReadService service() {
-        ReadLimits limits =
-                new ReadLimits(1, 100, 1_000, Duration.ofSeconds(1), 1 << 20, 1 << 20, 4, Duration.ofMillis(50));
+        ReadLimits limits = new ReadLimits(
+                1, 100, 1_000, Duration.ofSeconds(1), 1 << 20, 1 << 20, 4, 32 << 20, 16 << 20, Duration.ofMillis(50));
         ReadIndexSource source = () -> {
             CompletableFuture<Long> round = new CompletableFuture<>();
             rounds.add(round);
             return round;
         };
-        return new ReadService(source, state, log::status, task -> pool.execute(task), limits, clock, alarm);
+        return new ReadService(source, state, log::status, task -> pool.execute(task), keys, limits, clock, alarm);
     }
 
     /** Takes so many parts, then no more until the test wants. */
@@ -139,6 +141,11 @@ abstract class ServedReads {
         @Override
         public void whenWritable(Runnable then) {
             resume = then;
+        }
+
+        @Override
+        public boolean mayInclude(RangeRequest further) {
+            return true;
         }
 
         @Override

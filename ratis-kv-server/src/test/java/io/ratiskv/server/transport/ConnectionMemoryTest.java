@@ -10,6 +10,8 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.epoll.Epoll;
+import io.ratiskv.protocol.ErrorCode;
+import io.ratiskv.protocol.Response;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -37,7 +39,10 @@ class ConnectionMemoryTest extends FrontEndStories {
     @Test
     void responses_to_many_slow_readers_stay_within_the_buffer_budget_and_arrive_intact() throws Exception {
         ConnectionMemory memory = new ConnectionMemory(
-                new ByteBudget(1 << 20), new ResponseBudget(Long.MAX_VALUE), new ByteBudget(BUFFER_BYTES));
+                new ByteBudget(1 << 20),
+                new ByteBudget(1 << 20),
+                new ResponseBudget(Long.MAX_VALUE),
+                new ByteBudget(BUFFER_BYTES));
         byte[] answer = new byte[300_000];
         for (int i = 0; i < answer.length; i++) {
             answer[i] = (byte) (i / 7);
@@ -113,6 +118,38 @@ class ConnectionMemoryTest extends FrontEndStories {
         }
     }
 
+    @Test
+    void a_small_response_overtakes_a_large_one_that_waits_for_the_budget() throws IOException {
+        ResponseBudget budget = member.frontEnd.memory().answers();
+        int all = Math.toIntExact(budget.bytesMax());
+        budget.hold(all);
+        member.state.become(1, 1, all / 512);
+        try (RawClient client = new RawClient(member.frontEnd.address()).greeted()) {
+            client.send(range(2).setDeadlineMs(60_000));
+            await().atMost(TestMember.soon()).until(budget::hasWaiting);
+            member.state.become(1, 1, 10);
+            Response small = client.ask(range(3));
+            assertThat(small.hasRange()).isTrue();
+            assertThat(small.getRequestId()).isEqualTo(3);
+
+            budget.release(all);
+            assertThat(client.receive().hasRange()).isTrue();
+        }
+    }
+
+    @Test
+    void an_exhausted_budget_for_requests_rejects_only_large_ones() throws IOException {
+        ByteBudget budget = member.frontEnd.memory().requests();
+        int all = Math.toIntExact(2 * budget.bytesMax());
+        budget.hold(all);
+        try (RawClient client = new RawClient(member.frontEnd.address()).greeted()) {
+            assertThat(client.ask(RawClient.put(2, "k", 10_000)).getError().getCode())
+                    .isEqualTo(ErrorCode.OVERLOADED);
+            assertThat(client.ask(range(3)).hasRange()).isTrue();
+            assertThat(budget.held()).isEqualTo(all);
+        }
+    }
+
     private static int pages(RawClient client) throws IOException {
         int pages = 1;
         while (client.receive().getContinues()) {
@@ -177,6 +214,7 @@ class ConnectionMemoryTest extends FrontEndStories {
                 LIMITS.connectionsMax(),
                 new FrontEndLimits.Memory(
                         LIMITS.memory().partialFrameBytesMax(),
+                        LIMITS.memory().requestBytesMax(),
                         bytes,
                         LIMITS.memory().bufferBytesMax()),
                 new FrontEndLimits.Reply(

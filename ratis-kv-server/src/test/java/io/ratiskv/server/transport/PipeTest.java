@@ -39,7 +39,11 @@ class PipeTest {
     private final ByteBudget heap = new ByteBudget(HEAP_BYTES);
     private final AtomicBoolean broken = new AtomicBoolean();
     private final Pipe pipe = new Pipe(
-            from, slow, new ConnectionMemory(heap, new ResponseBudget(100), budget), STALL_MAX, () -> broken.set(true));
+            from,
+            slow,
+            new ConnectionMemory(heap, new ByteBudget(0), new ResponseBudget(100), budget),
+            STALL_MAX,
+            () -> broken.set(true));
 
     @Test
     void the_source_is_not_read_until_all_waiting_bytes_are_written() {

@@ -29,6 +29,7 @@ import io.ratiskv.server.propose.FormatGate;
 import io.ratiskv.server.propose.ProposeThread;
 import io.ratiskv.server.propose.WriteBatcher;
 import io.ratiskv.server.propose.WriteObserver;
+import io.ratiskv.server.read.KeyReads;
 import io.ratiskv.server.read.ReadBarrier;
 import io.ratiskv.server.read.ReadLimits;
 import io.ratiskv.server.read.ReadObserver;
@@ -123,7 +124,7 @@ public final class TestMember implements AutoCloseable {
                 tls);
         group = new FakeLeadership(FakeLog.leader(1), id, id);
         ReadLimits readLimits = ReadLimits.defaults();
-        pool = new ReadPool(readLimits);
+        pool = new ReadPool(readLimits.threads(), readLimits);
         AlarmClock writesDue = alarm();
         writes = new WriteBatcher(
                 log,
@@ -138,7 +139,15 @@ public final class TestMember implements AutoCloseable {
         ReadBarrier barrier = new ReadBarrier(
                 group, new FakeProbe(), readLimits.roundTimeout(), System::nanoTime, ReadObserver.NONE, roundsDue);
         AlarmClock readsDue = alarm();
-        reads = new ReadService(barrier, state, group::status, pool, readLimits, System::nanoTime, readsDue);
+        reads = new ReadService(
+                barrier,
+                state,
+                group::status,
+                pool,
+                new KeyReads(pool, pool, 1),
+                readLimits,
+                System::nanoTime,
+                readsDue);
         reads.applied(10, 1);
         AlarmClock watchesDue = alarm();
         watches = new WatchService(

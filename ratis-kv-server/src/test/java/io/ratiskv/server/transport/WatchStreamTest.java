@@ -79,6 +79,21 @@ class WatchStreamTest {
     }
 
     @Test
+    void a_large_event_waits_for_the_budget_of_responses() throws IOException {
+        ResponseBudget budget = member.frontEnd.memory().answers();
+        int all = Math.toIntExact(budget.bytesMax());
+        budget.hold(all);
+        try (RawClient client = member.client()) {
+            client.ask(watch(7, "a"));
+            happen("a", "1".repeat(all / 512));
+            await().until(budget::hasWaiting);
+
+            budget.release(all);
+            assertThat(client.receive().getWatch().getEventsCount()).isOne();
+        }
+    }
+
+    @Test
     void watches_belong_to_their_connection() throws IOException {
         try (RawClient client = member.client();
                 RawClient other = member.client()) {

@@ -1,0 +1,122 @@
+package io.ratiskv.server.read;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import io.ratiskv.protocol.Consistency;
+import io.ratiskv.protocol.ErrorCode;
+import io.ratiskv.protocol.RangeRequest;
+import io.ratiskv.protocol.RangeResponse;
+import io.ratiskv.protocol.SortTarget;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+class ReadBudgetsTest extends ServedReads {
+    private static final RangeRequest SORT = request(Consistency.LOCAL).toBuilder()
+            .setRangeEnd(ByteString.copyFromUtf8("l"))
+            .setSortTarget(SortTarget.MOD)
+            .build();
+
+    @Test
+    void excess_sorts_wait_without_a_view_and_all_complete() {
+        List<Answer<RangeResponse>> sorts = stalledSorts(10);
+        assertThat(state.openViews()).isEqualTo(2);
+
+        sorts.forEach(sort -> sort.takeMore(10));
+        sorts.forEach(sort -> pass(Duration.ZERO));
+
+        assertThat(sorts).allSatisfy(sort -> assertThat(sort.continued).containsExactly(true, true, false));
+        assertThat(state.openViews()).isZero();
+    }
+
+    @Test
+    void a_sort_of_one_page_overtakes_waiting_sorts() {
+        Answer<RangeResponse> waiting = stalledSorts(3).get(2);
+        state.become(1, 1, 1);
+        Answer<RangeResponse> small = range(SORT);
+        pool.runAll();
+
+        assertThat(small.continued).containsExactly(false);
+        assertThat(waiting.parts).isEmpty();
+    }
+
+    @Test
+    void a_waiting_sort_reports_progress_and_ends_when_its_client_has_gone() {
+        Answer<RangeResponse> waiting = stalledSorts(3).get(2);
+        pass(Duration.ofMillis(200));
+        assertThat(waiting.last().getKvsList()).isEmpty();
+
+        waiting.gone = true;
+        pass(Duration.ofMillis(200));
+        assertThat(reads.sorts.hasWaiting()).isFalse();
+    }
+
+    @Test
+    void a_stalled_sort_is_rejected_only_while_another_waits() {
+        List<Answer<RangeResponse>> stalled = stalledSorts(2);
+        pass(Duration.ofSeconds(4));
+        assertThat(stalled).allMatch(sort -> sort.refused == null);
+
+        stalledSorts(1);
+        pass(Duration.ofSeconds(4));
+        assertThat(stalled)
+                .filteredOn(sort -> sort.refused != null)
+                .extracting(sort -> sort.refusal().code())
+                .containsExactly(ErrorCode.OVERLOADED);
+    }
+
+    @Test
+    void only_keys_use_many_threads_and_only_while_their_reads_are_slow() {
+        readKeys(Duration.ofMillis(1));
+        range(request(Consistency.LOCAL));
+        range(SORT);
+        assertThat(List.of(coldPool.size(), pool.size())).containsExactly(1, 1);
+
+        readKeys(Duration.ZERO);
+        range(request(Consistency.LOCAL));
+        assertThat(List.of(coldPool.size(), pool.size())).containsExactly(0, 1);
+    }
+
+    @Test
+    void a_batch_prefetches_a_bounded_number_of_keys_once_its_reads_are_slow() {
+        RangeRequest key = request(Consistency.LOCAL);
+        RangeRequest batch =
+                key.toBuilder().addAllFurther(Collections.nCopies(30, key)).build();
+        range(batch);
+        pool.runAll();
+        assertThat(coldPool.size()).isZero();
+
+        state.beforeEachPage(() -> clock.advance(Duration.ofMillis(1)));
+        Answer<RangeResponse> slow = range(batch);
+        pool.runAll();
+        assertThat(coldPool.size()).isEqualTo(8);
+        assertThat(slow.last().getFurtherCount()).isEqualTo(30);
+    }
+
+    private void readKeys(Duration each) {
+        state.beforeEachPage(() -> clock.advance(each));
+        for (int i = 0; i < 300; i++) {
+            range(request(Consistency.LOCAL));
+            pool.runAll();
+            coldPool.runAll();
+        }
+    }
+
+    private List<Answer<RangeResponse>> stalledSorts(int count) {
+        state.become(1, 3, 1);
+        List<Answer<RangeResponse>> sorts =
+                Stream.generate(() -> new Answer<RangeResponse>(1)).limit(count).toList();
+        sorts.forEach(sort -> reads.range(SORT, clock.in(Duration.ofMinutes(1)), sort));
+        pool.runAll();
+        return sorts;
+    }
+
+    private void pass(Duration time) {
+        clock.advance(time);
+        reads.tick();
+        pool.runAll();
+    }
+}
