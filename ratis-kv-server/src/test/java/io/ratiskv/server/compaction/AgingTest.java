@@ -52,7 +52,7 @@ class AgingTest {
     @Test
     @Tag("extended")
     void a_store_that_is_a_month_old_behaves_like_a_new_one() {
-        age(Duration.ofSeconds(40));
+        age(Duration.ofMinutes(1));
     }
 
     @Test
@@ -97,17 +97,21 @@ class AgingTest {
                     if (day == 2 || day == DAYS) {
                         measureRequests(member, day, hourAgo);
                     }
+                    if (hour % 3 == 2) {
+                        // As a snapshot does. At this rate, RocksDB replaces its MANIFEST in every week.
+                        member.state().flush();
+                    }
                 }
                 if (isInWeek(day, EARLY_WEEK) || isInWeek(day, LATE_WEEK)) {
                     measureSizes(member, day);
-                } else {
-                    member.state().flush();
+                }
+                if (day > RETAINED_DAYS) {
+                    int oldestHour = 24 * (day - RETAINED_DAYS);
+                    softly.assertThat(member.state().compactRevision())
+                            .as("the compact revision on day %d", day)
+                            .isBetween(hourlyRevisions.get(oldestHour - 2), hourlyRevisions.get(oldestHour));
                 }
             }
-            int oldestHour = 24 * (DAYS - RETAINED_DAYS);
-            softly.assertThat(member.state().compactRevision())
-                    .as("the compact revision")
-                    .isBetween(hourlyRevisions.get(oldestHour - 3), hourlyRevisions.get(oldestHour));
         }
         assertThat(sizes).containsKeys("objects in HistoryTimes.samples", "bytes of files MANIFEST-N");
         sizes.forEach(this::assertLevelsOff);

@@ -46,6 +46,10 @@ final class SteadyLoad {
         member.apply("queue { define { name: 'jobs' dead_letter_queue: 'dead' dedupe_ms: 3600000 } }");
         member.apply("queue { bind { topic: 'events' queue: 'jobs' } }");
         member.apply("put { key: 'config/quiet' }");
+        while (sessions.size() < SESSIONS) {
+            sessions.add("session/" + randomId());
+            member.apply("put { key: '%s' }".formatted(sessions.getLast()));
+        }
     }
 
     /** Applies the next entry. */
