@@ -328,7 +328,7 @@ class PackageDependenciesTest {
             .resideInAnyPackage(REPLICATED)
             .and()
             // Only asked for single keys; what it hands on goes in the order of writing, and is sorted.
-            .doNotHaveSimpleName("NewestStates")
+            .haveNameNotMatching(".*NewestStates.Shard")
             .should()
             .callConstructorWhere(onExactly(
                     java.util.HashMap.class,

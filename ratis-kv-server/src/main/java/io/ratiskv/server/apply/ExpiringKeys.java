@@ -129,21 +129,30 @@ final class ExpiringKeys {
                 : Math.min(KEYS_PER_ENTRY + ttlsOf(commands), KEYS_PER_ENTRY_MAX);
         long bytesLeft = BYTES_PER_ENTRY;
         byte[] end = KeyLayout.row(INDEX_ROW, nowMillis + LOOK_AHEAD_MILLIS);
-        txn.beginCommand();
+        List<byte[]> due = new ArrayList<>();
         try (StoreCursor index = store.cursor(Family.LEASES, next, end)) {
             next = end;
             for (boolean valid = index.seekToFirst(); valid; valid = index.next()) {
                 byte[] row = index.key();
-                if (deadlineOf(row) > nowMillis || keysLeft-- == 0 || bytesLeft <= 0) {
+                if (deadlineOf(row) > nowMillis || keysLeft-- == 0) {
                     next = row;
                     break;
                 }
-                KeyVersion expired = txn.expire(Arrays.copyOfRange(row, KEY_OFFSET, row.length));
-                if (expired == null || !Arrays.equals(indexRow(expired), row)) {
-                    throw new IllegalStateException("the index of expiring keys names a deadline that no key has");
-                }
-                bytesLeft -= expired.row().length;
+                due.add(row);
             }
+        }
+        txn.prefetch(due.stream().map(ExpiringKeys::keyOf).toList());
+        txn.beginCommand();
+        for (byte[] row : due) {
+            if (bytesLeft <= 0) {
+                next = row;
+                break;
+            }
+            KeyVersion expired = txn.expire(keyOf(row));
+            if (expired == null || !Arrays.equals(indexRow(expired), row)) {
+                throw new IllegalStateException("the index of expiring keys names a deadline that no key has");
+            }
+            bytesLeft -= expired.row().length;
         }
         isUnsaved = true;
         txn.commitCommand(events);
@@ -227,6 +236,10 @@ final class ExpiringKeys {
                         .putLong(expiry.deadlineMillis())
                         .put(state.key())
                         .array();
+    }
+
+    private static byte[] keyOf(byte[] indexRow) {
+        return Arrays.copyOfRange(indexRow, KEY_OFFSET, indexRow.length);
     }
 
     private static long deadlineOf(byte[] indexRow) {

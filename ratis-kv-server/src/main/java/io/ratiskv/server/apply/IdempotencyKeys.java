@@ -8,6 +8,7 @@ import io.ratiskv.protocol.Response;
 import io.ratiskv.server.command.Command;
 import io.ratiskv.server.command.IdempotentCommands;
 import io.ratiskv.server.storage.Family;
+import io.ratiskv.server.storage.Prefetcher;
 import io.ratiskv.server.storage.RocksStore;
 import io.ratiskv.server.storage.StoreBatch;
 import io.ratiskv.server.storage.StoreException;
@@ -26,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>All keys have the same retention, so they expire in the order of their numbers, and no row is found by a scan.
  *
- * <p>Thread: the writer, or a holder of its lock; {@link #useBy} on any.
+ * <p>Thread: the writer, or a holder of its lock; {@link #useBy} and {@link #prefetch} on any.
  */
 final class IdempotencyKeys {
     static final long RETENTION_MILLIS = TimeUnit.MINUTES.toMillis(10);
@@ -91,6 +92,12 @@ final class IdempotencyKeys {
         return IdempotentCommands.keyOf(command).isEmpty() ? null : new Use(command, nowMillis);
     }
 
+    void prefetch(Command command, Prefetcher.Batch reads) {
+        if (!IdempotentCommands.keyOf(command).isEmpty()) {
+            reads.warm(() -> store.warm(Family.LEASES, answerKeyOf(command)));
+        }
+    }
+
     /** The use of a key by the running command. */
     final class Use {
         private final long user;
@@ -101,10 +108,7 @@ final class IdempotencyKeys {
 
         private Use(Command command, long nowMillis) {
             user = command.getUser();
-            answerKey = ByteBuffer.allocate(2 + Long.BYTES + DIGEST_BYTES)
-                    .put(key(ANSWER, user))
-                    .put(digest(nameOf(command)))
-                    .array();
+            answerKey = answerKeyOf(command);
             request = digest(command.toBuilder()
                     .clearWriteId()
                     .clearUser()
@@ -174,6 +178,13 @@ final class IdempotencyKeys {
                             .put(answerKey));
             nextExpiryMillis = Math.min(nextExpiryMillis, untilMillis);
         }
+    }
+
+    private static byte[] answerKeyOf(Command command) {
+        return ByteBuffer.allocate(2 + Long.BYTES + DIGEST_BYTES)
+                .put(key(ANSWER, command.getUser()))
+                .put(digest(nameOf(command)))
+                .array();
     }
 
     /** The steps of a long purge, redrive or deletion share a key, and each has its own response. */

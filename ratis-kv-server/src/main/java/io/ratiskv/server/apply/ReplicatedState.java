@@ -16,6 +16,7 @@ import io.ratiskv.server.mvcc.ReadBound;
 import io.ratiskv.server.mvcc.ReadView;
 import io.ratiskv.server.mvcc.WriteTxn;
 import io.ratiskv.server.storage.Family;
+import io.ratiskv.server.storage.Prefetcher;
 import io.ratiskv.server.storage.RocksStore;
 import io.ratiskv.server.storage.StoreBatch;
 import io.ratiskv.server.storage.StoreDamage;
@@ -111,6 +112,11 @@ public final class ReplicatedState implements AutoCloseable {
         }
     }
 
+    /** Returns the reads that load the rows which an entry's commands name, for the caller to start or await. */
+    public Prefetcher.Batch prefetch(CommandBatch batch) {
+        return new EntryPrefetch(store, mvcc, tables).named(batch);
+    }
+
     /**
      * Applies one entry. Its changes, the responses stored for retries and the applied position are written atomically.
      *
@@ -140,6 +146,7 @@ public final class ReplicatedState implements AutoCloseable {
             requireNext(index);
             RollingHash hash = new RollingHash(applied.hash());
             long now = Math.max(applied.logTimeMillis(), batch.getLogTimeMs());
+            new EntryPrefetch(store, mvcc, tables).implied(batch, now).await();
             int done = applied.commandsBeyond();
             EntryEvents events = new EntryEvents(hash, tables);
             List<byte[]> answers = LostResponses.of(done);

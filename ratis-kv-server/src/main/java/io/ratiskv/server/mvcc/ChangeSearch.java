@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Finds the next changes of an interval from its keys and their histories, so that a scan of {@code changes} can skip
  * those of other keys. Which of the two methods is cheaper is not known in advance, so they run side by side: the search
- * may do half as much work as the scan has wasted. Reading history thus costs at most about three times the interval's
- * own keys and changes, and at most half as much again as the scan alone.
+ * may do half as much work as the scan has wasted. Reading history thus costs at most half as much again as the scan
+ * alone, and at most about three passes over the interval's keys for every {@link #FOUND_MAX} of its changes.
  *
  * <p>History does not change, so a search can continue with the snapshot of a later page. Thread: one at a time.
  */
@@ -101,9 +101,10 @@ final class ChangeSearch {
     /** Collects the changes of one key, from its newest one backward. */
     private void follow(StoreReader frozen, byte[] key, HistoryPosition newest) {
         HistoryPosition at = newest;
+        long creditBefore = credit;
         for (int steps = 1; at.revision() >= from.revision(); steps++) {
-            if (steps == HistoryIndex.EVERY) {
-                at = entryPoint(frozen, key, at);
+            if (steps == HistoryIndex.EVERY / 2) {
+                at = entryPoint(frozen, key, at, (creditBefore - credit) / steps);
             }
             byte[] row = frozen.get(Family.CHANGES, KeyLayout.change(at.revision(), at.event()));
             credit -= LOOKUP + (row == null ? 0 : row.length);
@@ -124,15 +125,15 @@ final class ChangeSearch {
     }
 
     /** Skips the part of a long chain that lies beyond the horizon, or for which there is no room. */
-    private HistoryPosition entryPoint(StoreReader frozen, byte[] key, HistoryPosition newer) {
+    private HistoryPosition entryPoint(StoreReader frozen, byte[] key, HistoryPosition newer, long stepWork) {
         credit -= CURSOR;
         try (StoreCursor index = frozen.cursor(
                 Family.VERSIONS, KeyLayout.version(key, newer.revision()), KeyLayout.version(key, from.revision()))) {
-            int left = FOUND_MAX / HistoryIndex.EVERY;
+            long left = Math.min(FOUND_MAX, FOUND_MAX * LOOKUP / stepWork) / HistoryIndex.EVERY;
             for (boolean valid = index.seekToLast(); valid; valid = index.previous()) {
                 HistoryPosition entry =
                         new HistoryPosition(KeyLayout.revisionOfVersion(index.key()), HistoryIndex.event(index.row()));
-                if (entry.event() < 0 || --left == 0 || !entry.isBefore(horizon)) {
+                if (entry.event() < 0 || --left <= 0 || !entry.isBefore(horizon)) {
                     shortenTo(entry);
                     return entry;
                 }

@@ -2,6 +2,7 @@ package io.ratiskv.server.mvcc;
 
 import io.ratiskv.server.storage.Family;
 import io.ratiskv.server.storage.KeyLayout;
+import io.ratiskv.server.storage.Prefetcher;
 import io.ratiskv.server.storage.RocksStore;
 import io.ratiskv.server.storage.StoreBatch;
 import io.ratiskv.server.storage.StoreCursor;
@@ -119,6 +120,9 @@ final class Compactor {
             store.write(batch);
             return;
         }
+        Prefetcher.Batch reads = store.prefetch();
+        gone.keySet().forEach(key -> reads.warm(() -> store.warm(Family.LATEST, key)));
+        reads.await();
         writer.lock();
         try {
             gone.forEach((key, revision) -> {

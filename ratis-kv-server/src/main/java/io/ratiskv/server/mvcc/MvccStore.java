@@ -3,6 +3,7 @@ package io.ratiskv.server.mvcc;
 import io.ratiskv.server.mvcc.ChangedKeys.Effect;
 import io.ratiskv.server.storage.Family;
 import io.ratiskv.server.storage.KeyLayout;
+import io.ratiskv.server.storage.Prefetcher;
 import io.ratiskv.server.storage.RocksStore;
 import io.ratiskv.server.storage.StoreBatch;
 import io.ratiskv.server.storage.StoreCursor;
@@ -48,7 +49,7 @@ public final class MvccStore {
         this.rewriter = new KeyRewriter(store, this::revision);
         this.compactor = new Compactor(store, rewriter);
         this.times = HistoryTimes.load(store);
-        this.newest = new NewestStates(newestBytesMax);
+        this.newest = new NewestStates(newestBytesMax, key -> store.getWritten(Family.LATEST, key));
         this.recent = new RecentChanges(counters.revision());
         this.empty = new EmptyRanges(Math.min(EMPTY_RANGES_BYTES_MAX, Math.max(1 << 20, newestBytesMax / 4)));
         this.changes = new ChangeReader(this);
@@ -136,7 +137,6 @@ public final class MvccStore {
         updateEmptyRanges(txn.changed());
         store.writeLater(txn.batch(), () -> txn.newestTo(newest));
         counters = txn.counters();
-        newest.evictOldest();
     }
 
     private void updateEmptyRanges(ChangedKeys changed) {
@@ -243,23 +243,38 @@ public final class MvccStore {
         return store.space().approximateWrittenBytes(Family.LATEST, interval.from(), to == null ? AFTER_EVERY_KEY : to);
     }
 
+    /** Adds a read of the key's newest state, unless that is cached. */
+    public void prefetch(byte[] key, Prefetcher.Batch reads) {
+        if (!newest.touch(key)) {
+            reads.add(() -> newest.touch(key) ? 0 : newest.load(key).length);
+        }
+    }
+
+    /** Adds the first read of a scan. RocksDB reads ahead within a long scan. */
+    public void prefetch(KeyInterval interval, Prefetcher.Batch reads) {
+        reads.warm(() -> {
+            EmptyRange skipped = empty.containing(interval.from());
+            if (skipped != null) {
+                return interval.contains(skipped.to()) ? store.warm(Family.LATEST, skipped.to()) : 0;
+            }
+            try (StoreCursor rows = store.cursorOverWritten(Family.LATEST, interval.from(), interval.to())) {
+                return rows.seekToFirst() ? rows.rowPrefix(new byte[1]) : 0;
+            }
+        });
+    }
+
     /** The key's newest state, tombstones included; it may be newer than what the caller reads at. */
     @Nullable
     KeyVersion newest(byte[] key) {
         store.requireOpen();
-        KeyVersion alive = newest.find(key, this::stored);
-        return alive == null ? stored(key) : alive;
+        return RowCodec.decodeNullable(key, newest.load(key));
     }
 
-    /** Like {@link #newest}, but returns null if that would need to read the store. */
+    /** Like {@link #newest}, but also returns null if that would need to read the store. */
     @Nullable
     KeyVersion newestInMemory(byte[] key) {
         store.requireOpen();
-        return newest.find(key);
-    }
-
-    private @Nullable KeyVersion stored(byte[] key) {
-        return RowCodec.decodeNullable(key, store.getWritten(Family.LATEST, key));
+        return RowCodec.decodeNullable(key, newest.find(key));
     }
 
     RecentChanges recent() {
@@ -268,10 +283,6 @@ public final class MvccStore {
 
     EmptyRanges empty() {
         return empty;
-    }
-
-    NewestStates newest() {
-        return newest;
     }
 
     private static Counters counters(StoreReader reader) {

@@ -1,7 +1,5 @@
 package io.ratiskv.server.mvcc;
 
-import io.ratiskv.server.storage.Family;
-import io.ratiskv.server.storage.RocksStore;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Map;
@@ -11,29 +9,20 @@ import org.jspecify.annotations.Nullable;
 /** Overlays the keys of the current Raft entry on the store, which does not contain that entry yet. */
 final class Overlay {
     private final TreeMap<byte[], PendingKey> pendingKeys = new TreeMap<>(Arrays::compareUnsigned);
-    private final RocksStore store;
-    private final NewestStates newest;
+    private final MvccStore mvcc;
     private final DeletedRanges deleted = new DeletedRanges();
     private long loadedBytes;
 
-    Overlay(RocksStore store, NewestStates newest) {
-        this.store = store;
-        this.newest = newest;
+    Overlay(MvccStore mvcc) {
+        this.mvcc = mvcc;
     }
 
     /** The key's cell, filled from the store if the entry meets the key for the first time. */
     PendingKey pendingKey(byte[] key) {
         PendingKey pending = pendingKeys.get(key);
         if (pending == null) {
-            KnownKey known = newest.peek(key);
-            KeyVersion state = known == null ? null : known.state();
-            // The same array again and again: one object less that stays on with each state.
-            byte[] same = known == null ? key : known.key();
-            pending = new PendingKey(
-                    same,
-                    state == null ? RowCodec.decodeNullable(key, store.getWritten(Family.LATEST, key)) : state,
-                    known);
-            pendingKeys.put(same, pending);
+            pending = new PendingKey(key, mvcc.newest(key));
+            pendingKeys.put(key, pending);
             loadedBytes += KeyVersion.readBytes(pending.found());
         }
         return pending;
@@ -41,7 +30,7 @@ final class Overlay {
 
     /** The cell of a key whose state in the store the caller has just read. */
     PendingKey pendingKey(KeyVersion found) {
-        return pendingKeys.computeIfAbsent(found.key(), key -> new PendingKey(key, found, null));
+        return pendingKeys.computeIfAbsent(found.key(), key -> new PendingKey(key, found));
     }
 
     @Nullable

@@ -10,7 +10,6 @@ final class PendingKey {
 
     private final byte[] key;
     private final @Nullable KeyVersion found;
-    private final @Nullable KnownKey known;
     /** Newest state; null if there never was one, or it is compacted away. */
     private @Nullable KeyVersion current;
     /** State before the running command, if that has touched it. */
@@ -22,10 +21,8 @@ final class PendingKey {
     /** States that this entry made or found, and superseded; oldest first. */
     private @Nullable List<KeyVersion> superseded;
 
-    /** @param known as the newest states know it, if they do and were asked */
-    PendingKey(byte[] key, @Nullable KeyVersion current, @Nullable KnownKey known) {
+    PendingKey(byte[] key, @Nullable KeyVersion current) {
         this.key = key;
-        this.known = known;
         this.found = current;
         this.current = current;
     }
@@ -38,12 +35,6 @@ final class PendingKey {
     @Nullable
     KeyVersion found() {
         return found;
-    }
-
-    /** Where its newest state is in memory, if that is known. */
-    @Nullable
-    KnownKey known() {
-        return known;
     }
 
     /** Newest state, a tombstone included. */

@@ -105,7 +105,7 @@ final class RowCodec {
     }
 
     static @Nullable KeyVersion decodeNullable(byte[] key, byte @Nullable [] row) {
-        return row == null ? null : decode(key, row);
+        return row == null || row.length == 0 ? null : decode(key, row);
     }
 
     /** The numbers of one row, read into fields so that passing over many rows makes no garbage. */

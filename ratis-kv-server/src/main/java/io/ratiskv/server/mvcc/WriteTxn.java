@@ -3,6 +3,7 @@ package io.ratiskv.server.mvcc;
 import io.ratiskv.server.mvcc.ChangedKeys.Effect;
 import io.ratiskv.server.storage.Family;
 import io.ratiskv.server.storage.KeyLayout;
+import io.ratiskv.server.storage.Prefetcher;
 import io.ratiskv.server.storage.StoreBatch;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -64,7 +65,7 @@ public final class WriteTxn {
         this.counters = counters;
         this.layout = layout;
         this.batch = mvcc.store().newBatch();
-        this.overlay = new Overlay(mvcc.store(), mvcc.newest());
+        this.overlay = new Overlay(mvcc);
         this.validation = new ReadValidation(mvcc, overlay, changed);
     }
 
@@ -106,6 +107,13 @@ public final class WriteTxn {
             budget.read(KeyVersion.readBytes(pending.current()));
         }
         return pending.alive();
+    }
+
+    /** Reads the states of keys in parallel, before they are needed one by one. Charges no command. */
+    public void prefetch(List<byte[]> keys) {
+        Prefetcher.Batch reads = mvcc.store().prefetch();
+        keys.forEach(key -> mvcc.prefetch(key, reads));
+        reads.await();
     }
 
     /** Writes a key without a time to live. */
@@ -363,7 +371,7 @@ public final class WriteTxn {
         for (PendingKey pending : overlay.pendingKeys()) {
             KeyVersion state = pending.current();
             if (pending.isDirty() && state != null) {
-                newest.written(state, pending.known());
+                newest.put(state);
             }
         }
     }

@@ -2,6 +2,7 @@ package io.ratiskv.server.queue;
 
 import io.ratiskv.server.queue.ColdRows.Range;
 import io.ratiskv.server.queue.KnownIds.KnownId;
+import io.ratiskv.server.storage.Prefetcher;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -37,6 +38,10 @@ final class ColdIds {
     KnownId find(KnownIds.Key key) {
         byte[] row = size == 0 || !key.isDigest() ? null : rows.get(byKey(key));
         return row == null ? null : new KnownId(key, ColdRows.number(row, 0));
+    }
+
+    void prefetch(KnownIds.Key key, Prefetcher.Batch reads) {
+        rows.prefetch(byKey(key), reads);
     }
 
     /** The id that expires first. */

@@ -2,6 +2,7 @@ package io.ratiskv.server.queue;
 
 import io.ratiskv.server.queue.ColdRows.Range;
 import io.ratiskv.server.storage.KeyLayout;
+import io.ratiskv.server.storage.Prefetcher;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Collections;
@@ -230,6 +231,16 @@ final class ColdQueue {
                         group.number(first.getKey(), 0), first.getValue()[0] == QueuedMessage.COLD_DELIVERABLE);
     }
 
+    /** Adds the reads that determine the next message of a group, unless the name is empty. */
+    void prefetchGroup(String name, Prefetcher.Batch reads) {
+        if (!name.isEmpty() && totals[READY_IN_GROUPS] > 0) {
+            rows.prefetchFirst(group(name), reads);
+        }
+        if (!name.isEmpty() && heldGroups() > 0) {
+            rows.prefetch(holdKey(number, name), reads);
+        }
+    }
+
     /** Counts the ready messages of a group, up to a limit. */
     int readyIn(String name, int limit) {
         if (totals[READY_IN_GROUPS] == 0) {
@@ -310,7 +321,13 @@ final class ColdQueue {
                         .putShort((short) name.length)
                         .put(name)
                         .array(),
-                GROUP_PAGE_ROWS);
+                GROUP_PAGE_ROWS,
+                (key, row) -> messageKey(number, key));
+    }
+
+    /** The key of the message whose id ends the key of an index. */
+    static byte[] messageKey(long queue, byte[] indexKey) {
+        return KeyLayout.row(ColdRows.MESSAGE, queue, ByteBuffer.wrap(indexKey).getLong(indexKey.length - Long.BYTES));
     }
 
     private static Range holds(long queue) {

@@ -1,6 +1,7 @@
 package io.ratiskv.server.queue;
 
 import io.ratiskv.server.storage.Family;
+import io.ratiskv.server.storage.Prefetcher;
 import io.ratiskv.server.storage.RocksStore;
 import io.ratiskv.server.storage.StoreBatch;
 import io.ratiskv.server.storage.StoreCursor;
@@ -13,6 +14,7 @@ import java.util.NavigableMap;
 import java.util.NoSuchElementException;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.BinaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -80,9 +82,14 @@ final class ColdRows {
      * The rows whose keys begin with a prefix. No prefix may begin with that of another range.
      *
      * @param pageRows the most rows that one seek reads ahead
+     * @param target for an index whose rows name scattered rows, returns the key that a key and row name
      */
     @SuppressWarnings("ArrayRecordComponent") // never compared
-    record Range(byte[] prefix, int pageRows) {
+    record Range(byte[] prefix, int pageRows, @Nullable BinaryOperator<byte[]> target) {
+        Range(byte[] prefix, int pageRows) {
+            this(prefix, pageRows, null);
+        }
+
         /** The key with these numbers after the prefix. They sort as unsigned. */
         byte[] key(long... numbers) {
             ByteBuffer key = ByteBuffer.allocate(prefix.length + numbers.length * Long.BYTES)
@@ -150,6 +157,26 @@ final class ColdRows {
             return store == null ? null : store.get(Family.LEASES, key);
         }
         return row == DELETED ? null : row;
+    }
+
+    void prefetch(byte[] key, Prefetcher.Batch reads) {
+        reads.warm(() -> Objects.requireNonNull(store).warm(Family.LEASES, key));
+    }
+
+    /** Adds the reads of {@link #first} of an index, and of the row that it names. */
+    void prefetchFirst(Range index, Prefetcher.Batch reads) {
+        Head head = heads.get(ByteBuffer.wrap(index.prefix()));
+        if (head != null && head.rows.isEmpty() && head.isComplete()) {
+            return;
+        }
+        byte[] from = head == null ? index.prefix() : head.rows.isEmpty() ? head.frontier : head.rows.firstKey();
+        RocksStore rows = Objects.requireNonNull(store);
+        BinaryOperator<byte[]> target = Objects.requireNonNull(index.target());
+        reads.warm(() -> {
+            try (StoreCursor cursor = rows.cursorOverWritten(Family.LEASES, from, index.end())) {
+                return cursor.seekToFirst() ? rows.warm(Family.LEASES, target.apply(cursor.key(), cursor.row())) : 0;
+            }
+        });
     }
 
     /** Whether the row was deleted since the last {@link #save}. */
@@ -277,9 +304,15 @@ final class ColdRows {
             head.pageRows = Math.min(2 * head.pageRows, pageRows(range));
             NavigableMap<byte[], byte[]> page = read(head.frontier, head.end, head.pageRows);
             head.frontier = page.size() < head.pageRows ? head.end : after(page.lastKey());
+            Prefetcher.Batch reads = Objects.requireNonNull(store).prefetch();
+            BinaryOperator<byte[]> target = range.target();
             for (Map.Entry<byte[], byte[]> row : page.entrySet()) {
                 cache(head, row.getKey(), row.getValue());
+                if (target != null) {
+                    prefetch(target.apply(row.getKey(), row.getValue()), reads);
+                }
             }
+            reads.start();
             evict();
         }
         return head;

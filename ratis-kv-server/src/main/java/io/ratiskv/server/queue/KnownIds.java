@@ -1,5 +1,6 @@
 package io.ratiskv.server.queue;
 
+import io.ratiskv.server.storage.Prefetcher;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
@@ -85,6 +86,16 @@ final class KnownIds {
         KnownId inMemory = byKey.get(key);
         KnownId known = inMemory != null ? inMemory : cold.find(key);
         return known != null && known.untilMillis() > nowMillis;
+    }
+
+    boolean hasCold() {
+        return cold.size() > 0;
+    }
+
+    void prefetch(long queue, String messageId, Prefetcher.Batch reads) {
+        if (hasCold() && !messageId.isEmpty()) {
+            cold.prefetch(digested(queue, messageId), reads);
+        }
     }
 
     /** Remembers an id that is not {@linkplain #isKnown known} at this time. */

@@ -31,7 +31,10 @@ final class MessageTiers {
     /** One save cools as many messages as it has changed rows, and so many more: a surplus shrinks in steps. */
     private static final int COOLED_SURPLUS_MAX = 1_000;
 
-    private static final Range TIMERS = new Range(new byte[] {ColdRows.TIMER}, ColdRows.PAGE_ROWS);
+    private static final Range TIMERS = new Range(
+            new byte[] {ColdRows.TIMER},
+            ColdRows.PAGE_ROWS,
+            (key, row) -> ColdQueue.messageKey(ColdRows.number(row, 0), key));
 
     // Tests change these.
     int headMax = HEAD_MAX;

@@ -1,6 +1,7 @@
 package io.ratiskv.server.queue;
 
 import io.ratiskv.server.queue.QueueRefusedException.Reason;
+import io.ratiskv.server.storage.Prefetcher;
 import io.ratiskv.server.storage.RocksStore;
 import io.ratiskv.server.storage.StoreBatch;
 import java.util.ArrayList;
@@ -427,6 +428,28 @@ public final class QueueTable {
     /** Sets the wall-clock time that is stored with the messages of this entry; 0 for none. It decides nothing. */
     public void useSendTime(long wallMillis) {
         messages.sendTimeMillis = wallMillis;
+    }
+
+    /** Whether sends and settlements may have to read the store. */
+    public boolean hasColdRows() {
+        return tiers.coldMessages() > 0 || messages.known().hasCold();
+    }
+
+    /** Adds the reads of sending a message. Its group and its id may be empty. */
+    public void prefetchSend(String name, String group, String messageId, Prefetcher.Batch reads) {
+        MessageQueue queue = queues.find(name);
+        if (queue != null) {
+            queue.cold.prefetchGroup(group, reads);
+            messages.known().prefetch(queue.id.number(), messageId, reads);
+        }
+    }
+
+    /** Adds the reads of settling a delivery. */
+    public void prefetchSettlement(long token, Prefetcher.Batch reads) {
+        QueuedMessage message = messages.delivered(token);
+        if (message != null) {
+            message.queue.cold.prefetchGroup(message.group, reads);
+        }
     }
 
     /** Starts the queue operations of one command. They are checked while it runs, and performed when it commits. */

@@ -46,6 +46,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftClientRequest;
@@ -99,6 +100,8 @@ final class KvStateMachine extends BaseStateMachine implements ElectionFence.Own
     private final AtomicLong transferDueNanos = new AtomicLong(System.nanoTime());
     private final SnapshotInstall install = new SnapshotInstall();
     private final ReplayStart replayStart = new ReplayStart();
+    private final LogReadAhead readAhead =
+            new LogReadAhead(index -> division().getRaftLog().get(index), System::nanoTime);
     private volatile @Nullable DurableNames names;
     private volatile @Nullable TermWrites termWrites;
     private volatile @Nullable LeaderContact leaderContact;
@@ -282,6 +285,10 @@ final class KvStateMachine extends BaseStateMachine implements ElectionFence.Own
     /** Announces a batch about to be submitted under this call id. */
     void announce(long callId, PendingBatch batch) {
         pendingByCallId.put(callId, batch);
+        ReplicatedState state = live.orNull();
+        if (state != null) {
+            batch.prefetch(state);
+        }
     }
 
     /**
@@ -325,6 +332,16 @@ final class KvStateMachine extends BaseStateMachine implements ElectionFence.Own
                             + loader.formats().words()));
         }
         return transaction;
+    }
+
+    /** Called when a Raft follower appends an entry, and for a replayed one. */
+    @Override
+    public TransactionContext startTransaction(LogEntryProto entry, RaftPeerRole role) {
+        ReplicatedState state = live.orNull();
+        if (state != null) {
+            readAhead.appending(entry, state);
+        }
+        return super.startTransaction(entry, role);
     }
 
     @Override
@@ -383,7 +400,11 @@ final class KvStateMachine extends BaseStateMachine implements ElectionFence.Own
             return null;
         }
         long begun = System.nanoTime();
-        CommandBatch batch = pending != null ? pending.batch() : EntryData.decode(data);
+        if (pending != null) {
+            readAhead.clear();
+            pending.awaitPrefetch();
+        }
+        CommandBatch batch = pending != null ? pending.batch() : readAhead.take(entry, state);
         List<byte[]> results = parts.apply(state, entry.getTerm(), entry.getIndex(), batch);
         long ended = System.nanoTime();
         if (pending != null) {

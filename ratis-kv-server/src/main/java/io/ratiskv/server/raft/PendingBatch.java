@@ -1,11 +1,14 @@
 package io.ratiskv.server.raft;
 
+import io.ratiskv.server.apply.ReplicatedState;
 import io.ratiskv.server.command.CommandBatch;
 import io.ratiskv.server.consensus.EntryStages;
+import io.ratiskv.server.storage.Prefetcher;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A batch that this member has proposed, until its results are known. It is itself the message passed to Ratis, so the
@@ -18,6 +21,7 @@ final class PendingBatch implements Message {
     private final EntryStages stages;
     private volatile long indexMax = -1;
     private volatile boolean appended;
+    private volatile Prefetcher.@Nullable Batch reads;
 
     /** @param entry the batch, serialized */
     PendingBatch(CommandBatch batch, ByteString entry, EntryStages stages) {
@@ -37,6 +41,18 @@ final class PendingBatch implements Message {
 
     CommandBatch batch() {
         return batch;
+    }
+
+    /** Starts to read the rows that applying will need. */
+    void prefetch(ReplicatedState state) {
+        reads = state.prefetch(batch).start();
+    }
+
+    void awaitPrefetch() {
+        Prefetcher.Batch started = reads;
+        if (started != null) {
+            started.await();
+        }
     }
 
     CompletableFuture<List<byte[]>> results() {

@@ -169,6 +169,7 @@ final class ReplicaStore implements AutoCloseable {
             if (deletions != null) {
                 open().listenWith(deletions);
             }
+            open().prefetch(batch).await();
             List<byte[]> responses = open().apply(term, index, batch, revisionMax);
             if (deletions != null) {
                 deletions.applied(index, batch, responses);

@@ -202,7 +202,9 @@ final class Salvage {
             if (commands == null) {
                 state.applyNothing(position.term(), position.index());
             } else {
-                state.apply(position.term(), position.index(), CommandBatch.parseFrom(commands));
+                CommandBatch batch = CommandBatch.parseFrom(commands);
+                state.prefetch(batch).await();
+                state.apply(position.term(), position.index(), batch);
             }
         });
     }

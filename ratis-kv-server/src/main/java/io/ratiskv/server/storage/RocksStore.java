@@ -38,6 +38,7 @@ public final class RocksStore implements StoreReader, AutoCloseable {
     private static final int BUFFER_BYTES_MAX = 8 * 1024 * 1024;
 
     private static final long IDLE_SECONDS = 10;
+    private static final int TASKS_MAX = 1_024;
 
     private final StoreDirectory directory;
     private final StoreConfig config;
@@ -47,13 +48,14 @@ public final class RocksStore implements StoreReader, AutoCloseable {
     private final int[] familyIds = new int[Family.values().length];
     private final WriteOptions writeOptions;
     private final ReadOptions readOptions;
-    private final ReadOptions passingOptions;
     private final StoreGate gate = new StoreGate();
     private final OpenReaders readers;
     private final AtomicReference<byte @Nullable []> spareBuffer = new AtomicReference<>();
     private final StoreSpace space;
     private final WriteThrottle throttle;
     private final Backlog backlog;
+    private volatile Prefetcher prefetcher =
+            new Prefetcher(threads("prefetch", Prefetcher.THREADS), System::nanoTime, Prefetcher.BYTES_MAX);
 
     private RocksStore(
             StoreDirectory directory,
@@ -67,7 +69,6 @@ public final class RocksStore implements StoreReader, AutoCloseable {
         this.database = database;
         this.writeOptions = options.write();
         this.readOptions = options.read();
-        this.passingOptions = options.read().setFillCache(false);
         for (Family family : Family.values()) {
             ColumnFamilyHandle handle = handles.get(family.position());
             families.put(family, handle);
@@ -76,19 +77,26 @@ public final class RocksStore implements StoreReader, AutoCloseable {
         this.readers = new OpenReaders(this, database, gate.shared());
         this.space = new StoreSpace(this, database, options);
         this.throttle = new WriteThrottle(space::writeRateMax, System::nanoTime, LockSupport::parkNanos);
-        this.backlog = new Backlog(config.backlogBytes(), this::newBatch, this::writeNow, rowWriter());
+        this.backlog = new Backlog(config.backlogBytes(), this::newBatch, this::writeNow, threads("rows", 1));
     }
 
-    /** One thread that terminates by itself when idle, so it is also available to a store that is closing. */
-    private static Executor rowWriter() {
-        ThreadPoolExecutor writer =
-                new ThreadPoolExecutor(1, 1, IDLE_SECONDS, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), task -> {
-                    Thread thread = new Thread(task, "rows");
+    /** Threads that terminate by themselves when idle, so they are also available to a store that is closing. */
+    private static Executor threads(String name, int count) {
+        // A task may be discarded, because the thread that needs its result runs it itself.
+        ThreadPoolExecutor pool = new ThreadPoolExecutor(
+                count,
+                count,
+                IDLE_SECONDS,
+                TimeUnit.SECONDS,
+                new LinkedBlockingQueue<>(TASKS_MAX),
+                task -> {
+                    Thread thread = new Thread(task, name);
                     thread.setDaemon(true);
                     return thread;
-                });
-        writer.allowCoreThreadTimeOut(true);
-        return writer;
+                },
+                new ThreadPoolExecutor.DiscardPolicy());
+        pool.allowCoreThreadTimeOut(true);
+        return pool;
     }
 
     /**
@@ -209,22 +217,25 @@ public final class RocksStore implements StoreReader, AutoCloseable {
         return cursor(family, readOptions, from, to);
     }
 
-    /**
-     * A reader of the database without the buffered batches, which shows the state after some batch. It is meant for
-     * large background scans: writers do not wait for it, and it does not evict other readers' data from the cache.
-     */
-    public StoreReader written() {
-        return new StoreReader() {
-            @Override
-            public byte @Nullable [] get(Family family, byte[] key) {
-                return RocksStore.this.get(family, passingOptions, key);
-            }
+    /** Returns an empty batch of reads. */
+    public Prefetcher.Batch prefetch() {
+        return prefetcher.new Batch();
+    }
 
-            @Override
-            public StoreCursor cursor(Family family, byte[] from, byte @Nullable [] to) {
-                return RocksStore.this.cursor(family, passingOptions, from, to);
-            }
-        };
+    /** For tests. */
+    public void prefetchWith(Prefetcher other) {
+        prefetcher = other;
+    }
+
+    /** Brings a row's blocks into the cache, and returns its size. */
+    public long warm(Family family, byte[] key) {
+        byte[] row = getWritten(family, key);
+        return row == null ? 0 : row.length;
+    }
+
+    /** Like {@link #cursor}, but without the buffered batches. */
+    public StoreCursor cursorOverWritten(Family family, byte[] from, byte @Nullable [] to) {
+        return cursor(family, readOptions, from, to);
     }
 
     /** Freezes the store as it is now, for one reader. */

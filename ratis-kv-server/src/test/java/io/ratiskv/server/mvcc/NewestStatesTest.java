@@ -1,31 +1,42 @@
 package io.ratiskv.server.mvcc;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ratiskv.server.storage.Family;
 import io.ratiskv.server.storage.RocksStore;
 import io.ratiskv.server.storage.StoreBatch;
 import io.ratiskv.server.storage.StoreConfig;
+import io.ratiskv.testing.TestSeed;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class NewestStatesTest {
-    private static final long ROOM_FOR_TWO = 2 * (NewestStates.ENTRY_BYTES + 100);
-
-    private NewestStates newest = new NewestStates(ROOM_FOR_TWO);
+    private static final int BYTES_MAX = 256 * 1024;
+    private static final int VALUE_BYTES = 300;
+    private static final int MANY = 4 * BYTES_MAX / VALUE_BYTES;
 
     @TempDir
     Path directory;
 
+    private NewestStates newest = new NewestStates(BYTES_MAX, this::read);
     private RocksStore store;
+    private Runnable afterRead = () -> {};
+    private int reads;
 
     @BeforeEach
     void open() {
@@ -38,225 +49,168 @@ class NewestStatesTest {
     }
 
     @Test
-    void a_lookup_returns_the_last_written_state_of_a_key() {
-        write(alive("a", 2));
-        write(alive("a", 3));
-        assertThat(revisionOf("a")).isEqualTo(3);
-        assertThat(newest.find(key("b"))).isNull();
-    }
+    void a_stored_key_and_a_missing_one_are_each_read_once() {
+        storeUncached(updated("a", 2));
 
-    @Test
-    void a_tombstone_is_cached_only_until_it_is_written_to_the_store() {
-        write(alive("a", 2));
-        write(RowCodec.tombstone(key("a"), 3));
-        assertThat(revisionOf("a")).isEqualTo(3);
-
-        reachTheStore();
-        assertThat(newest.find(key("a"))).isNull();
-        assertThat(newest.find(key("a"), k -> RowCodec.tombstone(k, 3))).isNull();
-
-        write(alive("a", 4));
-        assertThat(revisionOf("a")).isEqualTo(4);
-    }
-
-    @Test
-    void a_state_loaded_from_the_store_is_cached() {
-        assertThat(newest.find(key("a"), k -> alive("a", 2))).isNotNull();
-        assertThat(revisionOf("a")).isEqualTo(2);
-        assertThat(newest.find(key("b"), absent -> null)).isNull();
-    }
-
-    @Test
-    void a_late_reader_does_not_overwrite_a_newer_state_with_an_older_one() {
-        Thread writer = new Thread(() -> write(alive("a", 3)), "writer");
-
-        newest.find(key("a"), k -> {
-            // The write arrives after the reader has read the store, and before it has cached the result.
-            writer.start();
-            await().until(() -> writer.getState() == Thread.State.BLOCKED || !writer.isAlive());
-            return alive("a", 2);
-        });
-        await().until(() -> !writer.isAlive());
-
-        assertThat(revisionOf("a")).isEqualTo(3);
-    }
-
-    @Test
-    void a_write_replaces_a_state_that_a_reader_cached_after_the_lookup_of_the_writer() {
-        KnownKey notKnown = newest.peek(key("a"));
-        newest.find(key("a"), k -> alive("a", 2));
-        newest.written(alive("a", 3), notKnown);
-        assertThat(revisionOf("a")).isEqualTo(3);
-    }
-
-    @Test
-    void eviction_keeps_the_cache_within_its_size_limit() {
-        for (int i = 0; i < 100; i++) {
-            write(alive("k" + i, i + 2));
-            reachTheStore();
-            newest.evictOldest();
+        for (int i = 0; i < 2; i++) {
+            assertThat(newest.load(key("a"))).isEqualTo(updated("a", 2).row());
+            assertThat(newest.load(key("b"))).isEmpty();
         }
-        assertThat(known(100)).isEqualTo(2);
+        assertThat(reads).isEqualTo(2);
+    }
 
-        NewestStates none = new NewestStates(0);
-        none.written(alive("a", 2), null);
-        none.addTo(store.newBatch());
-        none.written();
-        none.evictOldest();
-        assertThat(none.find(key("a"))).isNull();
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void a_write_neither_waits_for_a_reader_nor_is_replaced_by_its_older_state(boolean reachesStore) {
+        storeUncached(updated("a", 2));
+        afterRead = () -> CompletableFuture.runAsync(() -> {
+                    newest.put(updated("a", 3));
+                    if (reachesStore) {
+                        writeToStore();
+                    }
+                })
+                .orTimeout(30, TimeUnit.SECONDS)
+                .join();
+
+        newest.load(key("a"));
+
+        assertThat(newest.find(key("a"))).isEqualTo(updated("a", 3).row());
     }
 
     @Test
-    void states_not_yet_written_to_the_store_are_never_evicted() {
-        for (int i = 0; i < 100; i++) {
-            write(alive("k" + i, i + 2));
-            newest.evictOldest();
-        }
-        assertThat(known(100)).isEqualTo(100);
-        assertThat(newest.sizeBytes()).isGreaterThan(100 * 60);
+    void a_failed_read_leaves_the_key_unknown() {
+        afterRead = () -> {
+            throw new IllegalStateException("disk");
+        };
 
-        reachTheStore();
-        newest.evictOldest();
-        assertThat(known(100)).isEqualTo(2);
+        assertThatThrownBy(() -> newest.load(key("a"))).hasMessage("disk");
+        assertThat(newest.touch(key("a"))).isFalse();
+    }
+
+    @Test
+    void states_are_evicted_down_to_the_size_limit_only_after_they_are_in_the_store() {
+        IntStream.range(0, MANY).forEach(i -> newest.put(updated("k" + i, 2)));
+        assertThat(cachedBytes()).isEqualTo(MANY * VALUE_BYTES);
+        assertThat(newest.sizeBytes()).isGreaterThan(MANY * VALUE_BYTES);
+
+        writeToStore();
+
+        assertThat(cachedBytes()).isBetween(BYTES_MAX / 4, BYTES_MAX);
         assertThat(newest.sizeBytes()).isZero();
     }
 
     @Test
-    void a_frequently_read_key_is_not_evicted() {
-        write(alive("used", 2));
-        for (int i = 0; i < 100; i++) {
-            newest.find(key("used"));
-            write(alive("k" + i, i + 3));
-            reachTheStore();
-            newest.evictOldest();
-        }
-        assertThat(revisionOf("used")).isEqualTo(2);
+    void a_cache_of_the_default_size_holds_a_value_of_a_megabyte() {
+        newest = new NewestStates(64 << 20, this::read);
+        KeyVersion large = RowCodec.alive(key("a"), 1, 2, 2, 0, ByteBuffer.allocate(1 << 20));
+        newest.put(large);
+        writeToStore();
+
+        assertThat(newest.find(key("a"))).isEqualTo(large.row());
     }
 
     @Test
-    void a_key_evicted_between_lookup_and_write_is_cached_again() {
-        write(alive("a", 2));
-        reachTheStore();
-        KnownKey found = newest.peek(key("a"));
-        for (int i = 0; i < 10; i++) {
-            write(alive("k" + i, i + 3));
-            reachTheStore();
-            newest.evictOldest();
+    void a_frequently_read_key_is_not_evicted() {
+        newest.put(updated("used", 2));
+        for (int i = 0; i < MANY; i++) {
+            newest.load(key("used"));
+            newest.put(updated("k" + i, 2));
+            writeToStore();
         }
-        assertThat(newest.peek(key("a"))).isNull();
 
-        newest.written(alive("a", 20), found);
-        assertThat(revisionOf("a")).isEqualTo(20);
+        assertThat(reads).isZero();
     }
 
     @Test
     void a_state_cached_during_a_store_write_goes_into_the_next_write() {
-        write(alive("a", 2));
+        newest = new NewestStates(0, this::read);
+        newest.put(updated("a", 2));
         newest.addTo(store.newBatch());
-        write(RowCodec.tombstone(key("a"), 3));
+        newest.put(updated("a", 3));
         newest.written();
-        assertThat(revisionOf("a")).isEqualTo(3);
+        assertThat(newest.find(key("a"))).isEqualTo(updated("a", 3).row());
 
-        StoreBatch next = store.newBatch();
-        newest.addTo(next);
-        store.write(next);
-        assertThat(store.get(Family.LATEST, key("a")))
-                .isEqualTo(RowCodec.tombstone(key("a"), 3).row());
-        newest.written();
+        writeToStore();
+
         assertThat(newest.find(key("a"))).isNull();
+        assertThat(read(key("a"))).isEqualTo(updated("a", 3).row());
     }
 
     @Test
-    void a_bulk_load_of_new_keys_uses_a_small_part_of_the_cache_and_evicts_no_older_key() {
-        newest = new NewestStates(NewestStates.PROBATION_PART * ROOM_FOR_TWO);
-        write(alive("old", 2));
+    void a_bulk_load_uses_a_small_part_of_the_cache_and_evicts_no_key_that_was_used_again() {
+        newest.put(updated("written", 2));
+        newest.put(created("read early"));
+        newest.put(created("read late"));
+        newest.find(key("read early"));
+        writeToStore();
+        newest.find(key("read late"));
 
-        load(100);
+        IntStream.range(0, MANY).forEach(i -> newest.put(created("k" + i)));
+        writeToStore();
 
-        assertThat(known(100)).isEqualTo(2);
-        assertThat(revisionOf("k99")).isPositive();
-        assertThat(revisionOf("old")).isEqualTo(2);
+        assertThat(cachedBytes()).isBetween(1, BYTES_MAX / NewestStates.PROBATION_PART);
+        assertThat(new String[] {"written", "read early", "read late"}).allMatch(name -> newest.touch(key(name)));
     }
 
     @Test
-    void a_new_key_that_is_read_or_written_again_survives_a_bulk_load() {
-        newest = new NewestStates(NewestStates.PROBATION_PART * ROOM_FOR_TWO);
-        write(created("read", 2));
-        write(created("written", 3));
-        newest.find(key("read"));
-        write(alive("written", 4));
-
-        load(100);
-
-        assertThat(revisionOf("read")).isEqualTo(2);
-        assertThat(revisionOf("written")).isEqualTo(4);
-    }
-
-    @Test
-    void a_new_key_is_not_evicted_before_it_is_written_to_the_store() {
-        write(created("a", 2));
-        newest.addTo(store.newBatch());
-        write(created("k0", 3));
-
-        newest.written();
-
-        assertThat(newest.peek(key("a"))).isNull();
-        assertThat(known(1)).isOne();
-    }
-
-    @Test
-    void new_keys_whose_values_grow_stay_within_the_size_limit() {
-        int bytesMax = 1 << 20;
-        newest = new NewestStates(bytesMax);
-        load(100);
-        assertThat(known(100)).isEqualTo(100);
-
-        for (int i = 0; i < 100; i++) {
-            write(RowCodec.alive(key("k" + i), i + 10, i + 200, 2, 0, ByteBuffer.allocate(bytesMax / 10)));
-            reachTheStore();
-            newest.evictOldest();
+    void every_load_returns_the_last_row_whatever_sizes_are_written_and_evicted() {
+        Random random = new Random(TestSeed.get());
+        Map<String, byte[]> expected = new HashMap<>();
+        int loads = 20_000;
+        for (int revision = 1; revision <= loads; revision++) {
+            String name = "k" + random.nextInt(1 << random.nextInt(12));
+            assertThat(newest.load(key(name))).isEqualTo(expected.getOrDefault(name, new byte[0]));
+            byte[] value = new byte[random.nextInt(1 << random.nextInt(revision % 20 == 0 ? 18 : 12))];
+            random.nextBytes(value);
+            int version = random.nextInt(6);
+            if (version < 4) {
+                KeyVersion state = version == 0
+                        ? RowCodec.tombstone(key(name), revision)
+                        : RowCodec.alive(key(name), 1, revision, version, 0, ByteBuffer.wrap(value));
+                newest.put(state);
+                expected.put(name, state.row());
+            } else if (version == 4) {
+                writeToStore();
+            }
         }
-
-        assertThat(known(100)).isBetween(1L, 10L);
+        assertThat(reads).isBetween(expected.size(), loads / 2);
     }
 
-    private void load(int keys) {
-        for (int i = 0; i < keys; i++) {
-            write(created("k" + i, i + 10));
-            reachTheStore();
-            newest.evictOldest();
-        }
+    private byte @Nullable [] read(byte[] key) {
+        byte[] row = store.get(Family.LATEST, key);
+        reads++;
+        afterRead.run();
+        return row;
     }
 
-    private void reachTheStore() {
-        newest.addTo(store.newBatch());
+    private void storeUncached(KeyVersion state) {
+        StoreBatch batch = store.newBatch();
+        batch.put(Family.LATEST, state.key(), state.row());
+        store.write(batch);
+    }
+
+    private void writeToStore() {
+        StoreBatch batch = store.newBatch();
+        newest.addTo(batch);
+        store.write(batch);
         newest.written();
     }
 
-    private void write(KeyVersion state) {
-        newest.written(state, newest.peek(state.key()));
+    private int cachedBytes() {
+        return IntStream.range(0, MANY)
+                .map(i -> newest.touch(key("k" + i)) ? VALUE_BYTES : 0)
+                .sum();
     }
 
-    private long known(int keys) {
-        return IntStream.range(0, keys)
-                .filter(i -> newest.peek(key("k" + i)) != null)
-                .count();
+    private static KeyVersion updated(String key, long revision) {
+        return RowCodec.alive(key(key), 1, revision, 2, 0, ByteBuffer.allocate(VALUE_BYTES));
     }
 
-    private long revisionOf(String key) {
-        @Nullable KeyVersion found = newest.find(key(key));
-        return found == null ? 0 : found.modRevision();
-    }
-
-    private static KeyVersion alive(String key, long revision) {
-        return RowCodec.alive(key(key), 1, revision, 2, 0, ByteBuffer.allocate(60));
-    }
-
-    private static KeyVersion created(String key, long revision) {
-        return RowCodec.alive(key(key), revision, revision, 1, 0, ByteBuffer.allocate(60));
+    private static KeyVersion created(String key) {
+        return RowCodec.alive(key(key), 2, 2, 1, 0, ByteBuffer.allocate(VALUE_BYTES));
     }
 
     private static byte[] key(String text) {
-        return text.getBytes(StandardCharsets.UTF_8);
+        return text.getBytes(UTF_8);
     }
 }

@@ -104,7 +104,7 @@ class ReadValidationTest {
 
     /** Of reads without a conflict. */
     private long steps(List<KeyInterval> reads, long readRevision, long visitsAfter) {
-        ReadValidation validation = new ReadValidation(mvcc, new Overlay(store, mvcc.newest()), new ChangedKeys());
+        ReadValidation validation = new ReadValidation(mvcc, new Overlay(mvcc), new ChangedKeys());
         Counters now = new Counters(mvcc.revision(), mvcc.compactRevision(), mvcc.keys());
         WorkBudget budget = new WorkBudget(WriteTxn.VISITS_MAX, WriteTxn.ANSWER_BYTES_MAX);
         assertThat(validation.check(reads, readRevision, now, budget, visitsAfter))
