@@ -34,6 +34,9 @@ final class StoreOptions implements AutoCloseable {
 
     private static final long STALL_PENDING_BYTES = 1L << 60;
 
+    /** The part of the block cache in which data blocks do not evict those of indexes and filters. */
+    private static final double INDEX_SHARE = 0.5;
+
     private static final int BLOOM_BITS_PER_KEY = 10;
     /** Of the memtable's memory. */
     private static final double MEMTABLE_FILTER_RATIO = 0.02;
@@ -86,7 +89,7 @@ final class StoreOptions implements AutoCloseable {
     StoreOptions(StoreConfig config, FreeSpace free) throws RocksDBException {
         this.config = config;
         this.gate = new CompactionGate(free);
-        this.cache = keep(new LRUCache(config.blockCacheBytes()));
+        this.cache = keep(new LRUCache(config.blockCacheBytes(), -1, false, INDEX_SHARE));
         // In addition to RocksDB's own, not instead of them.
         this.manualCompaction = keep(new CompactRangeOptions()).setExclusiveManualCompaction(false);
     }
