@@ -55,6 +55,9 @@ final class RangeTask implements Runnable {
     private @Nullable RangeBudget budget;
     private long heldBytes;
     private long revision;
+    /** Whether a part has named the revision, which is then that of the result. */
+    private boolean announced;
+
     private boolean waitedForDisk;
     private StateReader.@Nullable View view;
     private StateReader.@Nullable Pages pages;
@@ -153,7 +156,12 @@ final class RangeTask implements Runnable {
                 read(true);
             }
         } catch (ReadRefusedException e) {
-            refuse(e.refusal());
+            boolean outwaited =
+                    announced && request.getRevision() == 0 && e.refusal().code() == ErrorCode.COMPACTED;
+            refuse(
+                    outwaited
+                            ? reads.overloaded("history was compacted while the range waited for memory", 0)
+                            : e.refusal());
         } catch (RuntimeException | Error e) {
             LOG.error("reading a range failed", e);
             refuse(Refusal.of(ErrorCode.INTERNAL, "the read failed on this member: " + e));
@@ -161,14 +169,13 @@ final class RangeTask implements Runnable {
     }
 
     private boolean open() {
-
         // Computed before the view is taken, so the view can only be newer.
-        ageMs = reads.ageMs(request);
+        ageMs = announced ? ageMs : reads.ageMs(request);
         if (request.getConsistency() == Consistency.BOUNDED && ageMs > request.getMaxAgeMs()) {
             refuse(reads.stale(request, ageMs));
             return false;
         }
-        view = reads.open(request);
+        view = reads.open(announced ? request.toBuilder().setRevision(revision).build() : request);
         Refusal forbidden = reply.forbidden();
         if (forbidden != null) {
             refuse(forbidden);
@@ -226,20 +233,28 @@ final class RangeTask implements Runnable {
             boolean sorts = request.getSortTarget() != SortTarget.KEY && !request.getCountOnly();
             // A scan holds the key that did not fit into its page, which is assumed to resemble the others.
             heldBytes = sorts
-                    ? reads.limits.sortBytesMax()
+                    ? sortBytes()
                     : first.getKvsList().stream()
                             .mapToInt(KeyValue::getSerializedSize)
                             .reduce(CURSOR_BYTES, Math::max);
             revision = first.getRevision();
-            budget = sorts ? reads.sorts : reads.scans;
+            budget = sorts && heldBytes == reads.limits.sortBytesMax() ? reads.sorts : reads.scans;
             budget.request(this);
         }
         return budget.admits(this);
     }
 
+    /** A sort keeps only as many keys as its limit, such as the first waiter of a lock. */
+    private long sortBytes() {
+        long most = reads.limits.sortBytesMax();
+        int keyBytes = reads.limits.pageBytesMax();
+        return request.getLimit() > 0 && request.getLimit() < most / keyBytes ? request.getLimit() * keyBytes : most;
+    }
+
     private void awaitBudget(RangeBudget awaited) {
         long now = reads.nanoTime();
-        if (now - silentSinceNanos >= progressNanos() && reply.isWritable()) {
+        if (now - silentSinceNanos >= progressNanos() && reply.accepts(0) && reply.isWritable()) {
+            announced = true;
             silentSinceNanos = now;
             reply.part(RangeResponse.newBuilder().setRevision(revision).build(), true);
         }
@@ -317,7 +332,8 @@ final class RangeTask implements Runnable {
 
     private void park() {
         long now = reads.nanoTime();
-        boolean blocksOthers = budget != null && now - silentSinceNanos >= STALL_NANOS_MAX && budget.hasWaiting();
+        boolean blocksOthers =
+                budget != null && now - silentSinceNanos >= STALL_NANOS_MAX && reply.isStalled() && budget.hasWaiting();
         if (blocksOthers || (view != null && !reads.parked(this))) {
             refuse(reads.overloaded("too many ranges wait for their readers", 0));
             return;

@@ -54,6 +54,11 @@ public interface ReadReply<T> {
         return true;
     }
 
+    /** Whether responses are pending, of which the client has read nothing since the last {@link #whenWritable}. */
+    default boolean isStalled() {
+        return !isWritable();
+    }
+
     /**
      * Runs {@code resume} once, on any thread, when the client can accept more or has disconnected; immediately if that
      * is already so. It may also run early, so check again.

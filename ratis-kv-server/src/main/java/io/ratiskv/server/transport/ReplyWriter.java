@@ -36,11 +36,13 @@ final class ReplyWriter {
         final long requestId;
         final byte[] answer;
         final int frameBytes;
+        final boolean shared;
 
-        Reply(long requestId, byte[] answer, int frameBytes) {
+        Reply(long requestId, byte[] answer, int frameBytes, boolean shared) {
             this.requestId = requestId;
             this.answer = answer;
             this.frameBytes = frameBytes;
+            this.shared = shared;
         }
     }
 
@@ -94,12 +96,16 @@ final class ReplyWriter {
 
     /** @param answer an encoded Response without request id */
     void send(long requestId, byte[] answer) {
-        queue(requestId, answer);
+        queue(requestId, answer, false);
         flush();
     }
 
-    /** Like {@link #send}, but the response is sent with the next {@link #flush} or send. */
-    void queue(long requestId, byte[] answer) {
+    /**
+     * Like {@link #send}, but the response is sent with the next {@link #flush} or send.
+     *
+     * @param shared whether other connections may queue the same array, which the budget then counts once
+     */
+    void queue(long requestId, byte[] answer, boolean shared) {
         if (closed) {
             return;
         }
@@ -108,8 +114,8 @@ final class ReplyWriter {
             waitingSinceNanos.set(System.nanoTime());
         }
         heldBytes.addAndGet(answer.length);
-        memory.answers().hold(answer.length);
-        queue.add(new Reply(requestId, answer, frameBytes));
+        memory.answers().hold(shared ? memory.answers().share(answer, 1) : answer.length);
+        queue.add(new Reply(requestId, answer, frameBytes, shared));
         if (closed) {
             dropAll(); // close() has already emptied the queue.
         } else if (memory.answers().isHalfFull()) {
@@ -259,7 +265,7 @@ final class ReplyWriter {
 
     private void release(Reply reply) {
         heldBytes.addAndGet(-reply.answer.length);
-        memory.answers().release(reply.answer.length);
+        memory.answers().release(reply.shared ? memory.answers().share(reply.answer, -1) : reply.answer.length);
     }
 
     /**

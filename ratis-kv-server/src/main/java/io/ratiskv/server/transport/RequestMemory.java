@@ -33,9 +33,18 @@ final class RequestMemory {
         return switch (RequestKind.of(request)) {
             case READ, TAKE, ADMIN -> bytes;
             case WRITE ->
-                bytes <= SMALL_WRITE_BYTES || (parts == 0 && (request.hasTxn() || request.hasCommit())) ? 0 : bytes;
+                bytes <= SMALL_WRITE_BYTES
+                                || settles(request.getCommit().getWritesList())
+                                || settles(request.getTxn().getSuccessList())
+                        ? 0
+                        : bytes;
             case LEASE, SESSION, WATCH, RESERVATION, MEMBER -> 0;
         };
+    }
+
+    /** A handler acknowledges together with its own writes. The limit on the bytes of pending writes bounds those. */
+    private static boolean settles(List<Operation> operations) {
+        return operations.stream().anyMatch(Operation::hasSettle);
     }
 
     private static int parts(TxnRequest txn) {
@@ -45,7 +54,7 @@ final class RequestMemory {
     private static int parts(List<Operation> operations) {
         int parts = 0;
         for (Operation operation : operations) {
-            parts += operation.hasSettle() ? 0 : 1 + parts(operation.getTxn());
+            parts += 1 + parts(operation.getTxn());
         }
         return parts;
     }

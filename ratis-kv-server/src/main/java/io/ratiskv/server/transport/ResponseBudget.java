@@ -1,6 +1,7 @@
 package io.ratiskv.server.transport;
 
 import java.util.Deque;
+import java.util.IdentityHashMap;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -29,6 +30,9 @@ final class ResponseBudget {
     // The oldest and the newest take turns, so that a new read does not wait for a whole backlog of stalled clients.
     private final AtomicLong turns = new AtomicLong();
 
+    // The responses that several connections send, and how often each is queued.
+    private final IdentityHashMap<byte[], Integer> shared = new IdentityHashMap<>();
+
     ResponseBudget(long bytesMax) {
         this.bytesMax = bytesMax;
     }
@@ -52,6 +56,12 @@ final class ResponseBudget {
             held.addAndGet(-bytes);
             resumeWaiting();
         }
+    }
+
+    /** Adds a use (1) or removes one (-1). Returns the bytes to hold or release, which only the first and last use have. */
+    synchronized int share(byte[] response, int change) {
+        Integer uses = shared.merge(response, change, (before, more) -> before + more == 0 ? null : before + more);
+        return uses == null || uses == change ? response.length : 0;
     }
 
     boolean isFull() {

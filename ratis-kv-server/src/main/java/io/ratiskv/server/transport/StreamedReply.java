@@ -16,6 +16,7 @@ final class StreamedReply<T> implements ReadReply<T> {
     private final Supplier<@Nullable Refusal> forbidden;
     private final Predicate<RangeRequest> mayInclude;
     private volatile int neededBytes;
+    private volatile long takenBytes;
 
     /**
      * @param put sets the response's body
@@ -94,7 +95,14 @@ final class StreamedReply<T> implements ReadReply<T> {
     }
 
     @Override
+    public boolean isStalled() {
+        ReplyWriter writer = reply.connection().writer();
+        return writer.pendingBytes() > 0 && writer.takenBytes() == takenBytes;
+    }
+
+    @Override
     public void whenWritable(Runnable resume) {
+        takenBytes = reply.connection().writer().takenBytes();
         reply.connection().writer().whenTakesReads(neededBytes, resume);
     }
 

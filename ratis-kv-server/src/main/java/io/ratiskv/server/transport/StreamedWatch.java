@@ -33,7 +33,7 @@ final class StreamedWatch implements WatchReply {
 
     @Override
     public void send(byte[] answer) {
-        connection.writer().queue(requestId, answer);
+        connection.writer().queue(requestId, answer, true);
     }
 
     @Override

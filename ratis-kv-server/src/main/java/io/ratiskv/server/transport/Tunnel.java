@@ -139,7 +139,7 @@ final class Tunnel {
     private void join(Channel channel, Welcome welcome) {
         cancelTimeout();
         ReplyWriter writer = client.writer();
-        writer.queue(requestId, Tunnels.opened(welcome));
+        writer.queue(requestId, Tunnels.opened(welcome), false);
         writer.drain();
         boolean sentAll = writer.pendingBytes() == 0;
         writer.close();

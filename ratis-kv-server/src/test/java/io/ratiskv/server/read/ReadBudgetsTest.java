@@ -69,6 +69,38 @@ class ReadBudgetsTest extends ServedReads {
     }
 
     @Test
+    void a_sort_whose_client_reads_slowly_is_not_rejected() {
+        List<Answer<RangeResponse>> sorts = stalledSorts(3);
+        sorts.forEach(sort -> sort.readsSlowly = true);
+
+        pass(Duration.ofSeconds(4));
+
+        assertThat(sorts).allMatch(sort -> sort.refused == null);
+    }
+
+    @Test
+    void a_sort_with_a_small_limit_does_not_wait_for_large_sorts() {
+        stalledSorts(3);
+
+        Answer<RangeResponse> first = range(SORT.toBuilder().setLimit(1).build());
+        pool.runAll();
+
+        assertThat(first.continued).endsWith(false);
+    }
+
+    @Test
+    void the_result_of_a_sort_that_has_waited_has_the_revision_of_its_progress_reports() {
+        List<Answer<RangeResponse>> sorts = stalledSorts(3);
+        pass(Duration.ofMillis(200));
+        state.become(2, 3, 1);
+
+        sorts.forEach(sort -> sort.takeMore(10));
+        sorts.forEach(sort -> pass(Duration.ZERO));
+
+        assertThat(sorts.get(2).parts).extracting(RangeResponse::getRevision).containsExactly(1L, 1L, 1L, 1L);
+    }
+
+    @Test
     void only_keys_use_many_threads_and_only_while_their_reads_are_slow() {
         readKeys(Duration.ofMillis(1));
         range(request(Consistency.LOCAL));

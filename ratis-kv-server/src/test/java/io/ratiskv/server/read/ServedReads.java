@@ -82,6 +82,7 @@ abstract class ServedReads {
         Refusal refused;
 
         boolean gone;
+        boolean readsSlowly;
         private int capacity;
         private @Nullable Runnable resume;
 
@@ -136,6 +137,11 @@ abstract class ServedReads {
         @Override
         public boolean isWritable() {
             return capacity > 0;
+        }
+
+        @Override
+        public boolean isStalled() {
+            return !isWritable() && !readsSlowly;
         }
 
         @Override

@@ -9,8 +9,10 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
+import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.channel.epoll.Epoll;
 import io.ratiskv.protocol.ErrorCode;
+import io.ratiskv.protocol.Request;
 import io.ratiskv.protocol.Response;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -25,6 +27,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Readers that take nothing: each may hold its part, and all together no more than there is. */
@@ -135,6 +138,33 @@ class ConnectionMemoryTest extends FrontEndStories {
             budget.release(all);
             assertThat(client.receive().hasRange()).isTrue();
         }
+    }
+
+    @Test
+    void a_watch_frame_counts_once_until_its_last_connection_has_released_it() {
+        ConnectionMemory memory = ConnectionMemory.of(LIMITS);
+        byte[] frame = new byte[1_000];
+        List<ReplyWriter> writers = Stream.generate(() -> new ReplyWriter(
+                        new EmbeddedChannel(), LIMITS, memory, () -> {}, FrontEndObserver.NONE, () -> "a client"))
+                .limit(3)
+                .toList();
+        writers.forEach(writer -> writer.queue(1, frame, true));
+
+        for (ReplyWriter writer : writers) {
+            assertThat(memory.answers().held()).isEqualTo(frame.length);
+            writer.close();
+        }
+        assertThat(memory.answers().held()).isZero();
+    }
+
+    @Test
+    void a_commit_with_an_acknowledgement_needs_no_budget() {
+        Request.Builder commit = Request.newBuilder();
+        commit.getCommitBuilder().addWritesBuilder().getPutBuilder();
+        assertThat(RequestMemory.bytesOf(commit.build(), 10_000)).isPositive();
+
+        commit.getCommitBuilder().addWritesBuilder().getSettleBuilder();
+        assertThat(RequestMemory.bytesOf(commit.build(), 10_000)).isZero();
     }
 
     @Test
