@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalDouble;
+import java.util.SplittableRandom;
 import java.util.function.Consumer;
 
 /**
@@ -40,6 +41,9 @@ final class StoreRound {
     private final ComparisonPlan plan;
     private final Store store;
     private final int round;
+    /** A workload that repeated the keys of the previous one would find them in the caches. */
+    private final SplittableRandom seeds;
+
     private final EtcdPeaks peaks;
     private final Consumer<Sample> samples;
     /** Follows the name of each workload while the members are separated. */
@@ -49,6 +53,7 @@ final class StoreRound {
         this.plan = plan;
         this.store = store;
         this.round = round;
+        this.seeds = new SplittableRandom(round);
         this.peaks = peaks;
         this.samples = samples;
     }
@@ -305,7 +310,7 @@ final class StoreRound {
                         watchers,
                         mix.outstandingMax()),
                 cluster.pids(),
-                round);
+                seeds.nextLong());
     }
 
     @FunctionalInterface

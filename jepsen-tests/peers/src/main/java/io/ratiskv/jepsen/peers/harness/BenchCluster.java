@@ -16,6 +16,7 @@ import io.ratiskv.jepsen.workload.Clients;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SplittableRandom;
 
 /**
  * A running ratis-kv cluster together with the load generator of {@code kvctl bench}. Closing it kills the members and
@@ -39,6 +40,7 @@ public final class BenchCluster implements AutoCloseable {
 
     private final LocalCluster cluster;
     private final Data data;
+    private final SplittableRandom seeds = new SplittableRandom(1);
     private final Timing timing;
 
     BenchCluster(LocalCluster cluster, ClusterSize size, Timing timing) {
@@ -103,7 +105,7 @@ public final class BenchCluster implements AutoCloseable {
     /** Returns the load generator's settings for this cluster. */
     private Settings settings(Duration unmeasured, Duration measured) {
         Settings.Mix mix = new Settings.Mix(Settings.Distribution.UNIFORM, 90, 8, 100, 1, IN_FLIGHT_MAX);
-        return new Settings(data, new Settings.Window(unmeasured, measured), mix, pids(), 1);
+        return new Settings(data, new Settings.Window(unmeasured, measured), mix, pids(), seeds.nextLong());
     }
 
     /** Returns the process IDs of the running members. */
