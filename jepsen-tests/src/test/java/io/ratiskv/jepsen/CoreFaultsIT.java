@@ -27,7 +27,7 @@ class CoreFaultsIT {
     @Test
     @Timeout(value = 15, unit = TimeUnit.MINUTES) // For two attempts on a busy machine.
     void histories_are_valid_through_partitions_a_clock_jump_a_power_cut_a_lost_disk_and_a_membership_change() {
-        FaultRuns.assertValid(plan(
+        FaultRuns.assertValid(FaultRuns.withTinyCaches(plan(
                 "core",
                 List.of("register", "ledger", "lease"),
                 "isolate-leader",
@@ -36,7 +36,7 @@ class CoreFaultsIT {
                 "remove-member",
                 "snapshot-install",
                 "clock-hour",
-                "partition-one-way"));
+                "partition-one-way")));
     }
 
     @ParameterizedTest

@@ -15,6 +15,11 @@ import java.util.concurrent.TimeUnit;
 final class FaultRuns {
     private FaultRuns() {}
 
+    /** Makes members evict and prefetch rows even with the few keys of a workload. */
+    static RunPlan withTinyCaches(RunPlan plan) {
+        return plan.setting("storage.newest-bytes", "2KiB").setting("storage.block-cache-bytes", "1MiB");
+    }
+
     /** Returns a plan whose random schedule ends at once, so that each fault hits a serving cluster, in this order. */
     static RunPlan inTurn(String name, List<String> workloads, String... faults) {
         return RunPlan.of(name, TestSeed.get(), workloads)

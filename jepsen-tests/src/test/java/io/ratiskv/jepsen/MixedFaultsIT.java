@@ -16,11 +16,12 @@ class MixedFaultsIT {
     @ParameterizedTest
     @CsvSource({"3, 0", "5, 1"})
     void every_check_passes(int members, int round) {
-        FaultRuns.assertValid(RunPlan.of("mixed-" + round, TestSeed.get() + round, Workloads.names())
+        RunPlan plan = RunPlan.of("mixed-" + round, TestSeed.get() + round, Workloads.names())
                 .members(members)
                 .lasting(Duration.ofMinutes(2))
                 .faults(List.of("all"), Duration.ofSeconds(5))
                 .onHosts(Hosts.unavailable().isEmpty())
-                .opsPerSecond(200));
+                .opsPerSecond(200);
+        FaultRuns.assertValid(round == 0 ? FaultRuns.withTinyCaches(plan) : plan);
     }
 }
