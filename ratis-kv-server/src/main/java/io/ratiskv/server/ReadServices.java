@@ -11,6 +11,7 @@ import io.ratiskv.server.live.LiveHistory;
 import io.ratiskv.server.live.LiveStateReader;
 import io.ratiskv.server.peer.MemberConnections;
 import io.ratiskv.server.raft.LiveState;
+import io.ratiskv.server.read.FairReads;
 import io.ratiskv.server.read.KeyReads;
 import io.ratiskv.server.read.ReadBarrier;
 import io.ratiskv.server.read.ReadLimits;
@@ -20,11 +21,12 @@ import io.ratiskv.server.read.StateReader;
 import io.ratiskv.server.runtime.AlarmClock;
 import io.ratiskv.server.watch.WatchService;
 import java.util.List;
+import java.util.concurrent.Executor;
 import java.util.function.IntSupplier;
 
 /** Holds the services that serve the applied state: reads, watches and deliveries to consumers. */
 record ReadServices(
-        ReadPool pool,
+        Executor pool,
         IntSupplier queued,
         ReadBarrier barrier,
         ReadService reads,
@@ -69,6 +71,7 @@ record ReadServices(
     static ReadServices open(CoreServices on, AppliedRelay applied) {
         ReadLimits limits = Conversions.reads(on.config());
         ReadPool pool = pool(on, limits.threads(), limits);
+        Executor fair = new FairReads(pool, System::nanoTime);
         boolean keysApart = on.config().read().keysApart();
         ReadPool warm = keysApart ? pool(on, limits.threads(), limits) : pool;
         ReadPool cold = keysApart ? pool(on, COLD_THREADS, limits) : pool;
@@ -91,8 +94,8 @@ record ReadServices(
                 on.parts().readIndex(on.member(), barrier),
                 reader,
                 on.log()::status,
-                pool,
-                new KeyReads(warm, cold, prefetchesMax),
+                fair,
+                new KeyReads(keysApart ? warm : fair, keysApart ? cold : fair, prefetchesMax),
                 limits,
                 on.parts().readClock(),
                 readsDue);
@@ -104,7 +107,7 @@ record ReadServices(
                 reads::whenFresh,
                 new LiveHistory(state, on.faults()),
                 on.executor("watch"),
-                pool,
+                fair,
                 System::nanoTime,
                 watchesDue);
         watchesDue.runs("maintain watches", watches::tick);
@@ -121,7 +124,7 @@ record ReadServices(
         applied.relayTo(on.parts().applied(reads::applied));
         applied.events.relayTo(watches);
         applied.events.relayTo(deliveries);
-        return new ReadServices(pool, queued, barrier, reads, watches, deliveries, access(on));
+        return new ReadServices(fair, queued, barrier, reads, watches, deliveries, access(on));
     }
 
     private static ReadPool pool(CoreServices on, int threads, ReadLimits limits) {

@@ -146,14 +146,14 @@ final class LatestCursor implements AutoCloseable {
         return skipped;
     }
 
-    /** Reads the key that is adjacent to the position, which costs less than a seek. */
+    /** Reads the key that is adjacent to the position through the cache, which costs less than a seek. */
     private boolean lookUp() {
         if (descending && position[position.length - 1] != 0) {
             return step(); // There is no greatest key before such a position.
         }
         key = descending ? Arrays.copyOf(position, position.length - 1) : position;
-        KeyVersion cached = mvcc.newestInMemory(key);
-        byte[] row = cached != null && cached.modRevision() <= revision ? cached.row() : reader.get(Family.LATEST, key);
+        KeyVersion newest = mvcc.newest(key);
+        byte[] row = newest != null && newest.modRevision() <= revision ? newest.row() : reader.get(Family.LATEST, key);
         if (row == null) {
             position = descending ? key : after(key);
             return false;

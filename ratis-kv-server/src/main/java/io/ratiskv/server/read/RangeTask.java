@@ -127,6 +127,14 @@ final class RangeTask implements Runnable {
         return ageMs == 0 ? page : page.toBuilder().setAgeMs(ageMs).build();
     }
 
+    Object sender() {
+        return reply.sender();
+    }
+
+    boolean isStarted() {
+        return view != null;
+    }
+
     long heldBytes() {
         return heldBytes;
     }

@@ -43,6 +43,11 @@ public interface ReadReply<T> {
 
     void refused(Refusal refusal);
 
+    /** Identifies the connection, for sharing the threads. */
+    default Object sender() {
+        return this;
+    }
+
     /** Whether the client can accept more now. While it cannot, parts are neither read nor sent. */
     boolean isWritable();
 

@@ -95,6 +95,11 @@ final class StreamedReply<T> implements ReadReply<T> {
     }
 
     @Override
+    public Object sender() {
+        return reply.sender();
+    }
+
+    @Override
     public boolean isStalled() {
         ReplyWriter writer = reply.connection().writer();
         return writer.pendingBytes() > 0 && writer.takenBytes() == takenBytes;

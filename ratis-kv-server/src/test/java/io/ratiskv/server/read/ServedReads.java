@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /** A fixture for reads of an in-memory state, in which the test completes the rounds and runs the threads. */
@@ -30,6 +31,7 @@ abstract class ServedReads {
     final FakeState state = new FakeState();
     final List<CompletableFuture<Long>> rounds = new ArrayList<>();
     TaskQueue pool = new TaskQueue();
+    Executor ranges = task -> pool.execute(task);
     final TaskQueue coldPool = new TaskQueue();
     final KeyReads keys = new KeyReads(task -> pool.execute(task), coldPool, 8);
     ReadService reads = service();
@@ -70,7 +72,7 @@ abstract class ServedReads {
             rounds.add(round);
             return round;
         };
-        return new ReadService(source, state, log::status, task -> pool.execute(task), keys, limits, clock, alarm);
+        return new ReadService(source, state, log::status, task -> ranges.execute(task), keys, limits, clock, alarm);
     }
 
     /** Takes so many parts, then no more until the test wants. */
@@ -81,6 +83,7 @@ abstract class ServedReads {
         @Nullable
         Refusal refused;
 
+        Object sender = this;
         boolean gone;
         boolean readsSlowly;
         private int capacity;
@@ -137,6 +140,11 @@ abstract class ServedReads {
         @Override
         public boolean isWritable() {
             return capacity > 0;
+        }
+
+        @Override
+        public Object sender() {
+            return sender;
         }
 
         @Override
