@@ -46,7 +46,7 @@ final class ChangeCursor implements AutoCloseable {
         }
         HistoryPosition next = first ? position : new HistoryPosition(position.revision(), position.event() + 1);
         HistoryPosition target = search.skip(next);
-        boolean valid = first || next.isBefore(target) ? changes.seek(row(target)) : changes.next();
+        boolean valid = (first || next.isBefore(target)) ? changes.seek(row(target)) : changes.next();
         if (valid) {
             byte[] at = changes.key();
             position = new HistoryPosition(KeyLayout.revisionOfChange(at), KeyLayout.eventOfChange(at));

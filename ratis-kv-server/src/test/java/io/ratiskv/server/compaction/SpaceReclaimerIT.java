@@ -35,7 +35,6 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.apache.ratis.util.ExitUtils;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -183,7 +182,6 @@ class SpaceReclaimerIT {
     }
 
     @Test
-    @Tag("extended")
     void the_space_of_a_large_delete_returns_to_a_roomy_disk_although_nothing_more_is_written() throws Exception {
         ExitUtils.disableSystemExit();
         SpaceReport roomy = new SpaceReport(

@@ -67,7 +67,7 @@ class ChangeSearchTest {
         }
         put("a/", 1);
 
-        assertThat(rowsToRead("a/", 2)).isLessThan(4 * keys);
+        assertThat(rowsToRead("a/", 2)).isLessThan(4L * keys);
     }
 
     @Test

@@ -101,7 +101,7 @@ final class HistoryTimesTest {
         times = HistoryTimes.load(store);
         revision = merged;
 
-        for (long now = merged + 1; now <= merged + 2 * retained; now++) {
+        for (long now = merged + 1L; now <= merged + 2L * retained; now++) {
             entry(now * minute, 1, now * minute);
             long oldest = now - retained;
             compactRevision = Math.max(compactRevision, times.revisionAt(oldest * minute));

@@ -30,6 +30,7 @@ import io.ratiskv.protocol.WriteId;
 import io.ratiskv.server.KvServerMain;
 import io.ratiskv.testing.FreePorts;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -53,7 +54,7 @@ class ThousandCallersIT {
     private static final int CALLERS = 1_000;
     private static final int VALUE_BYTES = 1_400_000;
 
-    private final InetSocketAddress address = new InetSocketAddress("127.0.0.1", FreePorts.free());
+    private final InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), FreePorts.free());
     private final List<RawClient> clients = new ArrayList<>();
     private Process member;
     private RawClient neighbor;
