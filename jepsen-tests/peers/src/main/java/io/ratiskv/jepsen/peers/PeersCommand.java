@@ -74,7 +74,7 @@ import picocli.CommandLine.ParseResult;
             "  " + Scenario.ALL_NAMES,
             "",
             "Examples:",
-            "  bin/peers --etcd=/opt/etcd/etcd                     all workloads; takes about three hours",
+            "  bin/peers --etcd=/opt/etcd/etcd                     all workloads; takes about four hours",
             "  bin/peers --workloads=put,get --rounds=5 -o md      puts and gets, as Markdown",
             "  bin/peers --stores=ours,rabbitmq --workloads=queue  messages",
             "  bin/peers tpcc --help                               the options of a command"
@@ -128,8 +128,8 @@ public final class PeersCommand extends Benchmark {
     @Option(
             names = "--settle",
             paramLabel = "SECONDS",
-            description = "Duration of the unmeasured load before each measurement.")
-    private double settle = 2;
+            description = "Duration of the unmeasured load before each measurement, during which JVMs compile its code.")
+    private double settle = 20;
 
     @Option(names = "--seconds", paramLabel = "SECONDS", description = "Duration of each measurement.")
     private double seconds = ComparisonPlan.SUSTAINED_SECONDS;

@@ -21,10 +21,10 @@ class QuickRunIT {
     @ParameterizedTest
     @CsvSource({
         "--stores=ours --workloads=put@4 --rounds=1 --keys=1000 --warm-up=0 --settle=0 --seconds=1, p99 ms",
-        "'--stores=ours --workloads=put@4,slow:put@4 --rounds=1 --keys=1000 --warm-up=0 --seconds=1', to fast reads",
+        "'--stores=ours --workloads=put@4,slow:put@4 --rounds=1 --keys=1000 --warm-up=0 --settle=2 --seconds=1', to fast reads",
         "--stores=ours --workloads=first:put:20/s --rounds=1 --first-seconds=8, first:put:20/s until 8 s",
-        "'--stores=ours,postgresql --workloads=add@4,transact@4 --rounds=1 --warm-up=0 --seconds=1', failed",
-        "'--stores=ours,gateway,zookeeper --round-trip=2ms --workloads=put:50/s:random --rounds=1 --keys=1000 --warm-up=0 --seconds=1', random at 2 ms",
+        "'--stores=ours,postgresql --workloads=add@4,transact@4 --rounds=1 --warm-up=0 --settle=2 --seconds=1', failed",
+        "'--stores=ours,gateway,zookeeper --round-trip=2ms --workloads=put:50/s:random --rounds=1 --keys=1000 --warm-up=0 --settle=2 --seconds=1', random at 2 ms",
         "outbox --databases=postgresql --quick, relay heap MiB",
         "sets --databases=postgresql --quick, ratio to single tables",
         "tpcc --quick, round trips",

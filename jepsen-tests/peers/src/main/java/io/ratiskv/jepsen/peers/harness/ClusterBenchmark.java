@@ -34,7 +34,7 @@ public abstract class ClusterBenchmark extends Benchmark {
             names = "--seconds",
             paramLabel = "SECONDS",
             showDefaultValue = CommandLine.Help.Visibility.NEVER,
-            description = "Duration of each measurement. Default: 5")
+            description = "Duration of each measurement. Default: 30")
     private @Nullable Double seconds;
 
     @Option(names = "--heap", paramLabel = "SIZE", description = "Maximum heap of each member.")
@@ -51,7 +51,7 @@ public abstract class ClusterBenchmark extends Benchmark {
         return new Timing(
                 duration(warmUp != null ? warmUp : fullOrQuick(60.0, 0.3)),
                 duration(settle != null ? settle : fullOrQuick(1.0, 0.2)),
-                duration(seconds != null ? seconds : fullOrQuick(5.0, 1.0)));
+                duration(seconds != null ? seconds : fullOrQuick(30.0, 1.0)));
     }
 
     /** Returns the first value normally, and the second with {@code --quick}. */

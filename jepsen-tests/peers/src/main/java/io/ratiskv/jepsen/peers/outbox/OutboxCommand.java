@@ -33,7 +33,7 @@ import picocli.CommandLine.Option;
             "Writers update a row and send a message in each transaction. Rounds alternate between an outbox table"
                     + " without a relay (the limit), the outbox of ratis-kv, and gruelbox transaction-outbox, and count"
                     + " the messages that arrive in the queue. Then measures the latency from commit to handler, and a"
-                    + " relay's rate and memory with a large backlog. Takes about six minutes.",
+                    + " relay's rate and memory with a large backlog. Takes about 20 minutes.",
             ""
         })
 public final class OutboxCommand extends ClusterBenchmark {
@@ -122,7 +122,7 @@ public final class OutboxCommand extends ClusterBenchmark {
                 try (AccountDatabase database = AccountDatabase.start(engine, connections)) {
                     compareThroughput(database, store, warmUp);
                     compareLatency(database, store);
-                    Duration duration = timing().measured().multipliedBy(3);
+                    Duration duration = timing().measured();
                     drain.add(logged(
                             BacklogDrain.measure(database, cluster.cluster(), store.queues(), backlogRows(), duration)
                                     .labeled(ThroughputComparison.DATABASE, engine)));
@@ -206,7 +206,7 @@ public final class OutboxCommand extends ClusterBenchmark {
 
     private void compareLatency(AccountDatabase database, KvClient store) throws Exception {
         Timing timing =
-                new Timing(Duration.ZERO, timing().settle(), timing().measured().multipliedBy(2));
+                new Timing(Duration.ZERO, timing().settle(), timing().measured().dividedBy(4));
         // No consumer has run during the throughput rounds, so the first sender would be measured with cold code.
         try (Sender sender = open(Variant.OURS, database, store)) {
             HandlerLatency.measure(sender, store.queues(), LATENCY_WARM_UP_RATE, timing);

@@ -27,7 +27,7 @@ import picocli.CommandLine.Option;
         description = {
             "An order changes four rows of three tables, which are copied to another database of the same server."
                     + " Rounds alternate between a set and a capture and follower for each table. Each measurement has"
-                    + " its own warm-up, and takes up to two minutes on each database.",
+                    + " its own warm-up, and takes up to seven minutes on each database.",
             ""
         })
 public final class SetsCommand extends ClusterBenchmark {

@@ -58,7 +58,7 @@ public final class TransfersCommand extends Benchmark {
     private int warmUpSeconds = 90;
 
     @Option(names = "--seconds", paramLabel = "SECONDS", description = "Duration of each measurement.")
-    private int seconds = 15;
+    private int seconds = 30;
 
     @Option(
             names = "--outstanding",
