@@ -71,6 +71,7 @@ final class SampleMessages {
             "QueueStatus.withheld_topics",
             "LeaseGrantRequest.detached",
             "LeaseGrantRequest.idempotency_key",
+            "LeaseListRequest.ids",
             "LeaseRevokeRequest.idempotency_key",
             "PeekedMessage.sent_ms",
             "ProtectRequest.idempotency_key",
@@ -137,6 +138,7 @@ final class SampleMessages {
             "Welcome.accepts_jwt",
             "Welcome.cancels_reads",
             "Welcome.opens_tunnels",
+            "Welcome.skips_deleted_keys",
             "Welcome.topology",
             "Welcome.tunneled");
 

@@ -27,8 +27,10 @@ import io.ratiskv.server.mvcc.ReadView;
 import io.ratiskv.server.mvcc.WaiterFilter;
 import java.util.List;
 import java.util.NavigableMap;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.locks.Lock;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -37,6 +39,8 @@ import java.util.function.Supplier;
 public final class LeaseQueries {
     /** Leases of one page. */
     static final int PAGE_MAX = 10_000;
+
+    private static final int IDS_MAX = 1_000;
 
     private final LeaseTable leases;
     private final FenceTable fences;
@@ -131,12 +135,16 @@ public final class LeaseQueries {
         Visibility visible = access.permissions().visibility(caller);
         long now = now(nowMillis);
         int limit = request.getLimit() == 0 ? PAGE_MAX : Math.min(PAGE_MAX, request.getLimit());
+        NavigableSet<Long> named =
+                new TreeSet<>(request.getIdsList().subList(0, Math.min(IDS_MAX, request.getIdsCount())));
         // One more than is returned, to know whether there is more.
         List<LeaseFacts> found = SlicedScan.page(
                 writer,
                 request.getAfter(),
                 limit + 1,
-                leases::idsAfter,
+                (after, count) -> named.isEmpty()
+                        ? leases.idsAfter(after, count)
+                        : named.tailSet(after, false).stream().limit(count).toList(),
                 id -> visible.showsLease(leases.ownerOf(id)) ? leases.find(id) : Optional.empty());
         LeaseListResponse.Builder response = LeaseListResponse.newBuilder().setMore(found.size() > limit);
         found.stream().limit(limit).forEach(lease -> response.addLeases(status(lease, now)));

@@ -23,7 +23,6 @@ final class CountedRequests {
                     COMPACT,
                     LEASE_GRANT,
                     LEASE_TIME_TO_LIVE,
-                    LEASE_LIST,
                     PROTECTED_RANGES,
                     QUEUE_LIST,
                     QUEUE_STATUS,
@@ -34,6 +33,8 @@ final class CountedRequests {
                     HASH,
                     SNAPSHOT,
                     ACCESS -> true;
+            // After each renewal, a client checks whether its locks still have their keys.
+            case LEASE_LIST -> request.getLeaseList().getIdsCount() == 0;
             // Its transaction's reads and commit are counted.
             case RESERVATION -> false;
             case TXN -> isCounted(request.getTxn());

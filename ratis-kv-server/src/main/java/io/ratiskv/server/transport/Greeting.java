@@ -55,6 +55,7 @@ final class Greeting {
                 .setTxnOperationsMax(limits.request().txnOperationsMax())
                 .setInFlightMax(limits.inFlightMax())
                 .setCancelsReads(true)
+                .setSkipsDeletedKeys(true)
                 .setAcceptsJwt(true)
                 .setTunneled(hello.hasTunnelOrigin());
     }
