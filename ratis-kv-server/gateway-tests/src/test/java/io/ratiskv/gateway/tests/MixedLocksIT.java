@@ -3,6 +3,7 @@ package io.ratiskv.gateway.tests;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.ratiskv.client.Delete;
 import io.ratiskv.client.KvClient;
 import io.ratiskv.client.Range;
 import io.ratiskv.client.WatchHandle;
@@ -180,11 +181,26 @@ class MixedLocksIT {
             }
         }
 
+        assertThatAWaiterWithoutOneOfItsKeysJoinsAgain(foreign);
         assertThat(remote.recipe(ELECTION, TIMEOUT)).isPresent();
         assertThat(foreign.recipe(LOCK, TIMEOUT)).isPresent();
         assertThat(gateways.get(0).process().log())
                 .contains("do not wait for the key " + LOCK.name())
                 .doesNotContain("do not wait for the key " + ELECTION.name());
+    }
+
+    private void assertThatAWaiterWithoutOneOfItsKeysJoinsAgain(GatewayContenders foreign) throws Exception {
+        Hold first = Contender.java(db).acquire(LOCK, TIMEOUT).orElseThrow();
+        FutureTask<Optional<Hold>> second = new FutureTask<>(() -> foreign.httpApi(LOCK, TIMEOUT));
+        new Thread(second).start();
+        await().atMost(TIMEOUT).until(() -> keys(LOCK.name() + "/") == 4);
+
+        long deleted = db.delete(Delete.prefix(LOCK.name() + "/q/")).revision();
+
+        Hold hold = second.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS).orElseThrow();
+        assertThat(hold.token()).isGreaterThan(deleted);
+        first.release().run();
+        hold.release().run();
     }
 
     /** The negative control. */

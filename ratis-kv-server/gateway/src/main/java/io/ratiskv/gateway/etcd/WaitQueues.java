@@ -20,6 +20,7 @@ import io.ratiskv.gateway.rpc.EtcdError;
 import io.ratiskv.gateway.rpc.RpcException;
 import io.vertx.grpc.common.GrpcStatus;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
@@ -216,7 +217,20 @@ public final class WaitQueues {
             if (call.isEnded()) {
                 return;
             }
-            if (found.entries().stream().noneMatch(entry -> entry.key().equals(own.first()))) {
+            List<Bytes> remaining = found.entries().stream()
+                    .map(KeyValue::key)
+                    .filter(own.all()::contains)
+                    .toList();
+            if (!remaining.isEmpty() && remaining.size() < own.all().size()) {
+                // Some Java clients do not see this waiter, so it has lost its position.
+                Compare unchanged =
+                        Compare.createRevision(KeyRange.key(remaining.get(0))).lessThan(createRevision + 1);
+                call.resume(call.db().txn(own.deleteIf(unchanged).and(Compare.exists(remaining.get(0)))))
+                        .thenRun(this::check)
+                        .exceptionally(this::failed);
+                return;
+            }
+            if (remaining.isEmpty()) {
                 if (rejoinsWith == null) {
                     throw new RpcException(GrpcStatus.UNKNOWN, SESSION_EXPIRED);
                 }
