@@ -13,6 +13,7 @@
     <name>peers</name>
     <description>Benchmarks, including comparisons with etcd, ZooKeeper, RabbitMQ, Narayana and transaction-outbox. A separate module, to isolate their dependencies.</description>
     <properties>
+        <curator.version>5.9.0</curator.version>
         <transaction-outbox.version>4.2.268</transaction-outbox.version>
     </properties>
     <dependencies>
@@ -35,6 +36,16 @@
                 <exclusion><groupId>io.netty</groupId><artifactId>netty-tcnative-boringssl-static</artifactId></exclusion>
                 <!-- Older than the version that is needed to unpack PostgreSQL. -->
                 <exclusion><groupId>commons-io</groupId><artifactId>commons-io</artifactId></exclusion>
+            </exclusions>
+        </dependency>
+        <dependency>
+            <groupId>org.apache.curator</groupId>
+            <artifactId>curator-recipes</artifactId>
+            <version>${curator.version}</version>
+            <exclusions>
+                <exclusion><groupId>org.apache.zookeeper</groupId><artifactId>zookeeper</artifactId></exclusion>
+                <!-- gRPC brings a newer version. -->
+                <exclusion><groupId>com.google.guava</groupId><artifactId>guava</artifactId></exclusion>
             </exclusions>
         </dependency>
         <dependency><groupId>org.jboss.narayana.jta</groupId><artifactId>narayana-jta</artifactId></dependency>

@@ -57,7 +57,8 @@ import picocli.CommandLine.ParseResult;
             KeysCommand.class,
             MemoryCommand.class,
             PlanCommand.class,
-            OverloadCommand.class
+            OverloadCommand.class,
+            LocksCommand.class
         },
         footer = {
             "",
@@ -128,7 +129,8 @@ public final class PeersCommand extends Benchmark {
     @Option(
             names = "--settle",
             paramLabel = "SECONDS",
-            description = "Duration of the unmeasured load before each measurement, during which JVMs compile its code.")
+            description =
+                    "Duration of the unmeasured load before each measurement, during which JVMs compile its code.")
     private double settle = 20;
 
     @Option(names = "--seconds", paramLabel = "SECONDS", description = "Duration of each measurement.")

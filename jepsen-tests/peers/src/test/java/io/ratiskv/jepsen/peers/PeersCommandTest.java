@@ -37,6 +37,7 @@ class PeersCommandTest {
                 "-o xml                     | --output",
                 "keyz                       | Unmatched argument",
                 "keys --keys=1000000,1      | --keys must be at least 1,000",
+                "locks --workloads=free     | --workloads accepts free@N",
                 "overload --seconds=0       | --seconds must be at least 1",
                 "transfers --managers=other | --managers accepts ours and narayana",
                 "transfers --database=db2   | --database",

@@ -28,6 +28,7 @@ class QuickRunIT {
         "outbox --databases=postgresql --quick, relay heap MiB",
         "sets --databases=postgresql --quick, ratio to single tables",
         "tpcc --quick, round trips",
+        "'locks --stores=ours,zookeeper --workloads=contended@2 --rounds=1 --warm-up=0 --seconds=3', ours:zookeeper",
         "young --stores=ours --idle=1 --periods=1 --seconds=1, % of a core per member",
         "values --quick, MiB/s",
         "keys --quick, store MiB/member",

@@ -42,6 +42,11 @@ final class EtcdCalls {
             EtcdApi.LeaseKeepAliveRequest.parser(),
             EtcdApi.LeaseResponse.parser());
 
+    static final MethodDescriptor<EtcdApi.LockRequest, EtcdApi.LockResponse> LOCK =
+            unary("v3lockpb.Lock/Lock", EtcdApi.LockRequest.parser(), EtcdApi.LockResponse.parser());
+    static final MethodDescriptor<EtcdApi.UnlockRequest, EtcdApi.LockResponse> UNLOCK =
+            unary("v3lockpb.Lock/Unlock", EtcdApi.UnlockRequest.parser(), EtcdApi.LockResponse.parser());
+
     private EtcdCalls() {}
 
     private static <Q extends MessageLite, A extends MessageLite> MethodDescriptor<Q, A> unary(

@@ -162,6 +162,11 @@ final class EtcdCluster implements StoreCluster {
     }
 
     @Override
+    public Locker locker() {
+        return new EtcdLocker(endpoint(awaitLeader()));
+    }
+
+    @Override
     public Tenant tenant() {
         return new EtcdTenant(endpoint(awaitLeader()));
     }

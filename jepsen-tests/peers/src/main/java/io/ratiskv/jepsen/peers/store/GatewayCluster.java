@@ -81,6 +81,11 @@ final class GatewayCluster implements StoreCluster {
     }
 
     @Override
+    public Locker locker() {
+        return new EtcdLocker(gateways.get(awaitLeader()).endpoint());
+    }
+
+    @Override
     public Tenant tenant() {
         return new EtcdTenant(gateways.get(awaitLeader()).endpoint());
     }

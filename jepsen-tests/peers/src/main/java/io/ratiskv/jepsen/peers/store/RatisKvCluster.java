@@ -88,6 +88,12 @@ final class RatisKvCluster implements StoreCluster {
     }
 
     @Override
+    public Locker locker() {
+        return new RatisKvLocker(
+                KvClient.builder().endpoints(cluster.endpoints().split(",", -1)).build());
+    }
+
+    @Override
     public Tenant tenant() {
         return new RatisKvTenant(
                 Clients.builder(cluster.endpoints(), "tenant")

@@ -80,6 +80,11 @@ public interface StoreCluster extends AutoCloseable {
         throw new UnsupportedOperationException("this store has no leases");
     }
 
+    /** Opens a client for locks, which is connected to the leader. */
+    default Locker locker() {
+        throw new UnsupportedOperationException("this store has no locks");
+    }
+
     /** Selects the members that clients connect to. */
     enum Access {
         /** {@link #CONNECTIONS} connections to the leader, which is best for writes and linearizable reads. */

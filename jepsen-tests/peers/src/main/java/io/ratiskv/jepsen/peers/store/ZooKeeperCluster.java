@@ -149,6 +149,11 @@ final class ZooKeeperCluster implements StoreCluster {
     }
 
     @Override
+    public Locker locker() {
+        return new CuratorLocker(endpoint(awaitLeader()));
+    }
+
+    @Override
     public Target connect(Data data, Access access) throws Exception {
         List<String> connections = new ArrayList<>();
         if (access == Access.LEADER) {
