@@ -10,6 +10,8 @@ import io.ratiskv.client.QueueSpec;
 import io.ratiskv.client.Watch;
 import io.ratiskv.client.WatchStream;
 import io.ratiskv.client.recipes.FencedLock;
+import io.ratiskv.client.recipes.LeaderElection;
+import io.ratiskv.client.recipes.ReadWriteLock;
 import io.ratiskv.server.ServerParts;
 import io.ratiskv.server.command.CommandBatch;
 import io.ratiskv.server.consensus.LogStatus;
@@ -38,7 +40,9 @@ import java.util.concurrent.locks.LockSupport;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
@@ -77,18 +81,27 @@ class RoundTripsIT {
                 .findFirst()
                 .orElseThrow()
                 .endpoint();
+        nearFollower = KvClient.builder().endpoints(follower).nearest(follower).build();
+    }
+
+    /** Each test has its own client, because one that has used locks makes writes in the background. */
+    @BeforeEach
+    void connect() {
         db = KvClient.builder()
                 .endpoints(cluster.endpoints().split(",", -1))
                 .deadline(TIMEOUT)
                 .attemptTimeout(TIMEOUT)
                 .build();
-        nearFollower = KvClient.builder().endpoints(follower).nearest(follower).build();
         db.put("key", "value");
+    }
+
+    @AfterEach
+    void disconnect() {
+        db.close();
     }
 
     @AfterAll
     void stop() throws Exception {
-        db.close();
         nearFollower.close();
         cluster.close();
     }
@@ -130,14 +143,33 @@ class RoundTripsIT {
     }
 
     @Test
-    void a_free_lock_takes_four_round_trips_of_each_kind() throws Exception {
+    void acquiring_what_is_free_and_releasing_it_take_one_round_trip_each() throws Exception {
         FencedLock lock = FencedLock.of(db, "free", TIMEOUT);
-        assertThat(usual(() -> {
-                    Trips trips = count(lock::lockAndGetFence);
-                    lock.unlock();
-                    return trips;
-                }))
-                .isEqualTo(new Trips(4, 4));
+        ReadWriteLock shared = ReadWriteLock.of(db, "shared", TIMEOUT);
+        var semaphore = io.ratiskv.client.recipes.Semaphore.of(db, "semaphore", TIMEOUT);
+        semaphore.init(1);
+
+        List<Callable<?>> uses = List.of(
+                () -> lock.whileHeld(fence -> true),
+                () -> shared.readLock().whileHeld(fence -> true),
+                () -> shared.writeLock().whileHeld(fence -> true),
+                () -> lock.tryLock().isPresent() && release(lock::unlock),
+                () -> release(semaphore.acquire()),
+                () -> release(LeaderElection.of(db, "election", TIMEOUT).campaign("me")));
+
+        for (Callable<?> use : uses) {
+            List<Trips> counted = new ArrayList<>();
+            for (int i = 0; i < 2 * TRIES; i++) {
+                counted.add(count(use));
+            }
+            // The others include leases that are granted in the background.
+            assertThat(counted).contains(new Trips(2, 2));
+        }
+    }
+
+    private static boolean release(AutoCloseable held) throws Exception {
+        held.close();
+        return true;
     }
 
     @Test

@@ -78,6 +78,12 @@ public interface Lease extends AutoCloseable {
     default void onClientClose(Supplier<Use> use) {}
 
     /**
+     * Makes the lease {@link State#LOST} if it has no keys, for example because an operator has deleted them. Call this
+     * after attaching a key. The client checks for keys after each renewal, with one read for many leases.
+     */
+    default void requireKeys() {}
+
+    /**
      * Revokes the lease, which deletes its keys immediately. The caller waits for at most two seconds, and not at all
      * if it is interrupted. The client then keeps retrying in the background. If the revocation fails, the keys are
      * deleted when the lease expires.

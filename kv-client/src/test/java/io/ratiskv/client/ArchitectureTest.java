@@ -22,6 +22,7 @@ import com.tngtech.archunit.lang.SimpleConditionEvent;
 import io.ratiskv.client.internal.BlockingKvClient;
 import io.ratiskv.client.internal.connection.threads.Callbacks;
 import io.ratiskv.client.internal.connection.threads.NioThread;
+import io.ratiskv.client.internal.lease.RecipeSupport;
 import io.ratiskv.client.internal.support.ClientLog;
 import io.ratiskv.testing.WithoutTests;
 import java.util.Set;
@@ -118,11 +119,12 @@ class ArchitectureTest {
             .should(showOnlyOwnTypes());
 
     @ArchTest
-    static final ArchRule recipes_use_only_the_public_api = classes()
+    static final ArchRule recipes_use_only_the_public_api_and_spare_leases = classes()
             .that()
             .resideInAPackage("io.ratiskv.client.recipes")
             .should()
             .onlyDependOnClassesThat(resideInAnyPackage("io.ratiskv.client.recipes", "java..", "org.jspecify..")
+                    .or(JavaClass.Predicates.type(RecipeSupport.class))
                     .or(resideInAPackage("io.ratiskv.client").and(modifier(JavaModifier.PUBLIC))));
 
     @ArchTest

@@ -10,6 +10,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.ratiskv.client.fake.FakeMember;
 import io.ratiskv.client.fake.FakeMember.Action;
+import io.ratiskv.client.fake.FakeWatches;
 import io.ratiskv.client.internal.support.ClientLog;
 import io.ratiskv.client.recipes.Observer;
 import io.ratiskv.client.recipes.ServiceInstance;
@@ -273,6 +274,22 @@ class WatchTest extends TwoMembers {
             List.of(one, two).forEach(member -> member.script(request -> Action.SERVE));
             await().until(() -> calls.size() == 4);
             assertThat(calls).containsExactly("1 instances", "suspended", "PermissionDeniedException", "1 instances");
+        }
+    }
+
+    @Test
+    void a_watch_counts_against_the_in_flight_limit_until_the_member_has_opened_it() {
+        try (FakeMember small = FakeMember.start(store)
+                        .welcome(io.ratiskv.protocol.Welcome.newBuilder()
+                                .setVersion(1)
+                                .setInFlightMax(1));
+                KvClient client = TwoMembers.untimed(small).build()) {
+            small.watches().script(frame -> FakeWatches.Fate.STALL);
+            client.watch(Watch.key("a"));
+            await().until(() -> small.watches().open() == 1);
+
+            assertThatThrownBy(() -> client.withDeadline(Duration.ofMillis(300)).get("a"))
+                    .isInstanceOf(UnavailableException.class);
         }
     }
 

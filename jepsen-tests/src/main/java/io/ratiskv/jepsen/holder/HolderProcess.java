@@ -41,8 +41,14 @@ public final class HolderProcess implements AutoCloseable {
 
     /** Starts one that takes locks. */
     public static HolderProcess start(Plan plan, String name, long seed) {
+        return start(plan, name, seed, ServerCommand.ownClassPath());
+    }
+
+    /** Starts one that takes locks with the first client on this class path. */
+    public static HolderProcess start(Plan plan, String name, long seed, String classPath) {
         return start(
                 LockHolder.class,
+                classPath,
                 plan.directory(),
                 name,
                 List.of(
@@ -63,11 +69,17 @@ public final class HolderProcess implements AutoCloseable {
      */
     public static HolderProcess consume(
             String endpoints, String queue, String effects, Path directory, String name, long seed) {
-        return start(QueueHolder.class, directory, name, List.of(endpoints, name, queue, effects, Long.toString(seed)));
+        return start(
+                QueueHolder.class,
+                ServerCommand.ownClassPath(),
+                directory,
+                name,
+                List.of(endpoints, name, queue, effects, Long.toString(seed)));
     }
 
     /** @param arguments all but the last, which is the file for events */
-    private static HolderProcess start(Class<?> main, Path directory, String name, List<String> arguments) {
+    private static HolderProcess start(
+            Class<?> main, String classPath, Path directory, String name, List<String> arguments) {
         Path home = directory.resolve(name).toAbsolutePath();
         ServerProcess process = new ServerProcess(name, home);
         Path events = home.resolve("events");
@@ -77,7 +89,7 @@ public final class HolderProcess implements AutoCloseable {
                 new ArrayList<>(List.of("-Xmx96m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Xshare:auto"));
         flags.addAll(Identity.jvmFlags());
         flags.addAll(NameService.jvmFlags());
-        process.start(new ServerCommand(main.getName(), flags, all, ServerCommand.ownClassPath()));
+        process.start(new ServerCommand(main.getName(), flags, all, classPath));
         return new HolderProcess(process, events);
     }
 

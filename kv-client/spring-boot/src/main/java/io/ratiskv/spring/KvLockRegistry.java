@@ -106,7 +106,7 @@ public final class KvLockRegistry implements LockRegistry {
         boolean held = lock.isHeld();
         boolean interrupted = Thread.interrupted();
         try {
-            held = held && (hold.count() > 1 || !isRevoked(name, fence));
+            held = held && (hold.count() > 1 || !isRevoked(lock));
         } finally {
             holds.compute(holder, (same, now) -> hold.count() == 1 ? null : new Hold(lock, hold.count() - 1));
             try {
@@ -124,18 +124,15 @@ public final class KvLockRegistry implements LockRegistry {
     }
 
     /** The client learns of a revoked lease only at its next renewal, so this asks the store. */
-    private boolean isRevoked(String name, long fence) {
-        Range own = Range.prefix(name + "/q/")
-                .createdBetween(fence, fence)
-                .withKeysOnly()
-                .consistency(Consistency.LINEARIZABLE);
+    private boolean isRevoked(FencedLock lock) {
+        Range own = Range.key(lock.key()).withKeysOnly().consistency(Consistency.LINEARIZABLE);
         try {
             return client.withDeadline(CONFIRMATION_TIMEOUT)
                     .range(own)
                     .entries()
                     .isEmpty();
         } catch (KvException failure) {
-            LOG.debug("The store did not confirm the hold of '{}'; its lease has not expired", name, failure);
+            LOG.debug("The store did not confirm the hold of '{}'; its lease has not expired", lock.name(), failure);
             return false;
         }
     }

@@ -83,7 +83,7 @@ public final class CountDownLatch {
     }
 
     private boolean await(Deadline deadline) throws InterruptedException {
-        RangeCondition watching = new RangeCondition(db, KeyRange.key(key), "latch " + key, event -> true, () -> true);
+        RangeCondition watching = new RangeCondition(db, KeyRange.key(key), "latch " + key, () -> true);
         return watching.untilDespiteRefusals(
                         now -> now.entries().stream()
                                 .filter(entry -> number(entry) == 0)

@@ -15,6 +15,8 @@ final class Deadline {
     private final long endNanos;
     private final Duration refusalMax;
     private boolean waiting;
+    private boolean joined;
+    private boolean outlastsOutages;
 
     /** Set while an endless wait is refused. */
     private @Nullable Deadline endOfRefusal;
@@ -33,11 +35,26 @@ final class Deadline {
         return new Deadline(true, 0, refusalMax);
     }
 
+    /** Like {@link #endless()}, for a call that an unreachable store does not end once it has joined its queue. */
+    static Deadline outlastingOutages() {
+        Deadline deadline = endless();
+        deadline.outlastsOutages = true;
+        return deadline;
+    }
+
     static Deadline of(Duration timeout) {
         // Longer than any process runs, and small enough not to overflow.
         Duration most = Duration.ofDays(36_500);
         Duration capped = timeout.compareTo(most) > 0 ? most : timeout;
         return new Deadline(false, System.nanoTime() + Math.max(0, capped.toNanos()), Duration.ZERO);
+    }
+
+    void joined() {
+        joined = true;
+    }
+
+    boolean outlastsOutage() {
+        return outlastsOutages && joined;
     }
 
     /** Records that a member has accepted the call's watch, so the user had all permissions that it needs to wait. */
@@ -58,6 +75,11 @@ final class Deadline {
             endOfRefusal = of(refusalMax);
         }
         return endOfRefusal;
+    }
+
+    /** Returns whether one {@link #slice} covers the remaining time. */
+    boolean isShort() {
+        return !endless && endNanos - System.nanoTime() <= SLICE_MAX.toNanos();
     }
 
     boolean isOver() {

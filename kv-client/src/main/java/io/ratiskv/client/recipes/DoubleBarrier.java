@@ -76,11 +76,12 @@ public final class DoubleBarrier {
         if (!taken.compareAndSet(false, true)) {
             throw new IllegalStateException("this participant of '" + name + "' is inside already, or is entering");
         }
-        WaitQueue.Wait untilTogether = waiter ->
-                watching(name + "/", waiter).until(this::together, deadline).isPresent();
+        WaitQueue.Wait untilTogether = joined -> watching(name + "/", joined.waiter())
+                .until(now -> together(now, joined.waiter()), deadline)
+                .orElseGet(() -> deadline.isOver() ? Waiter.Turn.LATE : Waiter.Turn.GONE);
         Optional<Waiter> entered = Optional.empty();
         try {
-            entered = queue.joinAndWait(untilTogether, Bytes.of(db.identity()), deadline);
+            entered = queue.enter(untilTogether, Bytes.of(db.identity()), deadline);
             entered.ifPresent(inside::set);
         } finally {
             taken.set(entered.isPresent());
@@ -90,14 +91,13 @@ public final class DoubleBarrier {
 
     private RangeCondition watching(String prefix, @Nullable Waiter waiter) {
         return new RangeCondition(
-                db,
-                KeyRange.prefix(prefix),
-                "barrier " + name,
-                event -> true,
-                () -> waiter == null || waiter.isAlive());
+                db, KeyRange.prefix(prefix), "barrier " + name, () -> waiter == null || waiter.isAlive());
     }
 
-    private Optional<Boolean> together(RangeResult now) {
+    private Optional<Waiter.Turn> together(RangeResult now, Waiter waiter) {
+        if (now.entries().stream().noneMatch(waiter::is)) {
+            return Optional.of(Waiter.Turn.GONE);
+        }
         Bytes ready = Bytes.of(name + "/ready");
         boolean isReady = now.entries().stream().anyMatch(entry -> entry.key().equals(ready));
         if (!isReady && present(now) >= members) {
@@ -105,7 +105,7 @@ public final class DoubleBarrier {
             db.put(ready, Bytes.EMPTY);
             isReady = true;
         }
-        return isReady ? Optional.of(true) : Optional.empty();
+        return isReady ? Optional.of(Waiter.Turn.FIRST) : Optional.empty();
     }
 
     private long present(RangeResult now) {

@@ -11,7 +11,11 @@ import io.ratiskv.client.PermissionDeniedException;
 import io.ratiskv.client.Range;
 import io.ratiskv.client.RangeResult;
 import io.ratiskv.client.WaiterSelector;
+import io.ratiskv.client.Watch;
+import io.ratiskv.client.WatchItem;
+import io.ratiskv.client.WatchStream;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
@@ -54,6 +58,14 @@ final class EtcdWaiters {
         return selector;
     }
 
+    /** Returns the ranges in which its keys can be, without the candidates of a Java election. */
+    List<KeyRange> ranges() {
+        KeyRange all = selector.keys();
+        return selector.election()
+                ? List.of(all.below(selector.name() + "/c/"), all.atOrAbove(selector.name() + "/c0"))
+                : List.of(all);
+    }
+
     boolean contains(KeyValue entry) {
         if (selector.isAnonymous(entry.key()) || selector.isUndetermined(entry)) {
             return true;
@@ -76,13 +88,43 @@ final class EtcdWaiters {
      * Returns the last waiter whose key was created before {@code revision}. Such keys can only disappear, so the pages
      * need not be of one revision.
      */
-    Participants.Last lastBefore(KvClient db, long revision) {
+    Participants.Found lastBefore(KvClient db, long revision) {
         Range earlier = Range.ofWaiters(selector).createdBetween(0, revision == Long.MAX_VALUE ? 0 : revision - 1);
         return find(db, earlier, true);
     }
 
+    /** Waits until a waiter may have left, the caller's lease has ended or the deadline has passed. */
+    void awaitEnd(KvClient db, Participants.Found found, Waiter caller, Deadline deadline) throws InterruptedException {
+        if (deadline.isOver()) {
+            return;
+        }
+        Bytes other = found.member().orElseThrow().key();
+        Watch watch = selector.isAnonymous(other)
+                ? Watch.ofWaiters(selector)
+                : Watch.of(KeyRange.key(other)).onlyDeletes();
+        try (WatchStream stream = db.watch(watch.from(found.revision() + 1).named("line " + other))) {
+            while (!deadline.isOver() && caller.isAlive()) {
+                Optional<WatchItem> item = stream.poll(deadline.slice());
+                item.ifPresent(accepted -> deadline.beginWaiting());
+                if (item.isPresent() && mayEnd(other, item.get())) {
+                    return;
+                }
+            }
+        }
+    }
+
+    /** A watch of waiters reports all of them, and under their own keys once the user may read those. */
+    private boolean mayEnd(Bytes other, WatchItem item) {
+        if (item instanceof WatchItem.Changes changes) {
+            return changes.events().stream()
+                    .anyMatch(event ->
+                            !event.isPut() && (event.key().equals(other) || !selector.isAnonymous(event.key())));
+        }
+        return !(item instanceof WatchItem.Progress);
+    }
+
     /** Returns the waiter with the oldest key, without its value, and the revision at which it had that key. */
-    Participants.Last first(KvClient db) {
+    Participants.Found first(KvClient db) {
         return find(db, Range.ofWaiters(selector), false);
     }
 
@@ -106,7 +148,7 @@ final class EtcdWaiters {
      * Reads in the order of keys, because a member scans the whole range for each page of any other order. The pages of
      * a search for the oldest key are of one revision.
      */
-    private Participants.Last find(KvClient db, Range all, boolean newest) {
+    private Participants.Found find(KvClient db, Range all, boolean newest) {
         Range rest = all.withKeysOnly().limit(PAGE);
         KeyValue found = null;
         long foundAt = 0;
@@ -120,8 +162,7 @@ final class EtcdWaiters {
             }
             Optional<Bytes> next = page.nextKey();
             if (next.isEmpty()) {
-                return new Participants.Last(
-                        Optional.ofNullable(found), found == null ? page.revision() : foundAt, false);
+                return new Participants.Found(Optional.ofNullable(found), found == null ? page.revision() : foundAt);
             }
             rest = rest.over(
                     new KeyRange(skippingLongerName(next.get()), all.keys().end()));

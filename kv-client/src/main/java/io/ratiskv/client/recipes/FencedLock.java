@@ -23,13 +23,14 @@ import org.jspecify.annotations.Nullable;
  * lock.whileHeld(fence -> db.withFences(fence).put("jobs/1", "done"));
  * }</pre>
  *
- * <p><b>Guarantee.</b> While {@link #isHeld} returns true, no other thread of any process has acquired the lock. The
- * tokens of a lock increase strictly. A waiter never acquires the lock ahead of another whose key the store created
- * earlier and who is still waiting.
+ * <p><b>Guarantee.</b> While {@link #isHeld} returns true, no other thread of any process has acquired the lock,
+ * unless an operator has removed the holder. The tokens of a lock increase strictly. A waiter never acquires the lock
+ * ahead of another whose key the store created earlier and who is still waiting.
  *
  * <p><b>If the holder pauses</b> or is cut off until its lease expires, the lock passes to the next waiter. The old
  * holder finds out at its next check, but its requests in flight may still arrive; only a fencing token prevents them
- * from taking effect. A waiter whose lease expires moves to the end of the queue.
+ * from taking effect. A waiter whose lease ends or whose key is deleted moves to the end of the queue. A holder whose
+ * key an operator removes finds out within its time to live.
  *
  * <p><b>Keys.</b> Each holder and waiter has a key {@code NAME/q/ID}, where ID is its lease in 16 hexadecimal digits
  * and the value names the process. The oldest key holds the lock, and its create revision is the fencing token.
@@ -39,9 +40,9 @@ import org.jspecify.annotations.Nullable;
  * Their locks, unlike this one, also wait for those keys and for longer names such as {@code NAME/x}, so a thread that
  * needs both must acquire the shorter name first (see docs/reference/leases.md).
  *
- * <p><b>Limits.</b> A waiter uses a lease, a key and a watch, and the store limits the number of leases and watches.
- * Locking takes two writes and two reads; unlocking takes one write. A crashed holder blocks others for at most the
- * time to live, plus the store's delay in expiring the lease (see docs/reference/semantics.md).
+ * <p><b>Limits.</b> A waiter uses a lease and a key, and the waiters of one client share a watch. Locking and unlocking
+ * take one round trip each, once the client is in use. A crashed holder blocks others for at most the time to live,
+ * plus the store's delay in expiring the lease (see docs/reference/semantics.md).
  *
  * <p>The lock is reentrant: it is held by a thread, which must unlock it as often as it has locked it. Instances are
  * thread-safe; create one for each name and client.
@@ -104,7 +105,10 @@ public final class FencedLock {
         return lock(Deadline.of(Duration.ZERO));
     }
 
-    /** Like {@link #lockAndGetFence}, but returns empty if the lock is not acquired within the timeout. */
+    /**
+     * Like {@link #lockAndGetFence}, but returns empty if the lock is not acquired within the timeout. The timeout limits
+     * the wait for other holders; each request to the store has the client's deadline.
+     */
     public OptionalLong tryLock(Duration timeout) throws InterruptedException {
         return lock(Deadline.of(timeout));
     }
@@ -178,6 +182,15 @@ public final class FencedLock {
     /** Like {@link #fence()}, but only for the protected range that starts with {@code range}. */
     public Fence fence(String range) {
         return Fence.of(range, mine().waiter.revision());
+    }
+
+    /**
+     * Returns the key of the current thread's hold, which exists for as long as the store counts it as a holder.
+     *
+     * @throws IllegalMonitorStateException if the current thread does not hold the lock
+     */
+    public Bytes key() {
+        return mine().waiter.key();
     }
 
     /**

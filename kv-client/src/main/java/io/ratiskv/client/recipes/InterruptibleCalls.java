@@ -1,8 +1,11 @@
 package io.ratiskv.client.recipes;
 
 import io.ratiskv.client.KvException;
+import io.ratiskv.client.LeaseNotFoundException;
 import io.ratiskv.client.OutcomeUnknownException;
 import io.ratiskv.client.PermissionDeniedException;
+import io.ratiskv.client.QuotaExceededException;
+import io.ratiskv.client.SessionExpiredException;
 import io.ratiskv.client.TlsException;
 import io.ratiskv.client.UnavailableException;
 import java.lang.System.Logger.Level;
@@ -20,11 +23,12 @@ final class InterruptibleCalls {
     // Some calls fail immediately, for example at an overloaded member or in a client that is cut off.
     private static final Duration PAUSE = Duration.ofMillis(100);
 
+    private static final Duration PAUSE_AFTER_OUTAGE = Duration.ofMillis(500);
+
     /** Each attempt may write to the log, and is audited. */
     private static final Duration PAUSE_AFTER_REFUSAL = Duration.ofSeconds(2);
 
-    /** About one warning a minute. */
-    private static final int REFUSALS_PER_WARNING = 30;
+    private static final Duration WARNING_INTERVAL = Duration.ofMinutes(1);
 
     private static final System.Logger LOG = System.getLogger("io.ratiskv.client");
 
@@ -38,24 +42,37 @@ final class InterruptibleCalls {
     /**
      * Starts a wait again if access is refused after it has begun. The failed attempt no longer renews its lease,
      * so a user who never regains access blocks others for at most its time to live. A refusal is thrown at the start,
-     * at the deadline, and when it has lasted too long for a wait without one.
+     * at the deadline, and when it has lasted too long for a wait without one. An outage is thrown unless the deadline
+     * {@linkplain Deadline#outlastsOutage outlasts} it.
      */
-    static <T> T outlastingRefusals(String name, Deadline deadline, Attempt<T> attempt) throws InterruptedException {
-        for (int refusals = 0; ; refusals++) {
+    static <T> T outlastingFailures(String name, Deadline deadline, Attempt<T> attempt) throws InterruptedException {
+        Deadline nextWarning = Deadline.of(Duration.ZERO);
+        while (true) {
+            String condition;
+            Duration pause;
             try {
                 return attempt.run();
-            } catch (PermissionDeniedException | TlsException failure) {
+            } catch (PermissionDeniedException | TlsException refusal) {
                 Deadline retries = deadline.afterRefusal();
                 if (retries.isOver()) {
-                    throw failure;
+                    throw refusal;
                 }
-                LOG.log(
-                        refusals % REFUSALS_PER_WARNING == 0 ? Level.WARNING : Level.DEBUG,
-                        "The wait for ''{0}'' starts again when access is restored: {1}",
-                        name,
-                        failure.getMessage());
-                TimeUnit.NANOSECONDS.sleep(retries.slice(PAUSE_AFTER_REFUSAL).toNanos());
+                condition = "access is restored: " + refusal.getMessage();
+                pause = retries.slice(PAUSE_AFTER_REFUSAL);
+            } catch (UnavailableException
+                    | OutcomeUnknownException
+                    | SessionExpiredException
+                    | LeaseNotFoundException outage) {
+                if (!deadline.outlastsOutage() || outage instanceof QuotaExceededException) {
+                    throw outage;
+                }
+                condition = "the store is available: " + outage.getMessage();
+                pause = PAUSE_AFTER_OUTAGE;
             }
+            boolean warns = nextWarning.isOver();
+            nextWarning = warns ? Deadline.of(WARNING_INTERVAL) : nextWarning;
+            LOG.log(warns ? Level.WARNING : Level.DEBUG, "The wait for ''{0}'' starts again when {1}", name, condition);
+            TimeUnit.NANOSECONDS.sleep(pause.toNanos());
         }
     }
 
@@ -90,11 +107,11 @@ final class InterruptibleCalls {
             try {
                 return Optional.of(once(call));
             } catch (UnavailableException | OutcomeUnknownException silence) {
-                if (!continues.getAsBoolean()) {
-                    return Optional.empty();
-                }
                 if (deadline.isOver()) {
                     throw silence;
+                }
+                if (!continues.getAsBoolean()) {
+                    return Optional.empty();
                 }
             }
             TimeUnit.NANOSECONDS.sleep(deadline.slice(PAUSE).toNanos());

@@ -23,7 +23,7 @@ import java.util.Optional;
  * leader's. Callers of a gateway and etcd's clients are candidates in the same election; see {@link FencedLock}.
  * While one of them leads, {@link #leader} and {@link #observe} fail unless the user may read all of {@code NAME/}.
  *
- * <p><b>Limits.</b> A candidate uses a lease, a key and a watch. An observer uses a watch, and holds all candidates in
+ * <p><b>Limits.</b> A candidate costs as much as a lock. An observer uses a watch, and holds all candidates in
  * memory.
  *
  * <p>Thread-safe. A process may run several campaigns concurrently, each as a separate candidate.
@@ -44,14 +44,18 @@ public final class LeaderElection {
         return new LeaderElection(db, WaitQueue.checkedName(name), ttl);
     }
 
-    /** Joins the election and waits until this candidate is the leader. */
+    /**
+     * Joins the election and waits until this candidate is the leader. Once it has joined, the call outlasts any outage
+     * of the store, and logs a warning while it cannot join again.
+     */
     public Leadership campaign(String proposal) throws InterruptedException {
         return campaign(Bytes.of(proposal));
     }
 
     /** See {@link #campaign(String)}. */
     public Leadership campaign(Bytes proposal) throws InterruptedException {
-        return new Leadership(name, queue.enter(proposal, Deadline.endless()).orElseThrow());
+        return new Leadership(
+                name, queue.enter(proposal, Deadline.outlastingOutages()).orElseThrow());
     }
 
     /**

@@ -1,7 +1,6 @@
 package io.ratiskv.client.recipes;
 
 import io.ratiskv.client.Consistency;
-import io.ratiskv.client.Event;
 import io.ratiskv.client.KeyRange;
 import io.ratiskv.client.KvClient;
 import io.ratiskv.client.Range;
@@ -12,15 +11,13 @@ import io.ratiskv.client.WatchStream;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
-import java.util.function.Predicate;
 
 /**
  * Reads a range repeatedly until a condition holds, and waits on a watch between the reads.
  *
- * @param matters whether a change requires another read
  * @param continues whether to keep waiting; false once the caller's own lease has ended
  */
-record RangeCondition(KvClient db, KeyRange keys, String name, Predicate<Event> matters, BooleanSupplier continues) {
+record RangeCondition(KvClient db, KeyRange keys, String name, BooleanSupplier continues) {
 
     /**
      * Returns the first non-empty result of {@code decide} for the latest state; empty if the deadline passes or the
@@ -43,7 +40,7 @@ record RangeCondition(KvClient db, KeyRange keys, String name, Predicate<Event> 
     /** Like {@link #until}, for a caller without an entry in a queue. It outlasts refusals of access. */
     <T> Optional<T> untilDespiteRefusals(Function<RangeResult, Optional<T>> decide, Deadline deadline)
             throws InterruptedException {
-        return InterruptibleCalls.outlastingRefusals(name, deadline, () -> until(decide, deadline));
+        return InterruptibleCalls.outlastingFailures(name, deadline, () -> until(decide, deadline));
     }
 
     private record Look<T>(long revision, Optional<T> decided) {}
@@ -58,17 +55,10 @@ record RangeCondition(KvClient db, KeyRange keys, String name, Predicate<Event> 
             while (!deadline.isOver() && continues.getAsBoolean()) {
                 Optional<WatchItem> item = stream.poll(deadline.slice());
                 item.ifPresent(accepted -> deadline.beginWaiting());
-                if (item.isPresent() && isWorthALook(item.get())) {
+                if (item.isPresent() && !(item.get() instanceof WatchItem.Progress)) {
                     return;
                 }
             }
         }
-    }
-
-    private boolean isWorthALook(WatchItem item) {
-        if (item instanceof WatchItem.Changes changes) {
-            return changes.events().stream().anyMatch(matters);
-        }
-        return !(item instanceof WatchItem.Progress);
     }
 }

@@ -12,10 +12,10 @@ import java.time.Duration;
  *
  * <p><b>If a holder pauses</b>, it loses its read or write lock in the same way as a {@link FencedLock}.
  *
- * <p><b>Keys.</b> {@code NAME/rw/r/ID} and {@code NAME/rw/w/ID}. A reader waits for the last writer ahead of it, and a
- * writer for the last reader or writer ahead of it. A lock of the same name at a gateway counts as a writer.
+ * <p><b>Keys.</b> {@code NAME/rw/r/ID} and {@code NAME/rw/w/ID}. A reader waits for the writers ahead of it, and a
+ * writer for all readers and writers ahead of it. A lock of the same name at a gateway counts as a writer.
  *
- * <p><b>Limits.</b> The same as for {@link FencedLock}. A writer behind n readers reads the queue up to n more times.
+ * <p><b>Limits.</b> The same as for {@link FencedLock}.
  *
  * <p>Both locks are reentrant. A thread that holds one of them cannot acquire the other; the attempt throws
  * {@link IllegalMonitorStateException}.
@@ -29,8 +29,8 @@ public final class ReadWriteLock {
         EtcdWaiters etcd = EtcdWaiters.ofLock(name);
         Participants writers = Participants.of(all + "w/").and(etcd);
         Participants everyone = Participants.of(all, "r/", "w/").and(etcd);
-        this.read = new FencedLock(name, new WaitQueue(db, ttl, all + "r/", writers), this::writes);
-        this.write = new FencedLock(name, new WaitQueue(db, ttl, all + "w/", everyone), this::reads);
+        this.read = new FencedLock(name, new WaitQueue(db, ttl, all + "r/", writers, everyone.range()), this::writes);
+        this.write = new FencedLock(name, new WaitQueue(db, ttl, all + "w/", everyone, everyone.range()), this::reads);
     }
 
     /** Returns the named lock, without contacting the cluster. For {@code ttl} see {@link FencedLock#of}. */

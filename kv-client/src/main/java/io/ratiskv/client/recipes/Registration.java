@@ -1,5 +1,7 @@
 package io.ratiskv.client.recipes;
 
+import static java.util.Objects.requireNonNull;
+
 import io.ratiskv.client.Bytes;
 import io.ratiskv.client.ClientClosedException;
 import io.ratiskv.client.Compare;
@@ -19,8 +21,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps an instance listed in a {@link ServiceRegistry} until it is closed or its process fails. If the lease is lost
- * after a pause or an outage, the instance registers again automatically, unless another instance has since registered
- * under its id. Thread-safe.
+ * after a pause or an outage, or the key is deleted, the instance registers again automatically, unless another
+ * instance has since registered under its id. Thread-safe.
  */
 public final class Registration implements AutoCloseable {
     private static final long RETRY_MILLIS = 500;
@@ -81,6 +83,7 @@ public final class Registration implements AutoCloseable {
             if (!put) {
                 return false;
             }
+            granted.requireKeys();
             registered(granted);
         } finally {
             writing.unlock();
@@ -133,7 +136,7 @@ public final class Registration implements AutoCloseable {
 
     private void registerAgain() {
         try {
-            if (!register(false)) {
+            if (!register(false) && !wasReplaced()) {
                 // Another instance has taken over the id. This one registers again when that one is gone.
                 later(ttl.toMillis());
             }
@@ -142,6 +145,15 @@ public final class Registration implements AutoCloseable {
         } catch (KvException notNow) {
             note(notNow);
             later(RETRY_MILLIS);
+        }
+    }
+
+    /** Returns whether another instance has taken the key from a valid lease, which ends this registration. */
+    private boolean wasReplaced() {
+        try {
+            return db.leases().timeToLive(requireNonNull(lease()).id(), false).keyCount() == 0;
+        } catch (LeaseNotFoundException ended) {
+            return false;
         }
     }
 
@@ -159,8 +171,8 @@ public final class Registration implements AutoCloseable {
     }
 
     /**
-     * Returns whether the lease is guaranteed to be valid. The instance is then listed, unless another instance has
-     * since registered under its id.
+     * Returns whether the lease is guaranteed to be valid. The instance is then listed, unless its key was deleted or
+     * taken over by another instance within the last time to live.
      */
     public boolean isRegistered() {
         Lease last = lease();

@@ -2,16 +2,17 @@ package io.ratiskv.client.recipes;
 
 import io.ratiskv.client.Bytes;
 import io.ratiskv.client.Consistency;
-import io.ratiskv.client.Event;
 import io.ratiskv.client.InvalidArgumentException;
 import io.ratiskv.client.KeyRange;
 import io.ratiskv.client.KeyValue;
 import io.ratiskv.client.KvClient;
 import io.ratiskv.client.Range;
-import io.ratiskv.client.RangeResult;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A fair, distributed counting semaphore.
@@ -25,8 +26,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * <p><b>Keys.</b> {@code NAME/permits} holds the total number. Each holder and waiter has a key {@code NAME/q/ID} with
  * the number that it requested. Both are decimal text.
  *
- * <p><b>Limits.</b> The same as for {@link FencedLock}. In addition, each waiter reads all holders and waiters whenever
- * one of them leaves, so the semaphore suits tens of waiters, not thousands. Callers of a gateway cannot take part.
+ * <p><b>Limits.</b> The same as for {@link FencedLock}. In addition, each client with a waiter receives every change
+ * of the queue. Callers of a gateway cannot take part.
  *
  * <p>Thread-safe. Permits are not owned by a thread: any thread may close them.
  */
@@ -40,8 +41,11 @@ public final class Semaphore {
 
     private Semaphore(KvClient db, String name, Duration ttl) {
         this.name = name;
-        this.queue = WaitQueue.of(db, ttl, WaitQueue.checkedName(name) + "/q/");
-        this.total = Bytes.of(name + "/permits");
+        this.total = Bytes.of(WaitQueue.checkedName(name) + "/permits");
+        Bytes prefix = Bytes.of(name + "/q/");
+        KeyRange keys = KeyRange.between(total, prefix.prefixEnd());
+        this.queue =
+                new WaitQueue(db, ttl, name + "/q/", new Participants(keys, List.of(prefix), null, this::excess), keys);
     }
 
     /** Returns the named semaphore, without contacting the cluster. For {@code ttl} see {@link FencedLock#of}. */
@@ -93,36 +97,20 @@ public final class Semaphore {
         if (permits < 1) {
             throw new InvalidArgumentException("permits", "must be positive, is " + permits);
         }
-        WaitQueue.Wait untilItFits = waiter -> new RangeCondition(
-                        queue.db(), KeyRange.prefix(name + "/"), "semaphore " + name, this::frees, waiter::isAlive)
-                .until(now -> fits(now, waiter.revision(), permits), deadline)
-                .isPresent();
-        return queue.joinAndWait(untilItFits, number(permits), deadline).map(waiter -> new Permit(waiter, permits));
+        return queue.enter(number(permits), deadline).map(waiter -> new Permit(waiter, permits));
     }
 
-    /** Only a departure or a change to the total can free permits; an arrival cannot. */
-    private boolean frees(Event event) {
-        return !event.isPut() || event.key().equals(total);
-    }
-
-    /** Checks whether there are enough permits for this waiter and all those ahead of it. */
-    private Optional<Boolean> fits(RangeResult now, long revision, int permits) {
-        long wanted = 0;
-        long all = 0;
-        for (KeyValue entry : now.entries()) {
-            if (entry.key().equals(total)) {
-                all = number(entry);
-            } else if (entry.createRevision() <= revision && queue.blockers().contains(entry)) {
-                wanted += number(entry);
-            }
-        }
+    /** Returns by how much the permits of this waiter and of those ahead of it exceed the total. */
+    private long excess(List<KeyValue> ahead, @Nullable KeyValue own, Function<Bytes, @Nullable KeyValue> range) {
+        int permits = number(own);
+        int all = number(range.apply(total));
         if (permits > all && !warned.getAndSet(true)) {
             LOG.log(
                     System.Logger.Level.WARNING,
                     "semaphore '" + name + "' has " + all + " permits, and " + permits
                             + " are wanted: the call waits until init or set raises the number");
         }
-        return wanted <= all ? Optional.of(true) : Optional.empty();
+        return ahead.stream().mapToLong(Semaphore::number).sum() + permits - all;
     }
 
     private static Bytes number(int number) {
@@ -132,7 +120,7 @@ public final class Semaphore {
         return Bytes.of(Integer.toString(number));
     }
 
-    private static int number(KeyValue entry) {
-        return Integer.parseInt(entry.valueText());
+    private static int number(@Nullable KeyValue entry) {
+        return entry == null ? 0 : Integer.parseInt(entry.valueText());
     }
 }

@@ -1,7 +1,6 @@
 /**
  * Coordination recipes: locks, leader election, semaphores, barriers, counters and service discovery. They are built
- * from keys, leases, watches and transactions, and use only the client's public API. Start with
- * {@link io.ratiskv.client.recipes.FencedLock}.
+ * from keys, leases, watches and transactions. Start with {@link io.ratiskv.client.recipes.FencedLock}.
  *
  * <p>A process holds a lock or a similar resource through a key that is attached to a lease. By its own monotonic clock
  * it knows how long the lease is guaranteed to be valid, and it stops acting as the holder before the store admits
@@ -17,7 +16,8 @@
  * <p>A method that declares {@link java.lang.InterruptedException} throws it at any stage, even during a call to the
  * store, and leaves the wait queue first. While the store does not respond, a waiter retries and keeps its position for
  * as long as its lease is guaranteed to be valid. A caller that has not joined the queue yet, or whose timeout has
- * expired, gets the client's {@link io.ratiskv.client.UnavailableException}.
+ * expired, gets the client's {@link io.ratiskv.client.UnavailableException}. So does one that must join again, except
+ * for a campaign without a timeout.
  */
 @NullMarked
 package io.ratiskv.client.recipes;

@@ -281,6 +281,9 @@ public final class FakeStore {
                 ? KeyValue.newBuilder().setKey(put.getKey()).setCreateRevision(at)
                 : previous.toBuilder();
         entry.setModRevision(at).setVersion(entry.getVersion() + 1);
+        if (!put.getIgnoreLease()) {
+            entry.setLease(put.getLease());
+        }
         if (!put.getIgnoreValue()) {
             entry.setValue(put.getValue());
         }

@@ -63,7 +63,7 @@ public class MemoryKv implements KvClient {
         this(new MemoryStore(), "memory", Consistency.LINEARIZABLE, true);
     }
 
-    MemoryKv(MemoryStore store, String identity, Consistency consistency) {
+    protected MemoryKv(MemoryStore store, String identity, Consistency consistency) {
         this(store, identity, consistency, false);
     }
 

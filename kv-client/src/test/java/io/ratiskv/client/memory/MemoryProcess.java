@@ -2,6 +2,7 @@ package io.ratiskv.client.memory;
 
 import io.ratiskv.client.ClientClosedException;
 import io.ratiskv.client.Lease;
+import io.ratiskv.client.LeaseInfo;
 import io.ratiskv.client.Outcome;
 import io.ratiskv.client.UnavailableException;
 import io.ratiskv.client.internal.cluster.LeaseRef;
@@ -81,6 +82,17 @@ final class MemoryProcess implements LeaseKeeper.World {
                 : CompletableFuture.completedFuture(leases.stream()
                         .map(lease -> store.keepAlive(lease.id()))
                         .toList());
+    }
+
+    @Override
+    public CompletableFuture<List<LeaseInfo>> list(List<Long> ids, int limit) {
+        synchronized (store) {
+            return CompletableFuture.completedFuture(store.leases().stream()
+                    .filter(other -> other >= ids.get(0))
+                    .limit(limit)
+                    .map(other -> store.leaseInfo(other, false))
+                    .toList());
+        }
     }
 
     @Override

@@ -461,6 +461,11 @@ public final class MemoryStore {
         return history.tailMap(revision, false);
     }
 
+    /** Returns the events of all revisions, compacted or not. */
+    public synchronized List<List<Event>> history() {
+        return List.copyOf(history.values());
+    }
+
     /** Returns the names of the open watches. */
     public synchronized List<String> openWatches() {
         return watches.stream().map(open -> open.watch.name()).toList();

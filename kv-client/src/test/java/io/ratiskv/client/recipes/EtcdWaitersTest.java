@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.ratiskv.client.Bytes;
+import io.ratiskv.client.Delete;
 import io.ratiskv.client.ErrorDetail;
 import io.ratiskv.client.KeyValue;
 import io.ratiskv.client.KvClient;
 import io.ratiskv.client.PermissionDeniedException;
 import io.ratiskv.client.Put;
 import io.ratiskv.client.Range;
+import io.ratiskv.client.Txn;
 import io.ratiskv.client.WatchHandle;
 import io.ratiskv.client.WatchItem;
 import io.ratiskv.client.WatchListener;
@@ -89,13 +91,14 @@ class EtcdWaitersTest {
     }
 
     @Test
-    void a_predecessor_that_has_just_left_can_still_be_watched_through_its_selector() {
+    void a_waiter_that_is_deleted_together_with_the_holder_joins_again() {
         put("a/ff", "", 0xff);
-        Participants all = Participants.of("a/q/").and(EtcdWaiters.ofLock("a"));
-        KeyValue predecessor = all.lastBefore(other, Long.MAX_VALUE).member().orElseThrow();
-        store.endLease(0xff);
+        CompletableFuture<Long> waiting = Elsewhere.run(lock::lockAndGetFence);
+        await().until(() -> store.openWatches().equals(List.of("line a/ff")));
 
-        assertThat(all.narrowedTo(other, Long.MAX_VALUE, predecessor).etcd()).isNotNull();
+        long deleted = other.delete(Delete.prefix("a/")).revision();
+
+        assertThat(waiting.join()).isGreaterThan(deleted);
     }
 
     @Test
@@ -103,7 +106,7 @@ class EtcdWaitersTest {
         put("a/ff", "", 0xff);
         put("a/q/00000000000000fe", "", 0xfe);
         CompletableFuture<Long> third = Elsewhere.run(lock::lockAndGetFence);
-        await().until(() -> store.openWatches().equals(List.of("line a/q/00000000000000fe")));
+        await().until(() -> store.openWatches().equals(List.of("line a/q/")));
 
         store.endLease(0xfe);
 
@@ -203,9 +206,11 @@ class EtcdWaitersTest {
     void a_user_whom_an_older_member_denies_is_told_what_to_grant_and_leaves_no_lease() {
         ErrorDetail detail = ErrorDetail.of(ErrorDetail.Kind.READ_DENIED, "a/");
         InvocationHandler onlyTheQueue = (proxy, method, arguments) -> {
-            if (arguments != null
-                    && arguments[0] instanceof Range range
-                    && !range.keys().start().startsWith(Bytes.of("a/q/"))) {
+            Object request = arguments == null ? method : arguments[0];
+            List<?> parts = request instanceof Txn txn ? txn.success() : List.of(request);
+            if (parts.stream()
+                    .anyMatch(part ->
+                            part instanceof Range range && !range.keys().start().startsWith(Bytes.of("a/q/")))) {
                 throw new PermissionDeniedException("denied", null).initDetail(detail);
             }
             return method.invoke(db, arguments);

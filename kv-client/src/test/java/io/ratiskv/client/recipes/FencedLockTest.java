@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.ratiskv.client.Bytes;
+import io.ratiskv.client.Fence;
 import io.ratiskv.client.FenceException;
 import io.ratiskv.client.KeyRange;
 import io.ratiskv.client.KeyValue;
@@ -32,7 +32,12 @@ class FencedLockTest {
     private final FencedLock bobs = FencedLock.of(bob, "locks/a", TTL);
 
     private void awaitWaiters(int count) {
-        await().until(() -> db.openWatches().size() == count);
+        await().until(() -> !db.openWatches().isEmpty()
+                && db.client("operator")
+                                .range(Range.prefix("locks/a/"))
+                                .entries()
+                                .size()
+                        == count + 1);
     }
 
     @Test
@@ -144,7 +149,7 @@ class FencedLockTest {
     }
 
     @Test
-    void a_handover_needs_no_read_if_only_the_holder_was_ahead_and_otherwise_one() throws Exception {
+    void waiting_and_handovers_need_no_read() throws Exception {
         MemoryKv carol = db.client("carol");
         alices.lockAndGetFence();
         CompletableFuture<Integer> second =
@@ -152,34 +157,47 @@ class FencedLockTest {
         awaitWaiters(1);
         CompletableFuture<Long> third = Elsewhere.run(FencedLock.of(carol, "locks/a", TTL)::lockAndGetFence);
         awaitWaiters(2);
-        int bobsReads = bob.reads().size();
-        int carolsReads = carol.reads().size();
-
         alices.unlock();
 
-        assertThat(second.get(1, TimeUnit.MINUTES)).isEqualTo(bobsReads);
+        assertThat(second.get(1, TimeUnit.MINUTES)).isZero();
         assertThat(third.get(1, TimeUnit.MINUTES)).isPositive();
-        assertThat(carol.reads()).hasSize(carolsReads + 1);
+        assertThat(carol.reads()).isEmpty();
     }
 
     @Test
-    void each_waiter_watches_only_its_predecessor() throws Exception {
+    void the_waiters_of_a_client_share_one_watch_and_make_few_reads() throws Exception {
         alices.lockAndGetFence();
         List<CompletableFuture<Long>> waiting = new ArrayList<>();
-        for (int i = 0; i < 4; i++) {
-            waiting.add(Elsewhere.run(bobs::lockAndGetFence));
-            awaitWaiters(i + 1);
+        for (int i = 0; i < 200; i++) {
+            waiting.add(Elsewhere.run(() -> FencedLock.of(bob, "locks/a", TTL).whileHeld(Fence::token)));
+            if (i == 0) {
+                awaitWaiters(1);
+            }
         }
-        List<Bytes> line = alice
-                .range(Range.prefix("locks/a/q/").order(Range.Order.ascending(Range.SortBy.CREATE_REVISION)))
-                .entries()
-                .stream()
-                .map(KeyValue::key)
-                .toList();
-        assertThat(db.watched())
-                .containsExactlyInAnyOrder(
-                        line.subList(0, 4).stream().map(KeyRange::key).toArray(KeyRange[]::new));
-        assertThat(waiting).noneMatch(CompletableFuture::isDone);
+        awaitWaiters(200);
+        assertThat(db.openWatches()).hasSize(1);
+
+        alices.unlock();
+
+        assertThat(waiting.stream().map(CompletableFuture::join)).doesNotHaveDuplicates();
+        assertThat(bob.reads()).hasSizeLessThan(20);
+        assertThat(db.openWatches()).isEmpty();
+    }
+
+    @Test
+    void clients_far_from_the_front_watch_one_key_each() throws Exception {
+        alices.lockAndGetFence();
+        List<CompletableFuture<Long>> waiting = new ArrayList<>();
+        for (int i = 0; i < 60; i++) {
+            FencedLock lock = FencedLock.of(db.client("client " + i), "locks/a", TTL);
+            waiting.add(Elsewhere.run(() -> lock.whileHeld(Fence::token)));
+        }
+        await().until(() -> db.openWatches().size() == 60);
+        assertThat(db.watched()).filteredOn(KeyRange::isSingleKey).hasSize(44).doesNotHaveDuplicates();
+
+        alices.unlock();
+
+        assertThat(waiting.stream().map(CompletableFuture::join)).doesNotHaveDuplicates();
     }
 
     @Test

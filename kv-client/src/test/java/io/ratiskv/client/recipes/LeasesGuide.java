@@ -8,6 +8,7 @@ import io.ratiskv.client.Put;
 import io.ratiskv.client.WatchHandle;
 import java.sql.Connection;
 import java.time.Duration;
+import java.util.List;
 import javax.sql.DataSource;
 
 /** The examples of docs/develop/leases.md. */
@@ -104,5 +105,15 @@ final class LeasesGuide {
 
     private void write(Connection tx) {
         System.out.println("writes with " + tx);
+    }
+
+    static boolean limitedWait(List<String> endpoints) throws InterruptedException {
+        KvClient impatient = KvClient.builder()
+                .endpoints(endpoints)
+                .deadline(Duration.ofMillis(500))
+                .build();
+        FencedLock lock = FencedLock.of(impatient, "locks/report", Duration.ofSeconds(10));
+        boolean acquired = lock.tryLock(Duration.ofMillis(200)).isPresent();
+        return acquired;
     }
 }

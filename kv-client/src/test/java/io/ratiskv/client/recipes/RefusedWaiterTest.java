@@ -33,7 +33,7 @@ class RefusedWaiterTest {
 
     private <T> T refusing(Class<T> type, T target) {
         InvocationHandler calls = (proxy, method, arguments) -> {
-            if (method.getName().equals("poll") && --pollsUntilRefusal == 0) {
+            if (method.getName().equals("poll") && !Duration.ZERO.equals(arguments[0]) && --pollsUntilRefusal == 0) {
                 disabled = true;
                 throw new PermissionDeniedException("the user is disabled", null);
             }
@@ -95,7 +95,7 @@ class RefusedWaiterTest {
         deadline.beginWaiting();
         PermissionDeniedException refusal = new PermissionDeniedException("the user is removed", null);
 
-        assertThatThrownBy(() -> InterruptibleCalls.outlastingRefusals("a", deadline, () -> {
+        assertThatThrownBy(() -> InterruptibleCalls.outlastingFailures("a", deadline, () -> {
                     throw refusal;
                 }))
                 .isSameAs(refusal);
@@ -106,7 +106,7 @@ class RefusedWaiterTest {
         Deadline deadline = Deadline.endless(Duration.ofMillis(300));
         AtomicInteger attempts = new AtomicInteger();
 
-        assertThat(InterruptibleCalls.<Integer>outlastingRefusals("a", deadline, () -> {
+        assertThat(InterruptibleCalls.<Integer>outlastingFailures("a", deadline, () -> {
                     deadline.beginWaiting();
                     if (attempts.incrementAndGet() < 4) {
                         throw new PermissionDeniedException("the user is disabled", null);

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.ratiskv.client.InvalidArgumentException;
 import io.ratiskv.client.Lease;
+import io.ratiskv.client.Range;
 import io.ratiskv.client.memory.MemoryKv;
 import io.ratiskv.client.memory.MemoryStore;
 import java.time.Duration;
@@ -56,7 +57,7 @@ class SemaphoreTest {
         CompletableFuture<Permit> many = Elsewhere.run(() -> bobs.acquire(2));
         await().until(() -> db.openWatches().size() == 1);
         CompletableFuture<Permit> few = Elsewhere.run(() -> bobs.acquire(1));
-        await().until(() -> db.openWatches().size() == 2);
+        await().until(() -> alice.range(Range.prefix("limits/a/q/")).entries().size() == 3);
         assertThat(few).isNotDone();
         held.close();
         many.join().close();

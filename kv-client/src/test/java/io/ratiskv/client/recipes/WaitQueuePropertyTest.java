@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import net.jqwik.api.Arbitraries;
 import net.jqwik.api.Arbitrary;
@@ -41,14 +42,23 @@ class WaitQueuePropertyTest {
 
     /** One participant, and the results that it got. */
     private static final class Member {
+        final WaitQueue queue;
         final Waiter place;
         final int client;
         boolean first;
         boolean left;
 
-        Member(Waiter place, int client) {
-            this.place = place;
+        Member(WaitQueue queue, int client) throws InterruptedException {
+            this.queue = queue;
+            this.place =
+                    new QueueJoin(queue).join(Bytes.EMPTY, false).orElseThrow().waiter();
             this.client = client;
+        }
+
+        boolean isAdmitted() throws InterruptedException {
+            QueueJoin.Joined unread = new QueueJoin.Joined(place, queue.keys(), Optional.empty(), null);
+            return new Admission(queue, unread, Deadline.of(Duration.ZERO)).await() == Waiter.Turn.FIRST
+                    && place.hold();
         }
     }
 
@@ -89,13 +99,13 @@ class WaitQueuePropertyTest {
             switch (step.what()) {
                 case JOIN -> {
                     if (acts) {
-                        members.add(new Member(WaitQueue.of(client, TTL, "l/").join(Bytes.EMPTY), who));
+                        members.add(new Member(WaitQueue.of(client, TTL, "l/"), who));
                     }
                 }
                 case LOOK -> {
                     for (Member member : members) {
                         if (acts && member.client == who && !member.left && !member.first) {
-                            member.first = member.place.awaitTurn(Deadline.of(Duration.ZERO)) == Waiter.Turn.FIRST;
+                            member.first = member.isAdmitted();
                             if (member.first) {
                                 assertThat(member.place.revision()).isGreaterThan(newestFence);
                                 newestFence = member.place.revision();

@@ -13,12 +13,16 @@ import io.ratiskv.client.UnavailableException;
 import io.ratiskv.client.memory.MemoryKv;
 import io.ratiskv.client.memory.MemoryStore;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.logging.Logger;
+import java.util.logging.SimpleFormatter;
 import org.junit.jupiter.api.Test;
 
 /** Waiters that are interrupted, or whose store is unreachable. */
@@ -62,6 +66,42 @@ class WaitingTest {
         }
     }
 
+    /** Compacts a change before watches see it, so that the waiters read again. */
+    private void withoutEvents(Runnable change) {
+        synchronized (db) {
+            change.run();
+            db.compact();
+        }
+    }
+
+    @Test
+    void a_campaign_that_has_joined_outlasts_an_outage_and_logs_it_but_a_lock_and_a_new_campaign_fail()
+            throws Exception {
+        List<String> warnings = new CopyOnWriteArrayList<>();
+        Logger log = Logger.getLogger("io.ratiskv.client");
+        LeaderElection election = LeaderElection.of(bob, "elections/a", TTL);
+        Leadership first = LeaderElection.of(alice, "elections/a", TTL).campaign("alice");
+        alices.lockAndGetFence();
+        CompletableFuture<Leadership> standby = Elsewhere.run(() -> election.campaign("bob"));
+        CompletableFuture<Long> locking = Elsewhere.run(bobs::lockAndGetFence);
+        await().until(() -> db.openWatches().size() == 2);
+        log.setFilter(line -> warnings.add(new SimpleFormatter().formatMessage(line)));
+        try {
+            bob.cut(true);
+            db.pass(TTL.multipliedBy(5));
+            await().until(() -> warnings.toString().contains("'elections/a/c/' starts again when the store"));
+        } finally {
+            log.setFilter(null);
+        }
+        assertThatThrownBy(locking::join).hasCauseInstanceOf(UnavailableException.class);
+        assertThatThrownBy(() -> election.campaign("new")).isInstanceOf(UnavailableException.class);
+
+        bob.cut(false);
+        first.resign();
+
+        assertThat(standby.join().isLeader()).isTrue();
+    }
+
     @Test
     void every_recipe_throws_interrupted_exception_when_interrupted_during_a_store_call() {
         Map<String, Callable<?>> waits = Map.of(
@@ -84,8 +124,7 @@ class WaitingTest {
 
     @Test
     void a_waiter_keeps_its_position_during_an_outage_while_its_lease_is_valid() throws Exception {
-        Waiter first = WaitQueue.of(alice, TTL, "locks/a/q/").join(Bytes.EMPTY);
-        Waiter second = WaitQueue.of(alice, TTL, "locks/a/q/").join(Bytes.EMPTY);
+        alices.lockAndGetFence();
         CompletableFuture<Long> waiting = Elsewhere.run(bobs::lockAndGetFence);
         await().until(() -> db.openWatches().size() == 1);
         long place = alice.range(Range.prefix("locks/a/q/")).entries().stream()
@@ -93,9 +132,7 @@ class WaitingTest {
                 .max()
                 .orElseThrow();
         bob.cut(true);
-        // It reads again now, and gets no response.
-        first.close();
-        second.close();
+        withoutEvents(alices::unlock);
         await().until(() -> db.openWatches().isEmpty());
         bob.awaitRetry();
         assertThat(waiting).isNotDone();
@@ -111,7 +148,7 @@ class WaitingTest {
                 Elsewhere.run(() -> Semaphore.of(bob, "limits/a", TTL).acquire());
         await().until(() -> db.openWatches().size() == 1);
         bob.cut(true);
-        held.close();
+        withoutEvents(held::close);
         await().until(() -> db.openWatches().isEmpty());
         bob.awaitRetry();
         assertThat(waiting).isNotDone();

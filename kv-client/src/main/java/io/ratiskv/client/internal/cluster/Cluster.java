@@ -93,6 +93,9 @@ public interface Cluster {
     /** Returns whether less than half of the limit on calls in flight is in use. */
     boolean hasSpareCapacity();
 
+    /** Returns whether the connected members read a range without scanning its deleted keys, as from release 0.7 on. */
+    boolean skipsDeletedKeys();
+
     Call<CompactResult> compact(long revision, CallOptions options);
 
     Call<MemberStatus> status(String endpoint, CallOptions options);
@@ -163,6 +166,9 @@ public interface Cluster {
 
     /** Lists all leases, reading all pages. */
     Call<List<LeaseInfo>> leases(CallOptions options);
+
+    /** Lists leases by their ascending ids; old members list all from the first on. Ignores the limit on calls. */
+    Call<List<LeaseInfo>> leases(List<Long> ids, int limit, CallOptions options);
 
     /** Protects a range, or removes its protection if {@code remove} is set. */
     Call<ProtectResult> protect(KeyRange keys, boolean remove, CallOptions options);

@@ -340,6 +340,11 @@ public final class ConnectedCluster implements Cluster {
     }
 
     @Override
+    public boolean skipsDeletedKeys() {
+        return network.members().skipsDeletedKeys();
+    }
+
+    @Override
     public boolean hasSpareCapacity() {
         return gate.isMostlyFree();
     }
@@ -570,6 +575,20 @@ public final class ConnectedCluster implements Cluster {
             call.onGiveUp(() -> runUnlessClosed(network.loop(), listing::giveUp));
             return listing::ask;
         });
+    }
+
+    @Override
+    public Call<List<LeaseInfo>> leases(List<Long> ids, int limit, CallOptions options) {
+        return calls.askUnlimited(
+                request -> request.setLeaseList(LeaseListRequest.newBuilder()
+                        .addAllIds(ids)
+                        .setAfter(ids.get(0) - 1)
+                        .setLimit(limit)),
+                Route.LEADER,
+                frames -> Calls.only(frames, Response::hasLeaseList).getLeaseList().getLeasesList().stream()
+                        .map(lease -> leaseInfo(lease, List.of()))
+                        .toList(),
+                options);
     }
 
     @Override

@@ -47,12 +47,14 @@ public final class ClientLeases implements Leases {
     private final Scheduler scheduler;
     private final CallOptions options;
     private final LeaseKeeper keeper;
+    final SpareLeases spares;
 
     public ClientLeases(Cluster cluster, CallOptions options) {
         this.scheduler = cluster.scheduler();
         this.cluster = cluster;
         this.options = options;
         this.keeper = new LeaseKeeper(new OfCluster(), scheduler::elapsedNanos, scheduler.random());
+        this.spares = new SpareLeases(this, cluster, options.waiting(false));
         // Even a restored lease may have lost keys, such as that of a lock.
         cluster.onHistoryChange(keeper::loseAll);
     }
@@ -256,6 +258,11 @@ public final class ClientLeases implements Leases {
         @Override
         public CompletableFuture<List<Duration>> keepAlive(List<LeaseRef> leases, Duration deadline, Duration grace) {
             return cluster.keepLeasesAlive(leases, options.withDeadline(deadline), grace);
+        }
+
+        @Override
+        public CompletableFuture<List<LeaseInfo>> list(List<Long> ids, int limit) {
+            return cluster.leases(ids, limit, options);
         }
 
         @Override

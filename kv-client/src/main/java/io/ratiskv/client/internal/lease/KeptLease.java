@@ -36,6 +36,7 @@ public final class KeptLease implements Lease {
 
     private long dueNanos;
     private volatile Supplier<Use> use = () -> Use.NONE;
+    private volatile boolean requiresKeys;
 
     /** Whether the client is closing. The application then sees a closed lease, although it is still renewed. */
     private boolean closing;
@@ -122,6 +123,15 @@ public final class KeptLease implements Lease {
         use = requireNonNull(newUse, "use");
     }
 
+    @Override
+    public void requireKeys() {
+        requiresKeys = true;
+    }
+
+    boolean requiresKeys() {
+        return requiresKeys;
+    }
+
     Use use() {
         return use.get();
     }
@@ -179,7 +189,7 @@ public final class KeptLease implements Lease {
         keeper.forget(this);
     }
 
-    /** Records that the store no longer has the lease. */
+    /** Records that the store no longer has the lease, or the keys that it requires. */
     void lose() {
         lock.lock();
         try {

@@ -1,19 +1,25 @@
 package io.ratiskv.client.internal.lease;
 
 import io.ratiskv.client.ClientClosedException;
+import io.ratiskv.client.LeaseInfo;
 import io.ratiskv.client.Outcome;
 import io.ratiskv.client.internal.cluster.LeaseRef;
+import io.ratiskv.client.internal.support.ClientLog;
+import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
 
 /**
  * Keeps the leases of one client alive. It wakes when the first lease has used a third of its time to live, and renews
@@ -29,6 +35,9 @@ public final class LeaseKeeper {
 
     /** The maximum number of ids in one request. */
     static final int BATCH_MAX = 1_000;
+
+    /** Old members also list the leases of other clients. This many cost about as much as another request. */
+    private static final int LISTED_PER_LEASE_MAX = 32;
 
     /**
      * The longest time between two checks of the clock. Timers stop while the machine is suspended but leases do not,
@@ -55,6 +64,9 @@ public final class LeaseKeeper {
          * @param grace how long after the deadline, which ends the retries, a response is still accepted
          */
         CompletableFuture<List<Duration>> keepAlive(List<LeaseRef> leases, Duration deadline, Duration grace);
+
+        /** Lists these leases, and possibly others after the first, in ascending order. The read is linearizable. */
+        CompletableFuture<List<LeaseInfo>> list(List<Long> ids, int limit);
 
         /** Revokes a lease, on a best-effort basis. */
         void revoke(KeptLease lease);
@@ -256,10 +268,37 @@ public final class LeaseKeeper {
                 for (int i = 0; i < ttls.size(); i++) {
                     batch.leases().get(i).answered(batch.sentNanos(), ttls.get(i));
                 }
+                checkKeys(batch.leases().stream()
+                        .filter(KeptLease::requiresKeys)
+                        .collect(Collectors.toMap(KeptLease::id, lease -> lease, (one, same) -> one, TreeMap::new)));
             } else {
                 unanswered(batch);
             }
             wake();
+        });
+    }
+
+    /** Reports those of the leases as lost that have no keys. If this fails, it is repeated after the next renewal. */
+    private void checkKeys(NavigableMap<Long, KeptLease> unchecked) {
+        if (unchecked.isEmpty()) {
+            return;
+        }
+        long span = unchecked.lastKey() - unchecked.firstKey() + 1;
+        int limit = (int) Math.min(span, Math.min(BATCH_MAX, LISTED_PER_LEASE_MAX * unchecked.size()));
+        world.list(List.copyOf(unchecked.keySet()), limit).whenComplete((page, failure) -> {
+            if (failure != null) {
+                ClientLog.LOG.log(Level.DEBUG, "the keys of leases were not checked", failure);
+                return;
+            }
+            for (LeaseInfo listed : page) {
+                KeptLease own = unchecked.get(listed.id());
+                if (own != null && listed.keyCount() == 0) {
+                    own.lose();
+                }
+            }
+            if (page.size() == limit) {
+                checkKeys(unchecked.tailMap(page.get(limit - 1).id(), false));
+            }
         });
     }
 

@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ratiskv.client.ClientClosedException;
 import io.ratiskv.client.Lease;
+import io.ratiskv.client.LeaseInfo;
 import io.ratiskv.client.UnavailableException;
 import io.ratiskv.client.internal.cluster.LeaseRef;
 import java.time.Duration;
@@ -46,6 +47,11 @@ class LeaseKeeperTest {
             Asked request = new Asked(leases.stream().map(LeaseRef::id).toList(), deadline, new CompletableFuture<>());
             asked.add(request);
             return request.answer();
+        }
+
+        @Override
+        public CompletableFuture<List<LeaseInfo>> list(List<Long> ids, int limit) {
+            throw new AssertionError("no lease requires keys");
         }
 
         @Override

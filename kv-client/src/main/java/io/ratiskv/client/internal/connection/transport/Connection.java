@@ -19,7 +19,9 @@ import io.ratiskv.protocol.Welcome;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -134,7 +136,9 @@ public final class Connection extends ChannelInboundHandlerAdapter {
     private ErrorDetail failure = ErrorDetail.NONE;
     private boolean metOverload;
     private boolean closed;
-    private int streams;
+    /** The streams that the member has opened. Until then, it counts a stream as a request in flight. */
+    private final Set<Exchange> streams = new HashSet<>();
+
     private long receivedNanos;
     private long pingedNanos;
     /** How long the ping may be queued behind a large request. */
@@ -178,6 +182,10 @@ public final class Connection extends ChannelInboundHandlerAdapter {
         return welcome.getOpensTunnels();
     }
 
+    public boolean skipsDeletedKeys() {
+        return welcome.getSkipsDeletedKeys();
+    }
+
     public Progress progress() {
         return progress;
     }
@@ -213,7 +221,7 @@ public final class Connection extends ChannelInboundHandlerAdapter {
 
     /** Returns whether no exchange other than a stream is waiting for a response. */
     public boolean isIdle() {
-        return waiting.isEmpty() && held.isEmpty() && open.size() <= streams;
+        return waiting.isEmpty() && held.isEmpty() && open.size() <= streams.size();
     }
 
     /** Returns whether a part of a frame has arrived, behind which other responses may be queued. */
@@ -227,7 +235,7 @@ public final class Connection extends ChannelInboundHandlerAdapter {
     }
 
     public boolean hasExchanges() {
-        return !isIdle() || streams > 0;
+        return !isIdle() || !streams.isEmpty();
     }
 
     /** Returns the member's name; empty before its welcome. */
@@ -546,6 +554,8 @@ public final class Connection extends ChannelInboundHandlerAdapter {
         if (exchange != null) {
             if (!response.getContinues()) {
                 ended(exchange);
+            } else if (exchange.isStream()) {
+                streams.add(exchange);
             }
             exchange.response(response);
         }
@@ -570,19 +580,20 @@ public final class Connection extends ChannelInboundHandlerAdapter {
                 continue;
             }
             open.add(id, exchange);
-            streams += exchange.isStream() ? 1 : 0;
             writer.write(request);
         }
     }
 
     private boolean hasCapacity(Exchange next) {
         int reserved = next.isUrgent() ? 0 : limits.inFlightMax() / URGENT_PART;
-        return limits.inFlightMax() == 0 || open.size() - streams < limits.inFlightMax() - reserved;
+        return limits.inFlightMax() == 0 || open.size() - streams.size() < limits.inFlightMax() - reserved;
     }
 
     private void ended(Exchange exchange) {
         repetitions.ended(exchange);
-        streams -= exchange.isStream() ? 1 : 0;
+        if (exchange.isStream()) {
+            streams.remove(exchange);
+        }
     }
 
     @Override

@@ -1,0 +1,118 @@
+package io.ratiskv.client.internal.lease;
+
+import io.ratiskv.client.Lease;
+import io.ratiskv.client.internal.cluster.CallOptions;
+import io.ratiskv.client.internal.cluster.Cluster;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/**
+ * Grants the leases of recipes in advance, in batches that share a log entry. Each lease serves one acquisition, so
+ * revoking it cannot end a later one. Thread-safe and non-blocking.
+ */
+final class SpareLeases implements RecipeSupport {
+    /** The limits on the different times to live, and on the spare leases for each. */
+    private static final int STOCKS_MAX = 8;
+
+    private static final int STOCK_MIN = 4;
+    private static final int STOCK_MAX = 128;
+
+    /** The spare leases are revoked after such a period without an acquisition. */
+    private static final Duration PERIOD = Duration.ofSeconds(10);
+
+    private final ClientLeases leases;
+    private final Cluster cluster;
+    private final CallOptions options;
+    /** By time to live in milliseconds. */
+    private final Map<Long, Stock> stocks = new ConcurrentHashMap<>();
+
+    /**
+     * @param size includes the grants in flight
+     * @param uses the acquisitions in this period
+     */
+    private record Stock(Queue<KeptLease> ready, AtomicInteger size, AtomicInteger uses) {}
+
+    SpareLeases(ClientLeases leases, Cluster cluster, CallOptions options) {
+        this.leases = leases;
+        this.cluster = cluster;
+        this.options = options;
+    }
+
+    @Override
+    public Optional<Lease> takeSpare(Duration ttl) {
+        Stock stock = stocks.get(ClientLeases.checkedTtl(ttl).toMillis());
+        for (KeptLease spare; stock != null && (spare = stock.ready().poll()) != null; ) {
+            stock.size().decrementAndGet();
+            // A new lease has at least this much time left.
+            if (spare.remaining().toNanos() >= ttl.toNanos() / 3 * 2) {
+                return Optional.of(spare);
+            }
+            leases.giveBackLater(spare);
+        }
+        return Optional.empty();
+    }
+
+    @Override
+    public void putBack(Lease unused) {
+        KeptLease spare = (KeptLease) unused;
+        Stock kept = stocks.computeIfPresent(spare.ttl().toMillis(), (ttl, stock) -> {
+            stock.size().incrementAndGet();
+            stock.ready().add(spare);
+            return stock;
+        });
+        if (kept == null) {
+            leases.giveBackLater(spare);
+        }
+    }
+
+    @Override
+    public void replenish(Duration ttl) {
+        Stock stock = stocks.get(ttl.toMillis());
+        if (stock == null) {
+            Stock empty = new Stock(new ConcurrentLinkedQueue<>(), new AtomicInteger(), new AtomicInteger(1));
+            if (stocks.size() < STOCKS_MAX && stocks.putIfAbsent(ttl.toMillis(), empty) == null) {
+                dropWhenIdle(ttl, empty);
+            }
+            return;
+        }
+        // About the use of one second, because a rate quota allows no larger bursts.
+        int wanted = Math.min(STOCK_MAX, STOCK_MIN + stock.uses().incrementAndGet() / (int) PERIOD.toSeconds());
+        int size = stock.size().get();
+        if (size > wanted / 4 || !stock.size().compareAndSet(size, wanted)) {
+            return;
+        }
+        for (; size < wanted && cluster.hasSpareCapacity(); size++) {
+            // After a failure, a caller grants its own lease, and gets the error if it persists.
+            leases.grantLater(ttl, options).whenComplete((spare, failure) -> {
+                if (failure == null) {
+                    putBack(spare);
+                }
+                stock.size().decrementAndGet();
+            });
+        }
+        stock.size().addAndGet(size - wanted);
+    }
+
+    private void dropWhenIdle(Duration ttl, Stock stock) {
+        cluster.after(PERIOD.toNanos(), () -> {
+            if (stock.uses().getAndSet(0) > 0) {
+                dropWhenIdle(ttl, stock);
+                return;
+            }
+            stocks.remove(ttl.toMillis());
+            for (KeptLease spare; (spare = stock.ready().poll()) != null; ) {
+                leases.giveBackLater(spare);
+            }
+        });
+    }
+
+    @Override
+    public boolean skipsDeletedKeys() {
+        return cluster.skipsDeletedKeys();
+    }
+}
