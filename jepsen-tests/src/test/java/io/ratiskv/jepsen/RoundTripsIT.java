@@ -190,6 +190,7 @@ class RoundTripsIT {
         }));
         new Thread(waiter, "waiter").start();
         await().atMost(TIMEOUT).until(() -> sum("ratiskv_watch_open_watches") > 0);
+        db.put("key", "follows the grants in the background");
         Trips trips = count(() -> {
             lock.unlock();
             return acquire(acquired);

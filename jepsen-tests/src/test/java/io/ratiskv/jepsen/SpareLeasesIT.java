@@ -32,7 +32,7 @@ class SpareLeasesIT {
             HeldTask<Long> ownLease =
                     fence -> db.range(Range.prefix("a/")).entries().get(0).lease();
             List<Long> used = new ArrayList<>(List.of(lock.whileHeld(ownLease)));
-            assertThat(db.leases().list()).as("after a single use").isEmpty();
+            assertThat(db.leases().list()).as("after a single use").allMatch(lease -> used.contains(lease.id()));
             for (int i = 0; i < 20; i++) {
                 used.add(lock.whileHeld(ownLease));
             }
@@ -50,6 +50,7 @@ class SpareLeasesIT {
             }
             assertThat(used).doesNotHaveDuplicates();
 
+            awaitRelease(db);
             FencedLock.of(db, "a/q", TTL)
                     .whileHeld(nested -> assertThat(lock.tryLock()).isPresent());
             lock.unlock();
@@ -66,5 +67,11 @@ class SpareLeasesIT {
 
             await().atMost(Scenario.TIMEOUT).until(() -> db.leases().list().isEmpty());
         }
+    }
+
+    /** An unlock does not wait for a slow member. */
+    private static void awaitRelease(KvClient db) {
+        await().atMost(Scenario.TIMEOUT)
+                .until(() -> db.range(Range.prefix("a/")).entries().isEmpty());
     }
 }

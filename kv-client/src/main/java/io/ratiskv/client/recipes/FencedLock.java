@@ -106,8 +106,8 @@ public final class FencedLock {
     }
 
     /**
-     * Like {@link #lockAndGetFence}, but returns empty if the lock is not acquired within the timeout. The timeout limits
-     * the wait for other holders; each request to the store has the client's deadline.
+     * Like {@link #lockAndGetFence}, but returns empty if the lock is not acquired within the timeout. The timeout
+     * limits the wait for other holders; each request to the store has the client's deadline.
      */
     public OptionalLong tryLock(Duration timeout) throws InterruptedException {
         return lock(Deadline.of(timeout));

@@ -23,6 +23,7 @@ import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
@@ -69,8 +70,7 @@ final class QueueMirror {
 
     private record Waiting(BlockingQueue<Boolean> wakeUp, Deadline deadline) {}
 
-    private record SharedRead(
-            long number, long revision, @Nullable KvException failure) {}
+    private record SharedRead(long number, @Nullable KvException failure) {}
 
     private final Id id;
     private final Participants blockers;
@@ -83,7 +83,8 @@ final class QueueMirror {
     /** Fair, so that all who have waited for a read take its outcome before the next one begins. */
     private final ReentrantLock reading = new ReentrantLock(true);
 
-    private volatile SharedRead lastRead = new SharedRead(0, 0, null);
+    private volatile SharedRead lastRead = new SharedRead(0, null);
+    private final AtomicLong readsBegun = new AtomicLong();
 
     /** Changed only within an operation of {@link #IN_USE}. */
     private int users;
@@ -111,7 +112,7 @@ final class QueueMirror {
     static boolean wouldBlock(WaitQueue queue, Bytes value) throws InterruptedException {
         QueueMirror mirror = acquire(queue, queue.blockers().range());
         try {
-            mirror.readTogether(0);
+            mirror.readTogether();
             return mirror.blocks(new KeyValue(Bytes.of(queue.prefix()), value, Long.MAX_VALUE, 0, 0, 0));
         } finally {
             mirror.release();
@@ -205,7 +206,7 @@ final class QueueMirror {
     Position lookAgain(Waiter waiter) throws InterruptedException {
         // Reading a long queue for each timeout would slow the store down as demand rises.
         if (!isLongAndFollowed(waiter)) {
-            readTogether(waiter.revision());
+            readTogether();
         } else if (!InterruptibleCalls.once(() -> waiter.existsIn(id.db()))) {
             return Position.GONE;
         }
@@ -217,20 +218,23 @@ final class QueueMirror {
         }
     }
 
-    /** Reads the keys, or takes the outcome of another overdue waiter's read that ends meanwhile. */
-    private void readTogether(long revisionMin) throws InterruptedException {
+    /** Reads the keys, unless another caller's read begins or fails meanwhile. */
+    private void readTogether() throws InterruptedException {
         SharedRead before = lastRead;
+        long begun = readsBegun.get();
         reading.lockInterruptibly();
         try {
             SharedRead latest = lastRead;
             if (latest.number() > before.number() && latest.failure() != null) {
                 throw latest.failure();
             }
-            if (latest.number() == before.number() || latest.revision() < revisionMin) {
+            if (latest.number() <= begun) {
+                long number = readsBegun.incrementAndGet();
                 try {
-                    lastRead = new SharedRead(latest.number() + 1, InterruptibleCalls.once(this::read), null);
+                    InterruptibleCalls.once(this::read);
+                    lastRead = new SharedRead(number, null);
                 } catch (KvException failure) {
-                    lastRead = new SharedRead(latest.number() + 1, 0, failure);
+                    lastRead = new SharedRead(number, failure);
                     throw failure;
                 }
             }

@@ -136,7 +136,8 @@ public final class Registration implements AutoCloseable {
 
     private void registerAgain() {
         try {
-            if (!register(false) && !wasReplaced()) {
+            // After a failed attempt, the key may be its own.
+            if (!register(false) && (failure().isPresent() || !wasReplaced())) {
                 // Another instance has taken over the id. This one registers again when that one is gone.
                 later(ttl.toMillis());
             }

@@ -13,7 +13,7 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * A queue of waiting processes, ordered by the creation of their keys. {@link QueueJoin} adds an entry, and
- * {@link Admission} waits for its turn.
+ * {@link QueueAdmission} waits for its turn.
  *
  * @param prefix the prefix of the keys of processes that join this queue
  * @param blockers the participants that a joining process must wait for, if they joined earlier
@@ -51,7 +51,7 @@ record WaitQueue(
 
     /** Joins the queue and waits until nothing blocks the entry; empty if the deadline passes. */
     Optional<Waiter> enter(Bytes value, Deadline deadline) throws InterruptedException {
-        Wait admission = joined -> new Admission(this, joined, deadline).await();
+        Wait admission = joined -> new QueueAdmission(this, joined, deadline).await();
         InterruptibleCalls.Attempt<Optional<Waiter>> call = () -> InterruptibleCalls.outlastingFailures(
                 prefix, deadline, () -> attempt(admission, value, deadline, blockers.isExclusive()));
         return deadline.isShort() ? ShortAttempts.run(this, value, deadline, call) : call.run();

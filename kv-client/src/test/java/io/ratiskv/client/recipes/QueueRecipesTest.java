@@ -245,7 +245,7 @@ class QueueRecipesTest {
     }
 
     @Test
-    void a_deleted_instance_registers_again_but_a_replaced_one_does_not() {
+    void a_deleted_instance_registers_again_and_a_replaced_one_reports_that_it_is_not_registered() {
         ServiceRegistry registry = ServiceRegistry.of(db, "a", TTL);
         try (Registration registration = registry.register("shop", "1", "host")) {
             operator.delete(newest().key());

@@ -57,7 +57,7 @@ class WaitQueuePropertyTest {
 
         boolean isAdmitted() throws InterruptedException {
             QueueJoin.Joined unread = new QueueJoin.Joined(place, queue.keys(), Optional.empty(), null);
-            return new Admission(queue, unread, Deadline.of(Duration.ZERO)).await() == Waiter.Turn.FIRST
+            return new QueueAdmission(queue, unread, Deadline.of(Duration.ZERO)).await() == Waiter.Turn.FIRST
                     && place.hold();
         }
     }

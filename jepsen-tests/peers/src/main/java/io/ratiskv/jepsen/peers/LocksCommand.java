@@ -30,8 +30,8 @@ import picocli.CommandLine.Option;
         name = "locks",
         header = "Compares locks with those of Curator on ZooKeeper, and of etcd.",
         description = {
-            "Threads of one client acquire and release locks as fast as they can. With free@N, each of N threads has its"
-                    + " own lock; with contended@N, they share one; with new-name@N, each lock is used once.",
+            "Threads of one client acquire and release locks as fast as they can. With free@N, each of N threads"
+                    + " has its own lock; with contended@N, they share one; with new-name@N, each lock is used once.",
             ""
         })
 final class LocksCommand extends Benchmark {

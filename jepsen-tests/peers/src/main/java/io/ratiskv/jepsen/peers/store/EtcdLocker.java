@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
-/** Uses etcd's Lock service, as jetcd does. Each thread keeps one lease, because callers with the same lease share a hold. */
+/** Uses etcd's Lock service, as jetcd does. Each thread keeps its own lease, which identifies a holder. */
 final class EtcdLocker implements Locker {
     private static final Duration TTL = Duration.ofDays(1);
 

@@ -4,7 +4,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Waits until nothing blocks a new entry of a {@link WaitQueue}, and verifies that it still exists at that time. */
-record Admission(WaitQueue queue, QueueJoin.Joined joined, Deadline deadline) {
+record QueueAdmission(WaitQueue queue, QueueJoin.Joined joined, Deadline deadline) {
 
     Waiter.Turn await() throws InterruptedException {
         Waiter waiter = joined.waiter();
@@ -72,7 +72,9 @@ record Admission(WaitQueue queue, QueueJoin.Joined joined, Deadline deadline) {
         for (boolean advancing = true; advancing && position.isBlocked(); ) {
             long before = position.excess();
             position = mirror.lookAgain(joined.waiter());
-            advancing = position.excess() <= before * 2.0 / 3;
+            advancing = position.equals(QueueMirror.Position.UNKNOWN)
+                    ? joined.waiter().isAlive()
+                    : position.excess() <= before * 2.0 / 3;
         }
         return position;
     }
