@@ -42,6 +42,7 @@ class SpareLeasesIT {
             assertThat(db.range(Range.all()).revision()).as("without joining").isEqualTo(token);
             lock.unlock();
 
+            awaitRelease(db);
             assertThat(db.leases().list())
                     .isNotEmpty()
                     .allSatisfy(spare -> db.leases().revoke(spare.id()));
