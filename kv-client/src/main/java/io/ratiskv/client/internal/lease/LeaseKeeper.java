@@ -287,7 +287,9 @@ public final class LeaseKeeper {
         int limit = (int) Math.min(span, Math.min(BATCH_MAX, LISTED_PER_LEASE_MAX * unchecked.size()));
         world.list(List.copyOf(unchecked.keySet()), limit).whenComplete((page, failure) -> {
             if (failure != null) {
-                ClientLog.LOG.log(Level.DEBUG, "the keys of leases were not checked", failure);
+                ClientLog.LOG.log(
+                        failure instanceof ClientClosedException ? Level.DEBUG : Level.WARNING,
+                        "the keys of leases were not checked, so a removed lock may still appear held: " + failure);
                 return;
             }
             for (LeaseInfo listed : page) {
