@@ -9,13 +9,13 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** A member returns to a real leader of a later term, which has no reason to send any of its entries again. */
 class ForkWithinTermIT {
     @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void only_the_member_whose_last_entry_has_other_commands_stops(boolean grpcAlone, @TempDir Path root)
+    @CsvSource({"false, 0", "true, 0", "false, 2"})
+    void only_the_member_whose_last_commands_differ_stops(boolean grpcAlone, int laterElections, @TempDir Path root)
             throws Exception {
         try (LocalGroup group = new LocalGroup(root, 3)) {
             if (grpcAlone) {
@@ -29,11 +29,18 @@ class ForkWithinTermIT {
             long written = group.member(group.leader()).logEnd();
             eventually().until(() -> group.member("n1").log().status().appliedIndex() >= written);
             group.awaitAllApplied();
-            File log = group.member("n1")
-                    .division()
-                    .getRaftStorage()
-                    .getStorageDir()
-                    .getCurrentDir();
+            // Each election appends an entry without commands, which is the same on both sides of the fork.
+            for (int election = 0; election < laterElections; election++) {
+                String leader = group.leader();
+                long before = group.member(leader).logEnd();
+                group.stop(leader);
+                group.start(leader);
+                eventually().until(() -> group.member("n1").log().status().appliedIndex() > before);
+                group.awaitAllApplied();
+            }
+            RatisMember original = group.member("n1");
+            long end = original.logEnd();
+            File log = original.division().getRaftStorage().getStorageDir().getCurrentDir();
             group.stop("n1");
             group.stop("n2");
             group.stop("n3");
@@ -47,7 +54,7 @@ class ForkWithinTermIT {
 
             eventually().until(() -> !group.faults.isEmpty());
             assertThat(group.faults).allMatch(fault -> fault.startsWith("n1: A leader contradicts"));
-            assertThat(forked.logEnd()).isEqualTo(written);
+            assertThat(forked.logEnd()).isEqualTo(end);
             group.stop("n1");
             group.faults.clear();
         }
