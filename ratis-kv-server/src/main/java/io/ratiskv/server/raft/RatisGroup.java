@@ -1,5 +1,6 @@
 package io.ratiskv.server.raft;
 
+import io.ratiskv.protocol.platform.Futures;
 import io.ratiskv.protocol.platform.Threads;
 import io.ratiskv.server.consensus.LogStatus;
 import io.ratiskv.server.consensus.MemberId;
@@ -22,6 +23,7 @@ import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.SetConfigurationRequest;
+import org.apache.ratis.protocol.exceptions.ReconfigurationTimeoutException;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerRpcWithProxy;
@@ -91,7 +93,14 @@ final class RatisGroup implements Group, AutoCloseable {
                 .toList();
         return CompletableFuture.runAsync(() -> back.forEach(this::reconnect), connecting)
                 .thenCompose(reconnected -> answered(() -> server.setConfigurationAsync(new SetConfigurationRequest(
-                        clientId, server.getId(), groupId(), nextCallId.getAndIncrement(), arguments))));
+                        clientId, server.getId(), groupId(), nextCallId.getAndIncrement(), arguments))))
+                .exceptionallyCompose(failure -> CompletableFuture.failedFuture(explained(failure)));
+    }
+
+    private static Throwable explained(Throwable failure) {
+        return Futures.cause(failure) instanceof ReconfigurationTimeoutException
+                ? new IOException("the new member does not respond at its Raft address; check that address", failure)
+                : failure;
     }
 
     /**

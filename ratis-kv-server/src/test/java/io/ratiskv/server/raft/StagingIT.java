@@ -67,7 +67,10 @@ class StagingIT {
                         member.log().propose(nothing()).get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
                         return change.isDone();
                     });
-            assertThat(change).isCompletedExceptionally();
+            assertThat(change)
+                    .failsWithin(Duration.ZERO)
+                    .withThrowableThat()
+                    .withMessageEndingWith("the new member does not respond at its Raft address; check that address");
             assertThat(group.configuration().members()).isEqualTo(from);
             assertThat(faults).isEmpty();
         }
