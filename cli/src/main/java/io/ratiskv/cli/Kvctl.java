@@ -53,8 +53,8 @@ import picocli.CommandLine.UnmatchedArgumentException;
             "1:negative result: no such key, a comparison failed, members differ or are down, or"
                     + " every benchmark operation failed",
             "2:invalid command line, file or value; nothing was done",
-            "3:the cluster is unavailable or temporarily rejected the request; nothing was done, and"
-                    + " it is safe to retry",
+            "3:the cluster is unavailable or temporarily rejected the request; it is safe to retry, and"
+                    + " nothing was done, except perhaps a membership change",
             "4:outcome unknown: the connection was lost after a write was sent, or a delete in steps"
                     + " failed partway",
             "5:the store rejected the request, or the request is too large",

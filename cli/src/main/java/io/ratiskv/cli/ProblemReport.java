@@ -95,6 +95,12 @@ record ProblemReport(int exitCode, String message, String next) {
     }
 
     private static ProblemReport ofClient(KvException failure) {
+        if (failure.outcome() == Outcome.UNKNOWN && failure instanceof UnavailableException) {
+            return new ProblemReport(
+                    ExitCode.UNAVAILABLE,
+                    text(failure),
+                    "repeat the command once 'kvctl status' shows a leader; 'kvctl member list' shows the members");
+        }
         if (failure.outcome() == Outcome.UNKNOWN && !(failure instanceof RejectedException)) {
             return new ProblemReport(
                     ExitCode.UNKNOWN,

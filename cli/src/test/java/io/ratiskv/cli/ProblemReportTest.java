@@ -38,6 +38,14 @@ final class ProblemReportTest {
     }
 
     @Test
+    void a_membership_change_without_a_response_exits_as_unavailable_and_suggests_repeating_it() {
+        ProblemReport report = ProblemReport.of(UnavailableException.ofMembershipChange("no answer", List.of()));
+
+        assertThat(report.exitCode()).isEqualTo(ExitCode.UNAVAILABLE);
+        assertThat(report.next()).contains("repeat the command", "kvctl member list");
+    }
+
+    @Test
     void an_unavailable_cluster_exits_as_unavailable_and_suggests_kvctl_status() {
         ProblemReport report = ProblemReport.of(new UnavailableException("no answer", List.of(), null));
         assertThat(report.exitCode()).isEqualTo(ExitCode.UNAVAILABLE);

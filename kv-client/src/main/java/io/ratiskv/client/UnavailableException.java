@@ -3,7 +3,10 @@ package io.ratiskv.client;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Thrown when no member could serve the call within its deadline. The operation was definitely not applied. */
+/**
+ * Thrown when no member could serve the call within its deadline. The operation was definitely not applied, unless it
+ * is a {@linkplain Admin#change membership change}.
+ */
 public sealed class UnavailableException extends KvException
         permits OverloadedException, StaleReadException, ConsumerStalledException {
     private static final long serialVersionUID = 1;
@@ -25,6 +28,16 @@ public sealed class UnavailableException extends KvException
     public UnavailableException(String message, List<Tried> tried, @Nullable RequestId requestId) {
         super(message, Outcome.NOT_APPLIED, true, requestId, null);
         this.tried = List.copyOf(tried);
+    }
+
+    private UnavailableException(String message, List<Tried> tried) {
+        super(message, Outcome.UNKNOWN, true, null, null);
+        this.tried = List.copyOf(tried);
+    }
+
+    /** Creates the failure of a membership change. Its outcome is unknown, and the change can be repeated. */
+    public static UnavailableException ofMembershipChange(String message, List<Tried> tried) {
+        return new UnavailableException(message, tried);
     }
 
     /** Returns each endpoint that the client tried, with its last failure. */

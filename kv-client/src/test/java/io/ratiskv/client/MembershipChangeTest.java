@@ -1,13 +1,18 @@
 package io.ratiskv.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.ratiskv.client.fake.FakeMember;
 import io.ratiskv.client.fake.FakeMember.Action;
 import io.ratiskv.client.fake.FakeStore;
+import io.ratiskv.protocol.ErrorCode;
 import io.ratiskv.protocol.MembershipResponse;
+import io.ratiskv.protocol.Request.BodyCase;
 import io.ratiskv.protocol.Response;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 
@@ -22,6 +27,69 @@ class MembershipChangeTest {
     /** The change is made, and its response is lost. */
     private static final Action DO_AND_LOSE_ANSWER =
             (member, request, out) -> member.members(request.getMembership().getAdd());
+
+    private static final Action STARTED = (member, request, out) -> member.answer(
+            out,
+            request,
+            Response.newBuilder()
+                    .setMembership(MembershipResponse.newBuilder().setWhat("removing member n4"))
+                    .build());
+
+    @Test
+    void a_change_has_an_unknown_outcome_if_the_cluster_becomes_unavailable() {
+        try (FakeMember member = FakeMember.start(new FakeStore());
+                KvClient db = KvClient.builder().endpoints(member.address()).build()) {
+            member.next(BodyCase.MEMBERSHIP, STARTED, Action.errorUntilAfterTheDeadline(ErrorCode.UNAVAILABLE));
+
+            assertThatExceptionOfType(UnavailableException.class)
+                    .isThrownBy(() -> db.admin().change(MembershipChange.remove("n4")))
+                    .withMessageContaining("may still complete")
+                    .returns(Outcome.UNKNOWN, KvException::outcome)
+                    .returns(true, KvException::retryable);
+        }
+    }
+
+    @Test
+    void a_change_has_an_unknown_outcome_if_the_caller_is_interrupted() {
+        try (FakeMember member = FakeMember.start(new FakeStore());
+                KvClient db = KvClient.builder().endpoints(member.address()).build()) {
+            member.script(request -> request.hasMembership() ? STARTED : Action.SERVE);
+            Thread caller = Thread.currentThread();
+            AtomicBoolean interrupted = new AtomicBoolean();
+
+            Throwable thrown = catchThrowable(() -> db.admin().change(MembershipChange.remove("n4"), step -> {
+                if (!interrupted.getAndSet(true)) {
+                    caller.interrupt();
+                }
+            }));
+
+            assertThat(Thread.interrupted()).isTrue();
+            assertThat(thrown).isInstanceOfSatisfying(UnavailableException.class, failure -> {
+                assertThat(failure.outcome()).isEqualTo(Outcome.UNKNOWN);
+            });
+        }
+    }
+
+    @Test
+    void a_change_ends_with_an_unknown_outcome_if_the_client_is_closed() {
+        try (FakeMember member = FakeMember.start(new FakeStore())) {
+            member.script(request -> request.hasMembership() ? STARTED : Action.SERVE);
+            CompletableFuture<MembershipProgress> started = new CompletableFuture<>();
+            CompletableFuture<Boolean> change;
+            try (KvClient db = KvClient.builder().endpoints(member.address()).build()) {
+                change = db.async().admin().change(MembershipChange.remove("n4"), started::complete);
+                assertThat(started).succeedsWithin(Duration.ofSeconds(20));
+            }
+
+            assertThat(change)
+                    .failsWithin(Duration.ofSeconds(20))
+                    .withThrowableThat()
+                    .havingCause()
+                    .isInstanceOfSatisfying(ClientClosedException.class, failure -> {
+                        assertThat(failure.outcome()).isEqualTo(Outcome.UNKNOWN);
+                    });
+        }
+    }
 
     @Test
     void a_change_that_cannot_be_encoded_fails_instead_of_hanging() {

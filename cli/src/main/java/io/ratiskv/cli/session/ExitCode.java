@@ -8,8 +8,8 @@ public final class ExitCode {
     /** The command line, a file or a value is invalid; nothing was done. */
     public static final int USAGE = 2;
     /**
-     * The cluster did not respond in time or temporarily rejected the request. Nothing was done, and it is safe to
-     * retry.
+     * The cluster did not respond in time or temporarily rejected the request. It is safe to retry, and nothing was
+     * done, except perhaps a membership change.
      */
     public static final int UNAVAILABLE = 3;
     /**

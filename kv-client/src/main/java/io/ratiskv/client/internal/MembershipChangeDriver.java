@@ -1,8 +1,12 @@
 package io.ratiskv.client.internal;
 
+import io.ratiskv.client.ClientClosedException;
 import io.ratiskv.client.Member;
 import io.ratiskv.client.MembershipChange;
 import io.ratiskv.client.MembershipProgress;
+import io.ratiskv.client.Outcome;
+import io.ratiskv.client.OverloadedException;
+import io.ratiskv.client.UnavailableException;
 import io.ratiskv.client.internal.cluster.CallOptions;
 import io.ratiskv.client.internal.cluster.Cluster;
 import io.ratiskv.client.internal.codec.AdminRpcs;
@@ -29,8 +33,8 @@ final class MembershipChangeDriver {
     private final MembershipChange change;
     private final Consumer<MembershipProgress> progress;
     private final CompletableFuture<Boolean> changed = new CompletableFuture<>();
-    // Whether the change was seen in progress, or differs from the earlier member list.
-    private boolean begun;
+    private boolean differsFromEarlierMembers;
+    private boolean seenInProgress;
 
     private MembershipChangeDriver(
             Cluster cluster, CallOptions options, MembershipChange change, Consumer<MembershipProgress> progress) {
@@ -52,8 +56,12 @@ final class MembershipChangeDriver {
 
     /** If the member list could not be read, the earlier state is unknown, but the change itself may still succeed. */
     private void begin(@Nullable List<Member> members, @Nullable Throwable failure) {
+        if (failure instanceof ClientClosedException) {
+            changed.completeExceptionally(failure);
+            return;
+        }
         try {
-            begun = members != null && isNews(members);
+            differsFromEarlierMembers = members != null && isNews(members);
         } catch (RuntimeException malformed) {
             changed.completeExceptionally(malformed);
         }
@@ -86,25 +94,42 @@ final class MembershipChangeDriver {
             cluster.call(AdminRpcs.changeMembers(change), options)
                     .whenCompleteAsync(this::answered, cluster.callbacks());
         } catch (RuntimeException refused) {
-            changed.completeExceptionally(refused);
+            failed(refused);
         }
     }
 
     private void answered(MembershipProgress step, @Nullable Throwable failure) {
         if (failure != null) {
-            changed.completeExceptionally(failure);
+            failed(failure);
             return;
         }
         ApplicationCode.run(
                 () -> {
                     progress.accept(step);
                     if (step.done()) {
-                        changed.complete(begun);
+                        changed.complete(differsFromEarlierMembers || seenInProgress);
                     } else {
-                        begun = true;
-                        cluster.after(PAUSE_NANOS, this::ask);
+                        seenInProgress = true;
+                        // The client's own timer would drop the task if the client is closed meanwhile.
+                        CompletableFuture.delayedExecutor(PAUSE_NANOS, TimeUnit.NANOSECONDS, cluster.ownCallbacks())
+                                .execute(this::ask);
                     }
                 },
                 changed::completeExceptionally);
+    }
+
+    /** The failure of one request does not tell the outcome of the change, which an earlier one may have started. */
+    private void failed(Throwable failure) {
+        if (failure instanceof ClientClosedException) {
+            changed.completeExceptionally(new ClientClosedException(
+                    "the client was closed; a change that has started continues", Outcome.UNKNOWN, null));
+        } else if (failure instanceof UnavailableException last
+                && (seenInProgress || !(last instanceof OverloadedException))) {
+            String message = "if the change has started, it may still complete: " + last.getMessage();
+            changed.completeExceptionally(UnavailableException.ofMembershipChange(message, last.tried())
+                    .initDetail(last.detail()));
+        } else {
+            changed.completeExceptionally(failure);
+        }
     }
 }

@@ -5,6 +5,7 @@ import io.ratiskv.protocol.platform.Futures;
 import io.ratiskv.server.membership.MembershipRefused.Reason;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -20,9 +21,15 @@ final class CurrentChange {
 
     private static final Logger LOG = LoggerFactory.getLogger(CurrentChange.class);
 
+    private final LongSupplier term;
     private final Object lock = new Object();
     private @Nullable Change change;
     private int failedHandOvers;
+
+    /** @param term supplies this member's current term */
+    CurrentChange(LongSupplier term) {
+        this.term = term;
+    }
 
     /**
      * The most recently started change.
@@ -35,14 +42,16 @@ final class CurrentChange {
             String what,
             @Nullable GroupMember awaited,
             boolean handsOver,
+            long term,
             CompletableFuture<Void> end) {}
 
     /**
      * Returns the change in progress. A finished change is discarded, and its failure is reported to the request that
-     * asked for it, unless an alternative remains to be tried.
+     * asked for it, unless an alternative remains to be tried, or a later election may have completed the change.
      */
     @Nullable
     Change takeEnded(MembershipRequest request) {
+        long now = term.getAsLong();
         Change last;
         synchronized (lock) {
             last = change;
@@ -53,7 +62,9 @@ final class CurrentChange {
                 return null; // The outcome is left for the operator.
             }
             change = null;
-            boolean again = last.asked.equals(request) && last.end.isCompletedExceptionally();
+            boolean again = last.asked.equals(request)
+                    && last.end.isCompletedExceptionally()
+                    && (last.handsOver || last.term == now);
             failedHandOvers = again && last.handsOver ? failedHandOvers + 1 : 0;
             if (!again || (last.handsOver && failedHandOvers < HAND_OVERS_MAX && !hasTimedOut(last.end))) {
                 return null;
@@ -95,6 +106,7 @@ final class CurrentChange {
             @Nullable GroupMember awaited,
             boolean handsOver,
             Supplier<CompletableFuture<Void>> step) {
+        long now = term.getAsLong();
         synchronized (lock) {
             Change running = change;
             if (running != null && !running.end.isDone()) {
@@ -107,7 +119,7 @@ final class CurrentChange {
             }
             LOG.info("Begun: {}.", what);
             CompletableFuture<Void> end = step.get();
-            change = new Change(request, what, awaited, handsOver, end);
+            change = new Change(request, what, awaited, handsOver, now, end);
             end.whenComplete((ok, failure) -> {
                 if (failure == null) {
                     LOG.info("Done: {}.", what);

@@ -53,7 +53,7 @@ public final class MembershipService {
     private final TermProbe terms;
     private final IntSupplier formatInUse;
     private final Supplier<String> historyId;
-    private final CurrentChange changes = new CurrentChange();
+    private final CurrentChange changes;
 
     /**
      * @param formatInUse the newest log format that may be proposed; a member that cannot read it is not admitted
@@ -66,6 +66,7 @@ public final class MembershipService {
         this.others = others;
         this.terms = terms;
         this.formatInUse = formatInUse;
+        this.changes = new CurrentChange(() -> group.status().term());
     }
 
     /** Fails with {@link MembershipRefused}, or {@link NotAppendedException} if this member does not lead. */
@@ -112,7 +113,9 @@ public final class MembershipService {
     private CompletableFuture<MembershipResponse> begin(MembershipRequest request) {
         Configuration now = group.configuration();
         if (now.changing()) {
-            throw new MembershipRefused(Reason.IN_PROGRESS, "another change is being committed; retry");
+            // A former leader may have started it for this very request, so a refusal could be wrong.
+            throw new NotAppendedException(
+                    NotAppendedException.Reason.UNAVAILABLE, "a membership change is being committed");
         }
         return switch (request.getChangeCase()) {
             case ADD -> add(request, now, wellFormed(request.getAdd()));

@@ -51,6 +51,25 @@ class MembershipServiceTest {
     }
 
     @Test
+    void a_failure_from_an_earlier_term_is_not_reported_for_a_change_that_has_completed_since() {
+        ask(remove("n3"));
+        group.giveUp("n1 is not the leader");
+        group.commit();
+        group.status = FakeLog.leader(2);
+
+        assertThat(ask(remove("n3")).getDone()).isTrue();
+    }
+
+    @Test
+    void a_request_is_to_be_retried_while_the_change_of_a_former_leader_is_being_committed() {
+        group.changing = true;
+
+        assertThatThrownBy(() -> ask(remove("n3")))
+                .hasCauseInstanceOf(NotAppendedException.class)
+                .hasMessageContaining("is being committed");
+    }
+
+    @Test
     void a_request_for_the_current_state_is_done_without_a_configuration_change() {
         assertThat(ask(add("n2")).getDone()).isTrue();
         assertThat(ask(remove("n9")).getDone()).isTrue();
@@ -263,7 +282,7 @@ class MembershipServiceTest {
     @Test
     void the_wait_for_a_target_fails_at_its_limit_and_is_not_repeated() {
         CatchUpWait wait = new CatchUpWait(group::status, () -> CompletableFuture.completedFuture(9L), Duration.ZERO);
-        CurrentChange changes = new CurrentChange();
+        CurrentChange changes = new CurrentChange(() -> 1);
         changes.startHandOver(moveLeader("n3"), "moving", group.members.get(2), wait::reached);
 
         assertThatThrownBy(() -> changes.takeEnded(moveLeader("n3"))).hasMessageContaining("has not applied entry 10");
@@ -435,6 +454,7 @@ class MembershipServiceTest {
         private CompletableFuture<Void> end = new CompletableFuture<>();
         private volatile MemberId heir = new MemberId("nobody", "");
         private int changes;
+        private boolean changing;
         private volatile LogStatus status = FakeLog.leader(1);
 
         FakeGroup() {
@@ -464,7 +484,7 @@ class MembershipServiceTest {
 
         @Override
         public Configuration configuration() {
-            return new Configuration(members, false);
+            return new Configuration(members, changing);
         }
 
         @Override

@@ -88,8 +88,8 @@ public final class BlockingCalls {
         } catch (InterruptedException e) {
             steps.cancel(false);
             Thread.currentThread().interrupt();
-            throw withInterrupt(
-                    new UnavailableException("interrupted; a change that has started continues", List.of(), null));
+            throw withInterrupt(UnavailableException.ofMembershipChange(
+                    "interrupted; a change that has started continues", List.of()));
         } catch (ExecutionException e) {
             if (e.getCause() instanceof RuntimeException own && !(own instanceof KvException)) {
                 throw own; // Thrown by the caller's own listener.
