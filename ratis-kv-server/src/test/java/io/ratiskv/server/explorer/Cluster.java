@@ -115,7 +115,7 @@ final class Cluster implements AutoCloseable {
     /** Cuts these members off and stops them, until {@link #revive}. Unlike a killed process, they finish their writes. */
     void crash(List<String> names) throws InterruptedException {
         names.forEach(environment.network()::disconnect);
-        names.forEach(environment.disks()::repair);
+        names.forEach(environment.disks()::release);
         for (Member stopped : stop(names)) {
             environment.schedule().note(stopped.name() + " has crashed");
             if (stopped.status() != Member.Status.REMOVED) {
@@ -260,7 +260,7 @@ final class Cluster implements AutoCloseable {
             Running target = running.remove(name);
             if (target != null) {
                 if (abandoned.contains(name)) {
-                    environment.disks().repair(name); // It could not stop otherwise.
+                    environment.disks().release(name);
                 }
                 stopping.put(name, background.submit(() -> stop(target)));
             }

@@ -87,9 +87,14 @@ final class Disks {
         return failed.contains(member);
     }
 
-    /** Ends the faults of one disk, as an operator does before starting its member. */
-    void repair(String member) {
+    /** Ends the faults of one disk, so that its member can stop. The member may still halt over an earlier failure. */
+    void release(String member) {
         rulesOf(member).endAll();
+    }
+
+    /** Ends the faults of one disk and forgets its failures, as an operator does before starting its member. */
+    void repair(String member) {
+        release(member);
         failed.remove(member);
     }
 

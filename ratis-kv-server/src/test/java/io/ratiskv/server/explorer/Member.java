@@ -174,13 +174,10 @@ final class Member {
         /** A real process ends here. This one is cut off from the others, and the calling thread does not continue. */
         @Override
         public void halt(String sentence, @Nullable Throwable cause) {
+            // As soon as this member has ended, the round may repair its disk.
+            boolean diskFailed = environment.disks().hasFailed(name());
             if (end(Status.HALTED, sentence)) {
-                environment
-                        .invariants()
-                        .halted(
-                                name(),
-                                sentence + " " + cause,
-                                environment.disks().hasFailed(name()));
+                environment.invariants().halted(name(), sentence + " " + cause, diskFailed);
             }
             throw new IllegalStateException(name() + " has halted: " + sentence, cause);
         }
