@@ -92,7 +92,10 @@ final class Explorer {
         if (!failures.isEmpty()) {
             // The summary of a build omits the causes of a failure, and the log may be gone with its machine.
             String message = "%d rounds have failed; see %s. The first: %s"
-                    .formatted(failures.size(), log.toAbsolutePath(), failures.get(0).getMessage());
+                    .formatted(
+                            failures.size(),
+                            log.toAbsolutePath(),
+                            failures.get(0).getMessage());
             throw new AssertionError(message, failures.get(0));
         }
         Files.delete(log);
