@@ -4,7 +4,10 @@ import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Thrown when the client or the members have reached a load limit. The request was not applied. */
+/**
+ * Thrown when the client or the members have reached a load limit. The request was not applied, unless it is a
+ * {@linkplain Admin#change membership change}.
+ */
 public sealed class OverloadedException extends UnavailableException permits OutOfSpaceException, RateLimitedException {
     private static final long serialVersionUID = 1;
 
@@ -13,6 +16,16 @@ public sealed class OverloadedException extends UnavailableException permits Out
     public OverloadedException(String message, Duration retryAfter, List<Tried> tried, @Nullable RequestId requestId) {
         super(message, tried, requestId);
         this.retryAfter = retryAfter;
+    }
+
+    private OverloadedException(String message, OverloadedException last) {
+        super(message, last.tried());
+        this.retryAfter = last.retryAfter;
+    }
+
+    /** Creates the failure of a membership change from that of its last request. Its outcome is unknown. */
+    public static OverloadedException ofMembershipChange(String message, OverloadedException last) {
+        return new OverloadedException(message, last);
     }
 
     /**

@@ -30,7 +30,8 @@ public sealed class UnavailableException extends KvException
         this.tried = List.copyOf(tried);
     }
 
-    private UnavailableException(String message, List<Tried> tried) {
+    /** Creates an exception with an unknown outcome. */
+    UnavailableException(String message, List<Tried> tried) {
         super(message, Outcome.UNKNOWN, true, null, null);
         this.tried = List.copyOf(tried);
     }

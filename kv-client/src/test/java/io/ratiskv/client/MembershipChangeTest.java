@@ -50,6 +50,20 @@ class MembershipChangeTest {
     }
 
     @Test
+    void an_overload_after_the_start_of_a_change_keeps_its_type_and_has_an_unknown_outcome() {
+        try (FakeMember member = FakeMember.start(new FakeStore());
+                KvClient db = KvClient.builder().endpoints(member.address()).build()) {
+            member.next(BodyCase.MEMBERSHIP, STARTED, Action.errorUntilAfterTheDeadline(ErrorCode.OVERLOADED));
+
+            assertThatExceptionOfType(OverloadedException.class)
+                    .isThrownBy(() -> db.admin().change(MembershipChange.remove("n4")))
+                    .withMessageContaining("may still complete")
+                    .returns(Outcome.UNKNOWN, KvException::outcome)
+                    .returns(Duration.ofHours(2), OverloadedException::retryAfter);
+        }
+    }
+
+    @Test
     void a_change_has_an_unknown_outcome_if_the_caller_is_interrupted() {
         try (FakeMember member = FakeMember.start(new FakeStore());
                 KvClient db = KvClient.builder().endpoints(member.address()).build()) {

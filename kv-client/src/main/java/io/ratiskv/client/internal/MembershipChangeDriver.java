@@ -126,8 +126,10 @@ final class MembershipChangeDriver {
         } else if (failure instanceof UnavailableException last
                 && (seenInProgress || !(last instanceof OverloadedException))) {
             String message = "if the change has started, it may still complete: " + last.getMessage();
-            changed.completeExceptionally(UnavailableException.ofMembershipChange(message, last.tried())
-                    .initDetail(last.detail()));
+            UnavailableException unknown = last instanceof OverloadedException overload
+                    ? OverloadedException.ofMembershipChange(message, overload)
+                    : UnavailableException.ofMembershipChange(message, last.tried());
+            changed.completeExceptionally(unknown.initDetail(last.detail()));
         } else {
             changed.completeExceptionally(failure);
         }
