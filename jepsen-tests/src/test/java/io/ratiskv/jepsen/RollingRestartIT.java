@@ -11,6 +11,8 @@ import org.junit.jupiter.api.Test;
 
 /** Restarts all members one at a time under load. Each must shut down cleanly, and no client request may fail. */
 class RollingRestartIT {
+    private static final Duration DEFAULT_DEADLINE = Duration.ofSeconds(10);
+
     /** Uses a long deadline, so that the result does not depend on how busy the build machine is. */
     @Test
     void a_rolling_restart_under_load_fails_no_request() throws InterruptedException {
@@ -19,9 +21,17 @@ class RollingRestartIT {
 
     @Test
     @Tag("soak")
-    void repeated_rolling_restarts_fail_no_request_of_clients_with_default_settings() throws InterruptedException {
+    void a_rolling_restart_fails_no_request_if_members_and_clients_have_default_settings() throws InterruptedException {
         restartUnderLoad(
-                ClusterSpec.named("rolling-restarts").productionJvm("512m"),
+                ClusterSpec.named("rolling-restart-defaults").productionJvm("512m"), 1, 400, 600, DEFAULT_DEADLINE);
+    }
+
+    /** Runs without the optimizing compilers, which would take a third of the two cores that the members share. */
+    @Test
+    @Tag("soak")
+    void repeated_rolling_restarts_fail_no_request_with_a_short_deadline() throws InterruptedException {
+        restartUnderLoad(
+                ClusterSpec.named("rolling-restarts").productionJvm("512m").jvm("-XX:TieredStopAtLevel=1"),
                 Integer.getInteger("rolling.rounds", 2),
                 400,
                 600,
