@@ -8,7 +8,6 @@ import com.google.protobuf.UnknownFieldSet;
 import io.grpc.MethodDescriptor;
 import io.ratiskv.gateway.wire.HeaderWire.ResponseHeader;
 import io.ratiskv.gateway.wire.KvWire.CompactionRequest;
-import io.ratiskv.gateway.wire.KvWire.DeleteRangeRequest;
 import io.ratiskv.gateway.wire.KvWire.PutRequest;
 import io.ratiskv.gateway.wire.KvWire.RangeRequest;
 import io.ratiskv.gateway.wire.KvWire.RequestOp;
@@ -141,46 +140,10 @@ class DifferentialIT {
 
     @Test
     @Order(3)
-    void a_range_of_many_pages_gives_the_result_of_etcd() {
-        for (int i = 0; i < 300; i++) {
-            String key = "many/" + (i * 7 % 300);
-            assertThat(gateway.put(key, Stubs.bytes("v" + i))).isEqualTo(etcd.put(key, Stubs.bytes("v" + i)));
-        }
-        RangeRequest all = RangeRequest.newBuilder()
-                .setKey(Stubs.bytes("many/"))
-                .setRangeEnd(Stubs.bytes("many0"))
-                .build();
-        same(Rpcs.RANGE, all);
-
-        for (long limit : new long[] {127, 128, 129, 256, 299, 300, 301, Long.MAX_VALUE - 1}) {
-            RangeRequest.Builder limited = all.toBuilder().setLimit(limit);
-            same(Rpcs.RANGE, limited.build());
-            same(
-                    Rpcs.RANGE,
-                    limited.clone().setMinModRevision(requests.revision - 256).build());
-            same(
-                    Rpcs.RANGE,
-                    limited.clone()
-                            .setRevision(requests.revision - 44)
-                            .setKeysOnly(true)
-                            .build());
-            same(Rpcs.RANGE, limited.setSortTarget(RangeRequest.SortTarget.MOD).build());
-        }
-    }
-
-    @Test
-    @Order(4)
     void json_requests_with_several_mistakes_are_rejected_or_run_as_by_etcd() {
         JsonSpellings spellings = new JsonSpellings(requests.random);
         JsonCaller ours = new JsonCaller(gatewayProcess.url());
         JsonCaller theirs = new JsonCaller(etcdProcess.url());
-        // The earlier keys would be too many for etcd to sort stably.
-        same(
-                Rpcs.DELETE_RANGE,
-                DeleteRangeRequest.newBuilder()
-                        .setKey(Stubs.bytes("many/"))
-                        .setRangeEnd(Stubs.bytes("many0"))
-                        .build());
         for (int i = 0; i < REQUESTS / 2; i++) {
             int kind = requests.random.nextInt(10);
             String path = kind < 3 ? "range" : kind < 5 ? "put" : kind < 6 ? "deleterange" : "txn";
@@ -208,6 +171,36 @@ class DifferentialIT {
                         .setKey(Stubs.bytes("\0"))
                         .setRangeEnd(Stubs.bytes("\0"))
                         .build());
+    }
+
+    /** Runs after the random requests, because etcd does not sort this many keys stably. */
+    @Test
+    @Order(4)
+    void a_range_of_many_pages_gives_the_result_of_etcd() {
+        for (int i = 0; i < 300; i++) {
+            String key = "many/" + (i * 7 % 300);
+            assertThat(gateway.put(key, Stubs.bytes("v" + i))).isEqualTo(etcd.put(key, Stubs.bytes("v" + i)));
+        }
+        RangeRequest all = RangeRequest.newBuilder()
+                .setKey(Stubs.bytes("many/"))
+                .setRangeEnd(Stubs.bytes("many0"))
+                .build();
+        same(Rpcs.RANGE, all);
+
+        for (long limit : new long[] {127, 128, 129, 256, 299, 300, 301, Long.MAX_VALUE - 1}) {
+            RangeRequest.Builder limited = all.toBuilder().setLimit(limit);
+            same(Rpcs.RANGE, limited.build());
+            same(
+                    Rpcs.RANGE,
+                    limited.clone().setMinModRevision(requests.revision - 256).build());
+            same(
+                    Rpcs.RANGE,
+                    limited.clone()
+                            .setRevision(requests.revision - 44)
+                            .setKeysOnly(true)
+                            .build());
+            same(Rpcs.RANGE, limited.setSortTarget(RangeRequest.SortTarget.MOD).build());
+        }
     }
 
     @Test
