@@ -101,7 +101,12 @@ record ProblemReport(int exitCode, String message, String next) {
                     text(failure),
                     "repeat the command once 'kvctl status' shows a leader; 'kvctl member list' shows the members");
         }
-        if (failure.outcome() == Outcome.UNKNOWN && !(failure instanceof RejectedException)) {
+        // These have an unknown outcome only after a membership change, and keep their exit code and advice.
+        boolean isRefusal = failure instanceof RejectedException
+                || failure instanceof TlsException
+                || failure instanceof WrongClusterException
+                || failure instanceof ProtocolMismatchException;
+        if (failure.outcome() == Outcome.UNKNOWN && !isRefusal) {
             return new ProblemReport(
                     ExitCode.UNKNOWN,
                     "the outcome of the write is unknown: " + text(failure),

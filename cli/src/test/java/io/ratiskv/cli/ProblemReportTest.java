@@ -15,6 +15,7 @@ import io.ratiskv.client.OutcomeUnknownException;
 import io.ratiskv.client.PermissionDeniedException;
 import io.ratiskv.client.ProtocolMismatchException;
 import io.ratiskv.client.RequestId;
+import io.ratiskv.client.TlsException;
 import io.ratiskv.client.TooLargeException;
 import io.ratiskv.client.UnavailableException;
 import io.ratiskv.client.WrongClusterException;
@@ -39,10 +40,19 @@ final class ProblemReportTest {
 
     @Test
     void a_membership_change_without_a_response_exits_as_unavailable_and_suggests_repeating_it() {
-        ProblemReport report = ProblemReport.of(UnavailableException.ofMembershipChange("no answer", List.of()));
+        ProblemReport report =
+                ProblemReport.of(new UnavailableException("no answer", List.of(), null).ofUnfinishedChange());
 
         assertThat(report.exitCode()).isEqualTo(ExitCode.UNAVAILABLE);
         assertThat(report.next()).contains("repeat the command", "kvctl member list");
+    }
+
+    @Test
+    void a_tls_failure_during_a_membership_change_keeps_its_exit_code() {
+        ProblemReport report = ProblemReport.of(new TlsException("expired").ofUnfinishedChange());
+
+        assertThat(report.exitCode()).isEqualTo(ExitCode.USAGE);
+        assertThat(report.next()).contains("kvctl cert show");
     }
 
     @Test

@@ -173,6 +173,7 @@ public interface Admin {
      * Changes the cluster's membership and waits for the change to complete, however long a new member takes to catch
      * up. The client's deadline applies to each step. If the cluster cannot be reached in that time, the call throws
      * {@link UnavailableException} with the outcome {@link Outcome#UNKNOWN}; repeating the call resumes the change.
+     * Once the change has been reported as in progress, every other failure has that outcome too.
      *
      * @param progress called several times a second on one of the client's threads
      * @return false if the cluster was already in the requested state

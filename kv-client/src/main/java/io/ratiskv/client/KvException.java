@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Exception messages are for human readers. Programs should check the exception's type and fields.
  */
-public abstract sealed class KvException extends RuntimeException
+public abstract sealed class KvException extends RuntimeException implements Cloneable
         permits InvalidRequestException,
                 RejectedException,
                 UnavailableException,
@@ -24,7 +24,8 @@ public abstract sealed class KvException extends RuntimeException
                 ClientClosedException {
     private static final long serialVersionUID = 1;
 
-    private final Outcome outcome;
+    private Outcome outcome;
+    private @Nullable String prefix;
     private final boolean retryable;
     private final transient @Nullable RequestId requestId;
     private transient volatile @Nullable ErrorDetail detail;
@@ -72,5 +73,26 @@ public abstract sealed class KvException extends RuntimeException
     public final KvException initDetail(ErrorDetail detail) {
         this.detail = detail;
         return this;
+    }
+
+    /**
+     * Returns the failure of a {@linkplain Admin#change membership change} that may have started, and whose last
+     * request ended with this exception. It has the same type and fields, but an unknown outcome.
+     */
+    public final KvException ofUnfinishedChange() {
+        try {
+            // Several calls may share this exception.
+            KvException copy = (KvException) clone();
+            copy.outcome = Outcome.UNKNOWN;
+            copy.prefix = "if the change has started, it may still complete: ";
+            return copy;
+        } catch (CloneNotSupportedException impossible) {
+            throw new AssertionError(impossible);
+        }
+    }
+
+    @Override
+    public @Nullable String getMessage() {
+        return prefix == null ? super.getMessage() : prefix + super.getMessage();
     }
 }

@@ -1,8 +1,8 @@
 package io.ratiskv.client;
 
 /**
- * Thrown when the cluster rejects a membership change. Except for {@link Reason#FAILED}, the change was not started.
- * The message gives the reason and the remedy.
+ * Thrown when the cluster rejects a membership change. The change was not started, unless the {@link #outcome} is
+ * unknown. The message gives the reason and the remedy.
  */
 public final class MembershipException extends RejectedException {
     private static final long serialVersionUID = 1;

@@ -18,16 +18,6 @@ public sealed class OverloadedException extends UnavailableException permits Out
         this.retryAfter = retryAfter;
     }
 
-    private OverloadedException(String message, OverloadedException last) {
-        super(message, last.tried());
-        this.retryAfter = last.retryAfter;
-    }
-
-    /** Creates the failure of a membership change from that of its last request. Its outcome is unknown. */
-    public static OverloadedException ofMembershipChange(String message, OverloadedException last) {
-        return new OverloadedException(message, last);
-    }
-
     /**
      * Does not record a stack trace. Rejections are frequent exactly when the process is busy, and the stack of the
      * thread that creates them is not useful. Blocking calls set their caller's stack trace instead.

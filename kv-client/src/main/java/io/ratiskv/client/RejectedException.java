@@ -4,7 +4,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Thrown when the store rejects a request. Nothing was changed, and every member would have made the same decision,
- * except after {@link MembershipException.Reason#FAILED}.
+ * except for a {@linkplain Admin#change membership change} that had started.
  */
 public abstract sealed class RejectedException extends KvException
         permits ConflictException,

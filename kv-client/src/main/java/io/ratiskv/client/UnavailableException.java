@@ -30,17 +30,6 @@ public sealed class UnavailableException extends KvException
         this.tried = List.copyOf(tried);
     }
 
-    /** Creates an exception with an unknown outcome. */
-    UnavailableException(String message, List<Tried> tried) {
-        super(message, Outcome.UNKNOWN, true, null, null);
-        this.tried = List.copyOf(tried);
-    }
-
-    /** Creates the failure of a membership change. Its outcome is unknown, and the change can be repeated. */
-    public static UnavailableException ofMembershipChange(String message, List<Tried> tried) {
-        return new UnavailableException(message, tried);
-    }
-
     /** Returns each endpoint that the client tried, with its last failure. */
     public List<Tried> tried() {
         return tried;

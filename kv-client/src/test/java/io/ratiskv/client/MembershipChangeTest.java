@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import io.ratiskv.client.fake.FakeMember;
 import io.ratiskv.client.fake.FakeMember.Action;
 import io.ratiskv.client.fake.FakeStore;
+import io.ratiskv.protocol.Error;
 import io.ratiskv.protocol.ErrorCode;
 import io.ratiskv.protocol.MembershipResponse;
 import io.ratiskv.protocol.Request.BodyCase;
@@ -60,6 +61,58 @@ class MembershipChangeTest {
                     .withMessageContaining("may still complete")
                     .returns(Outcome.UNKNOWN, KvException::outcome)
                     .returns(Duration.ofHours(2), OverloadedException::retryAfter);
+        }
+    }
+
+    @Test
+    void an_overload_after_a_lost_response_has_an_unknown_outcome() {
+        try (FakeMember member = FakeMember.start(new FakeStore());
+                KvClient db = KvClient.builder()
+                        .endpoints(member.address())
+                        .deadline(Duration.ofSeconds(3))
+                        .attemptTimeout(Duration.ofMillis(100))
+                        .build()) {
+            member.next(
+                    BodyCase.MEMBERSHIP, DO_AND_LOSE_ANSWER, Action.errorUntilAfterTheDeadline(ErrorCode.OVERLOADED));
+
+            assertThatExceptionOfType(UnavailableException.class)
+                    .isThrownBy(() -> db.admin().change(MembershipChange.add("n4", "h4:7200", "h4:7100")))
+                    .returns(Outcome.UNKNOWN, KvException::outcome);
+        }
+    }
+
+    @Test
+    void a_denial_has_an_unknown_outcome_only_after_the_start_of_a_change() {
+        try (FakeMember member = FakeMember.start(new FakeStore());
+                KvClient db = KvClient.builder().endpoints(member.address()).build()) {
+            Action denied = Action.error(ErrorCode.PERMISSION_DENIED);
+            member.next(BodyCase.MEMBERSHIP, denied, STARTED, denied);
+
+            assertThatExceptionOfType(PermissionDeniedException.class)
+                    .isThrownBy(() -> db.admin().change(MembershipChange.remove("n4")))
+                    .returns(Outcome.NOT_APPLIED, KvException::outcome);
+            assertThatExceptionOfType(PermissionDeniedException.class)
+                    .isThrownBy(() -> db.admin().change(MembershipChange.remove("n4")))
+                    .withMessageContaining("may still complete")
+                    .returns(Outcome.UNKNOWN, KvException::outcome);
+        }
+    }
+
+    @Test
+    void a_refusal_after_the_start_of_a_change_keeps_its_reason_and_has_an_unknown_outcome() {
+        try (FakeMember member = FakeMember.start(new FakeStore());
+                KvClient db = KvClient.builder().endpoints(member.address()).build()) {
+            Error.Builder ofAnotherOperator = Error.newBuilder()
+                    .setCode(ErrorCode.MEMBERSHIP_REFUSED)
+                    .setField("in-progress")
+                    .setMessage("adding member n5 is in progress");
+            member.next(BodyCase.MEMBERSHIP, STARTED, Action.error(ofAnotherOperator));
+
+            assertThatExceptionOfType(MembershipException.class)
+                    .isThrownBy(() -> db.admin().change(MembershipChange.remove("n4")))
+                    .withMessageEndingWith("adding member n5 is in progress")
+                    .returns(MembershipException.Reason.IN_PROGRESS, MembershipException::reason)
+                    .returns(Outcome.UNKNOWN, KvException::outcome);
         }
     }
 

@@ -1,11 +1,11 @@
 package io.ratiskv.client.internal;
 
 import io.ratiskv.client.ClientClosedException;
+import io.ratiskv.client.KvException;
 import io.ratiskv.client.Member;
 import io.ratiskv.client.MembershipChange;
 import io.ratiskv.client.MembershipProgress;
 import io.ratiskv.client.Outcome;
-import io.ratiskv.client.OverloadedException;
 import io.ratiskv.client.UnavailableException;
 import io.ratiskv.client.internal.cluster.CallOptions;
 import io.ratiskv.client.internal.cluster.Cluster;
@@ -120,16 +120,10 @@ final class MembershipChangeDriver {
 
     /** The failure of one request does not tell the outcome of the change, which an earlier one may have started. */
     private void failed(Throwable failure) {
-        if (failure instanceof ClientClosedException) {
-            changed.completeExceptionally(new ClientClosedException(
-                    "the client was closed; a change that has started continues", Outcome.UNKNOWN, null));
-        } else if (failure instanceof UnavailableException last
-                && (seenInProgress || !(last instanceof OverloadedException))) {
-            String message = "if the change has started, it may still complete: " + last.getMessage();
-            UnavailableException unknown = last instanceof OverloadedException overload
-                    ? OverloadedException.ofMembershipChange(message, overload)
-                    : UnavailableException.ofMembershipChange(message, last.tried());
-            changed.completeExceptionally(unknown.initDetail(last.detail()));
+        if (failure instanceof KvException last
+                && last.outcome() == Outcome.NOT_APPLIED
+                && (seenInProgress || last instanceof UnavailableException || last instanceof ClientClosedException)) {
+            changed.completeExceptionally(last.ofUnfinishedChange());
         } else {
             changed.completeExceptionally(failure);
         }

@@ -88,8 +88,9 @@ public final class BlockingCalls {
         } catch (InterruptedException e) {
             steps.cancel(false);
             Thread.currentThread().interrupt();
-            throw withInterrupt(UnavailableException.ofMembershipChange(
-                    "interrupted; a change that has started continues", List.of()));
+            KvException interrupted = new UnavailableException("interrupted", List.of(), null);
+            interrupted.initCause(e);
+            throw interrupted.ofUnfinishedChange();
         } catch (ExecutionException e) {
             if (e.getCause() instanceof RuntimeException own && !(own instanceof KvException)) {
                 throw own; // Thrown by the caller's own listener.
