@@ -344,6 +344,12 @@ public final class MembershipService {
             isOther = false;
         } else if (!ours.isEmpty() && !process.getHistoryId().isEmpty()) {
             isOther = !ours.equals(process.getHistoryId());
+        } else if (process.getPhase() == IdentifyResponse.Phase.MEMBER && process.getMembersCount() == 0) {
+            throw new MembershipRefused(
+                    Reason.UNREACHABLE,
+                    "the process at " + wanted.clientAddress() + " has data, and has not reported yet of which cluster."
+                            + " Retry once it has started. If this persists, save what you need of its data,"
+                            + " and start it on an empty data directory with cluster.bootstrap=false");
         } else {
             isOther = process.getPhase() == IdentifyResponse.Phase.MEMBER
                     && process.getMembersList().stream()

@@ -180,6 +180,19 @@ class MembershipServiceTest {
     }
 
     @Test
+    void a_process_that_is_still_opening_its_data_is_neither_added_nor_taken_for_another_cluster() {
+        processes.put("n4:2", process("n4", "x", Phase.MEMBER));
+
+        assertThatThrownBy(() -> service.handle(add("n4")).join())
+                .cause()
+                .isInstanceOfSatisfying(MembershipRefused.class, refusal -> {
+                    assertThat(refusal.reason()).isEqualTo(MembershipRefused.Reason.UNREACHABLE);
+                    assertThat(refusal).hasMessageContaining("has not reported yet");
+                });
+        assertThat(group.changes).isZero();
+    }
+
+    @Test
     void an_earlier_disk_of_the_same_history_is_not_readmitted() {
         silent.add("n3");
         processes.put(
