@@ -70,6 +70,20 @@ final class StatusTest {
     }
 
     @Test
+    void member_list_does_not_take_another_process_of_the_same_name_for_the_member() {
+        String endpoints = "127.0.0.1:7100," + THREE;
+        ClientFactory down = access ->
+                new FakeMembers("n1", LEADER, FOLLOWER, FakeMembers.REFUSED).withNamesake("n3", "127.0.0.1:7100");
+        assertThat(kvctl(down, endpoints, "member", "list")).isEqualTo(1);
+        assertThat(out.toString(UTF_8)).containsPattern("n3 .*unreachable");
+
+        ClientFactory up =
+                access -> new FakeMembers("n1", LEADER, FOLLOWER, FOLLOWER).withNamesake("n3", "127.0.0.1:7100");
+        assertThat(kvctl(up, endpoints, "member", "list")).isZero();
+        assertThat(out.toString(UTF_8)).containsPattern("n3 .*follower");
+    }
+
+    @Test
     void json_output_marks_unresponsive_members_as_unreachable_and_distinguishes_a_timeout_from_a_refusal() {
         ClientFactory clients = access -> new FakeMembers("n1", LEADER, FakeMembers.LATE, FakeMembers.REFUSED);
         for (String[] command : List.of(new String[] {"status"}, new String[] {"member", "list"})) {

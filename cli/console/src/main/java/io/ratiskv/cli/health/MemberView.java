@@ -30,7 +30,7 @@ import java.util.concurrent.TimeUnit;
 /**
  * The result of querying one member: its status, or the reason why there is none.
  *
- * @param id its name, or {@code ?} if unknown
+ * @param id its name, or {@code ?} if unknown; {@code NAME@ENDPOINT} for a replacement that has not been admitted
  * @param problem empty if it responded
  * @param isLate whether the request timed out, so that it is unknown whether the member is running
  * @param isDenied whether it is running but denied this user's request
@@ -97,9 +97,10 @@ public record MemberView(
         Set<String> seen = new LinkedHashSet<>();
         for (MemberView view : views.values()) {
             String id = view.status().map(MemberStatus::memberId).orElse(names.getOrDefault(view.endpoint(), "?"));
-            // One member may have two addresses, and members of two histories may have one name.
-            if (view.status().isEmpty()
-                    || seen.add(id + "/" + view.status().get().history().id())) {
+            if (isNamesake(view, names, views)) {
+                id += "@" + view.endpoint();
+            }
+            if (view.status().isEmpty() || seen.add(identity(view.status().get()))) {
                 named.add(new MemberView(
                         view.endpoint(),
                         id,
@@ -112,6 +113,25 @@ public record MemberView(
         }
         named.sort(java.util.Comparator.comparing(MemberView::id).thenComparing(MemberView::endpoint));
         return named;
+    }
+
+    /** Whether the process has joined no cluster, and is not the one at the address of the member of its name. */
+    private static boolean isNamesake(MemberView view, Map<String, String> names, Map<String, MemberView> views) {
+        return names.containsValue(view.id())
+                && view.status().filter(status -> status.members().isEmpty()).isPresent()
+                && views.values().stream()
+                        .filter(other -> view.id().equals(names.get(other.endpoint())))
+                        .noneMatch(other -> other.status()
+                                .map(MemberView::identity)
+                                .equals(view.status().map(MemberView::identity)));
+    }
+
+    /** One member may have two addresses. Its replacement, or a member of another history, may have its name. */
+    private static String identity(MemberStatus status) {
+        Optional<Member> self = status.members().stream()
+                .filter(member -> member.id().equals(status.memberId()))
+                .findFirst();
+        return status.memberId() + "/" + status.history().id() + "/" + self;
     }
 
     /** Returns the leader: of the members that report being leader, the one with the highest term. */

@@ -25,6 +25,7 @@ public final class FakeMembers extends MemoryKv {
 
     private final Map<String, MemberRole> roles = new TreeMap<>();
     private final Map<String, String> silent = new TreeMap<>();
+    private final Map<String, String> namesakes = new TreeMap<>();
     private final List<Member> members = new ArrayList<>();
     private final String leader;
     /** The members that were asked for a snapshot. */
@@ -49,6 +50,12 @@ public final class FakeMembers extends MemoryKv {
         }
     }
 
+    /** Adds a process that has the name of a member, and has not joined the cluster. */
+    public FakeMembers withNamesake(String id, String endpoint) {
+        namesakes.put(endpoint, id);
+        return this;
+    }
+
     @Override
     public AsyncKvClient async() {
         AsyncAdmin admin = only(AsyncAdmin.class, "status", arguments -> statusOf((String) arguments[0]));
@@ -64,6 +71,10 @@ public final class FakeMembers extends MemoryKv {
     }
 
     private CompletableFuture<MemberStatus> statusOf(String endpoint) {
+        String namesake = namesakes.get(endpoint);
+        if (namesake != null) {
+            return CompletableFuture.completedFuture(MemoryAdmin.status(namesake, MemberRole.STARTING, "", List.of()));
+        }
         MemberRole role = roles.get(endpoint);
         if (role == null) {
             String why = silent.get(endpoint);

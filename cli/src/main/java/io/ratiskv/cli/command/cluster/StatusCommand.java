@@ -142,7 +142,8 @@ public final class StatusCommand extends SessionCommand {
     }
 
     private static Row row(MemberView view, long commit) {
-        Row row = new Row().text("member", view.id()).text("endpoint", view.endpoint());
+        String name = view.status().map(MemberStatus::memberId).orElse(view.id());
+        Row row = new Row().text("member", name).text("endpoint", view.endpoint());
         if (view.status().isEmpty()) {
             return RoleColumn.add(row, view)
                     .text("term", "-")
