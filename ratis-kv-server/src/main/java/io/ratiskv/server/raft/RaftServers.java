@@ -2,6 +2,7 @@ package io.ratiskv.server.raft;
 
 import io.ratiskv.server.raft.disk.DataDirectory;
 import io.ratiskv.server.raft.disk.MemberAddresses;
+import io.ratiskv.server.raft.workaround.ChunkResponses;
 import io.ratiskv.server.raft.workaround.RequesteeGuard;
 import io.ratiskv.server.raft.workaround.ServiceGuard;
 import java.io.IOException;
@@ -46,7 +47,7 @@ final class RaftServers {
     private static Parameters guarded(RequesteeGuard requestee) {
         Parameters parameters = new Parameters();
         GrpcConfigKeys.Server.setServicesCustomizer(parameters, (builder, types) -> {
-            return builder.intercept(requestee).intercept(new ServiceGuard());
+            return builder.intercept(new ChunkResponses()).intercept(requestee).intercept(new ServiceGuard());
         });
         return parameters;
     }

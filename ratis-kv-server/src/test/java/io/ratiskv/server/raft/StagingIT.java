@@ -3,6 +3,10 @@ package io.ratiskv.server.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.AppenderBase;
 import io.ratiskv.server.command.CommandBatch;
 import io.ratiskv.server.command.LogFormat;
 import io.ratiskv.server.consensus.MemberId;
@@ -18,8 +22,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.grpc.server.GrpcServicesImpl;
+import org.apache.ratis.grpc.util.StreamObserverWithTimeout;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.util.CodeInjectionForTesting;
@@ -93,7 +100,7 @@ class StagingIT {
                 });
 
                 assertThat(change).isCompleted();
-                assertThat(late.ratis.snapshots().last().index()).isPositive();
+                awaitLoadedSnapshot(late);
                 assertThat(late.ratis.group().configuration().members()).containsExactly(first, second);
             }
         }
@@ -126,6 +133,47 @@ class StagingIT {
         } finally {
             CodeInjectionForTesting.remove(GrpcServicesImpl.GRPC_SEND_SERVER_REQUEST);
         }
+    }
+
+    @Test
+    void a_snapshot_arrives_although_the_leader_is_descheduled_after_sending_each_chunk() throws Exception {
+        ExitUtils.disableSystemExit();
+        GroupMember first = OneMember.at("n1", FreePorts.free());
+        GroupMember second = OneMember.at("n2", FreePorts.free());
+        AtomicInteger pauses = new AtomicInteger();
+        // Ratis logs this message after it has sent a chunk, and before it records that a response is due.
+        Logger sends = (Logger) StreamObserverWithTimeout.LOG;
+        AppenderBase<ILoggingEvent> scheduler = new AppenderBase<>() {
+            @Override
+            protected void append(ILoggingEvent sent) {
+                pauses.incrementAndGet();
+                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(200));
+            }
+        };
+        scheduler.start();
+        sends.addAppender(scheduler);
+        sends.setLevel(Level.DEBUG);
+        try (OneMember founder = new OneMember(root.resolve("n1"), first, List.of(first), RaftParts.STANDARD);
+                OneMember late = new OneMember(root.resolve("n2"), second, List.of(), RaftParts.STANDARD)) {
+            await().atMost(TIMEOUT).until(founder::leads);
+            writeAndTakeSnapshot(founder);
+
+            assertThat(founder.ratis.group().change(List.of(first), List.of(first, second)))
+                    .succeedsWithin(TIMEOUT);
+
+            awaitLoadedSnapshot(late);
+            assertThat(pauses).hasPositiveValue();
+        } finally {
+            sends.setLevel(null);
+            sends.detachAppender(scheduler);
+        }
+    }
+
+    /** A member accepts entries, and so completes the change, while it is still loading its snapshot. */
+    private static void awaitLoadedSnapshot(OneMember member) {
+        await("the snapshot to be loaded")
+                .atMost(TIMEOUT)
+                .until(() -> member.ratis.snapshots().last().index() > 0);
     }
 
     private static void writeAndTakeSnapshot(OneMember leader) throws Exception {
