@@ -132,9 +132,9 @@ final class RatisSettings {
         RaftServerConfigKeys.Log.setPurgePreservationLogNum(p, 0);
         RaftServerConfigKeys.Log.setPurgeGap(p, 1);
         RaftServerConfigKeys.Log.Appender.setInstallSnapshotEnabled(p, true);
-        // Ratis keeps eight chunks in flight, and abandons the transfer unless each is acknowledged within 24 s,
-        // which ChunkResponses does when a ninth has arrived. This size therefore sets the lowest rate at which a large
-        // table ever arrives: about 170 KiB/s.
+        // Ratis keeps eight chunks in flight, and abandons the transfer unless each is acknowledged within 24 s.
+        // ChunkResponses acknowledges the eighth only when the ninth has arrived. This size therefore sets the lowest
+        // rate at which a large table ever arrives: about 170 KiB/s.
         RaftServerConfigKeys.Log.Appender.setSnapshotChunkSizeMax(p, SizeInBytes.valueOf("448KB"));
     }
 
