@@ -6,6 +6,7 @@ import io.ratiskv.client.KeyValue;
 import io.ratiskv.client.KvClient;
 import io.ratiskv.client.Lease;
 import io.ratiskv.client.Range;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -80,9 +81,11 @@ final class Waiter implements AutoCloseable {
     }
 
     /** Thread: the one that closes the client. */
-    private Lease.Use use() {
-        if (!guards.isEmpty()) {
-            return guards.stream().allMatch(TaskGuard::isOnThisThread) ? Lease.Use.INDEFINITE : Lease.Use.ENDING;
+    Lease.Use use() {
+        // A copy, because the last task may end meanwhile.
+        List<TaskGuard> tasks = List.copyOf(guards);
+        if (!tasks.isEmpty()) {
+            return tasks.stream().allMatch(TaskGuard::isOnThisThread) ? Lease.Use.INDEFINITE : Lease.Use.ENDING;
         }
         boolean ownerWorks = owner.isAlive() && !owner.equals(Thread.currentThread());
         return switch (users) {

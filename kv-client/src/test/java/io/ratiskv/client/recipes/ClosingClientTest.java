@@ -4,13 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.ratiskv.client.Bytes;
 import io.ratiskv.client.KvClient;
 import io.ratiskv.client.Lease;
 import io.ratiskv.client.fake.FakeMember;
 import io.ratiskv.client.fake.FakeStore;
 import io.ratiskv.protocol.Request.BodyCase;
 import java.time.Duration;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -84,6 +87,26 @@ class ClosingClientTest {
         assertThatThrownBy(() -> leadership.whileLeading(fence -> "too late"))
                 .isInstanceOf(LockLostException.class)
                 .hasMessageContaining("before the task had started");
+    }
+
+    @Test
+    void a_task_that_ends_on_another_thread_is_never_taken_for_a_task_of_the_closing_thread() {
+        Lease lease = db.leases().grant(LONG);
+        Waiter waiter = new Waiter(Bytes.of("key"), lease, 1);
+        CompletableFuture<Boolean> tasks = Elsewhere.run(() -> {
+            for (int i = 0; i < 500_000; i++) {
+                TaskGuard.run("lock", waiter, fence -> true);
+            }
+            return true;
+        });
+
+        Set<Lease.Use> seen = EnumSet.noneOf(Lease.Use.class);
+        do {
+            seen.add(waiter.use());
+        } while (!tasks.isDone());
+
+        assertThat(tasks).isCompletedWithValue(true);
+        assertThat(seen).doesNotContain(Lease.Use.INDEFINITE);
     }
 
     @Test
