@@ -195,9 +195,11 @@ class EtcdClientsIT {
                             .setStartRevision(revision))
                     .build());
             assertThat(stream.next().getCreated()).isTrue();
+            // The revision must stay the latest until its events have been read, which happens after the creation.
+            var first = stream.next();
             db.put("w", "2");
 
-            assertThat(List.of(stream.next(), stream.next()))
+            assertThat(List.of(first, stream.next()))
                     .map(response -> response.getEvents(0).getKv().getValue().toStringUtf8())
                     .containsExactly("1", "2");
             String late = "{\"create_request\":{\"key\":\"dw==\",\"start_revision\":" + revision + "}}";
