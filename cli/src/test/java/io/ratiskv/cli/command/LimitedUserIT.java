@@ -106,6 +106,7 @@ final class LimitedUserIT {
                 "issue user admin",
                 "issue user shop",
                 "issue user billing",
+                "issue user keeper",
                 "issue user watcher",
                 "issue user worker")) {
             Run run = run(offline, "cert " + command);
@@ -277,6 +278,16 @@ final class LimitedUserIT {
                 .contains("the queues of other users were not examined", "archives were not examined")
                 .containsOnlyOnce("outboxes and table sync were not examined")
                 .doesNotContain("prices", "no problems found");
+    }
+
+    @Test
+    void doctor_does_not_report_missing_backups_to_a_user_who_cannot_read_their_metrics() {
+        succeed("admin", "role grant keeper backup");
+        succeed("admin", "user add keeper --role keeper");
+
+        assertThat(as("keeper", "doctor --http https://" + tlsListen).output())
+                .containsPattern("note .*backups were not examined.*'observe'")
+                .doesNotContain("no member reports a backup");
     }
 
     @Test

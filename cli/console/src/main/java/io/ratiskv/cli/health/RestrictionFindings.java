@@ -55,6 +55,12 @@ public record RestrictionFindings(List<Finding> found, List<Finding> notExamined
         all.examine("archives were", "'backup'", () -> {
             boolean isArchived =
                     !db.admin().archiveSource().archives(leader.endpoint()).isEmpty();
+            if (!isArchived && metrics.isEmpty()) {
+                all.notExamined.add(note(
+                        "backups were not examined: no member served its metrics",
+                        "if roles are enforced, this requires 'observe'"));
+                return List.of();
+            }
             return isArchived ? List.of() : backups(metrics, Instant.now());
         });
         all.examine(
