@@ -19,13 +19,23 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.client.RaftClient;
+import org.apache.ratis.client.impl.ClientProtoUtils;
 import org.apache.ratis.conf.RaftProperties;
+import org.apache.ratis.proto.RaftProtos.RaftClientReplyProto;
+import org.apache.ratis.proto.grpc.RaftClientProtocolServiceGrpc;
+import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.Message;
+import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.retry.RetryPolicies;
+import org.apache.ratis.thirdparty.io.grpc.CallOptions;
+import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
+import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
+import org.apache.ratis.thirdparty.io.grpc.stub.ClientCalls;
 import org.apache.ratis.util.ExitUtils;
+import org.apache.ratis.util.ProtoUtils;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -74,7 +84,7 @@ class RaftPortIT {
         try (RaftClient client = client(leader)) {
             assertRefused(() -> client.io().send(FOREIGN));
             assertRefused(() -> client.io().sendReadOnly(FOREIGN));
-            assertRefused(() -> client.async().send(FOREIGN).get(TIMEOUT.toSeconds(), TimeUnit.SECONDS));
+            assertRefused(() -> sendOrdered(leader));
             assertRefused(() -> client.admin().transferLeadership(null, 1_000));
             assertRefused(() -> client.getSnapshotManagementApi(id).create(1_000));
             assertRefused(() -> client.getGroupManagementApi(id)
@@ -94,6 +104,34 @@ class RaftPortIT {
 
     private static void assertRefused(Call call) {
         assertThatThrownBy(call::make).hasStackTraceContaining("UNIMPLEMENTED: the Raft port serves members only");
+    }
+
+    /**
+     * Sends a write on the stream that {@link RaftClient#async()} uses. That API cannot be used here: it discards the
+     * status of a stream that is closed before the first request has been registered.
+     */
+    private static RaftClientReplyProto sendOrdered(RatisMember member) {
+        RaftClientRequest write = RaftClientRequest.newBuilder()
+                .setClientId(ClientId.randomId())
+                .setServerId(member.division().getId())
+                .setGroupId(member.division().getGroup().getGroupId())
+                .setType(RaftClientRequest.writeRequestType())
+                .setSlidingWindowEntry(ProtoUtils.toSlidingWindowEntry(1, true))
+                .setMessage(FOREIGN)
+                .build();
+        ManagedChannel channel = NettyChannelBuilder.forTarget(
+                        member.division().getPeer().getAddress())
+                .usePlaintext()
+                .build();
+        try {
+            return ClientCalls.blockingUnaryCall(
+                    channel,
+                    RaftClientProtocolServiceGrpc.getOrderedMethod(),
+                    CallOptions.DEFAULT.withDeadlineAfter(TIMEOUT.toSeconds(), TimeUnit.SECONDS),
+                    ClientProtoUtils.toRaftClientRequestProto(write));
+        } finally {
+            channel.shutdownNow();
+        }
     }
 
     private RaftClient client(RatisMember member) {
