@@ -275,7 +275,7 @@ final class LimitedUserIT {
                 .doesNotContain("not examined", "not enforced");
         assertThat(admin.exitCode()).isEqualTo(exitCode);
         assertThat(as("shop", doctor).output())
-                .contains("the queues of other users were not examined", "archives were not examined")
+                .contains("the queues of other users were not examined", "backups and archives were not examined")
                 .containsOnlyOnce("outboxes and table sync were not examined")
                 .doesNotContain("prices", "no problems found");
     }

@@ -52,16 +52,14 @@ public record RestrictionFindings(List<Finding> found, List<Finding> notExamined
                     .ifPresent(all.found::add);
         }
         all.examine("the enforcement of roles was", "a login", () -> security(db));
-        all.examine("archives were", "'backup'", () -> {
+        all.examine("backups and archives were", "'backup'", () -> {
             boolean isArchived =
                     !db.admin().archiveSource().archives(leader.endpoint()).isEmpty();
-            if (!isArchived && metrics.isEmpty()) {
-                all.notExamined.add(note(
-                        "backups were not examined: no member served its metrics",
-                        "if roles are enforced, this requires 'observe'"));
-                return List.of();
-            }
-            return isArchived ? List.of() : backups(metrics, Instant.now());
+            List<String> unread = reports.stream()
+                    .filter(report -> report.metrics().isEmpty())
+                    .map(MemberReport::member)
+                    .toList();
+            return isArchived ? List.of() : backups(metrics, unread, Instant.now());
         });
         all.examine(
                 "the settings of queues were",
@@ -112,15 +110,21 @@ public record RestrictionFindings(List<Finding> found, List<Finding> notExamined
                 : Optional.empty();
     }
 
-    /** For a cluster without an archive. */
-    static List<Finding> backups(List<MetricsText> members, Instant now) {
+    /** For a cluster without an archive. Only the member that served a backup knows of it, and it may be unread. */
+    static List<Finding> backups(List<MetricsText> members, List<String> unread, Instant now) {
         double latest = max(members, "ratiskv_backup_last_streamed_seconds");
-        return latest > now.minus(BACKUP_AGE).getEpochSecond()
-                ? List.of()
-                : List.of(note(
-                        "the leader knows of no archive, and no member reports a backup of the last "
-                                + BACKUP_AGE.toHours() + " hours, so a mistake or a loss of disks can be permanent",
-                        "run 'kvctl archive run', or schedule backups; see docs/operate/backup.md"));
+        if (latest > now.minus(BACKUP_AGE).getEpochSecond()) {
+            return List.of();
+        }
+        if (!unread.isEmpty()) {
+            return List.of(note(
+                    "backups were not examined on " + String.join(", ", unread) + ", whose metrics could not be read",
+                    "if roles are enforced, this requires 'observe'; otherwise retry when all members serve metrics"));
+        }
+        return List.of(note(
+                "the leader knows of no archive, and no member reports a backup of the last " + BACKUP_AGE.toHours()
+                        + " hours, so a mistake or a loss of disks can be permanent",
+                "run 'kvctl archive run', or schedule backups; see docs/operate/backup.md"));
     }
 
     /** Omits what an operator has deleted, and the discards of topics, which {@link TopicFindings} reports. */

@@ -100,11 +100,27 @@ final class RestrictionFindingsTest {
                 MetricsText.parse("ratiskv_backup_last_streamed_seconds 0.0"),
                 MetricsText.parse("ratiskv_backup_last_streamed_seconds 1000000.0"));
 
-        assertThat(RestrictionFindings.backups(members, taken.plus(DAY))).isEmpty();
-        assertThat(notes(RestrictionFindings.backups(members, taken.plus(DAY).plus(DAY))))
+        assertThat(RestrictionFindings.backups(members, List.of(), taken.plus(DAY)))
+                .isEmpty();
+        assertThat(notes(RestrictionFindings.backups(
+                        members, List.of(), taken.plus(DAY).plus(DAY))))
                 .singleElement()
                 .asString()
                 .contains("no archive");
+    }
+
+    @Test
+    void a_backup_is_not_reported_as_missing_while_the_metrics_of_a_member_are_unread() {
+        Instant taken = Instant.ofEpochSecond(1_000_000);
+        List<MetricsText> read = List.of(MetricsText.parse("ratiskv_backup_last_streamed_seconds 1000000.0"));
+
+        assertThat(RestrictionFindings.backups(read, List.of("n2"), taken.plus(DAY)))
+                .isEmpty();
+        assertThat(notes(RestrictionFindings.backups(
+                        read, List.of("n2"), taken.plus(DAY).plus(DAY))))
+                .singleElement()
+                .asString()
+                .startsWith("backups were not examined on n2");
     }
 
     @Test
