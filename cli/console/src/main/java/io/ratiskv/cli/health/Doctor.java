@@ -93,6 +93,16 @@ public final class Doctor {
             }
             return;
         }
+        String source = report.metrics().get().label("ratiskv_member_info", "member");
+        // A replacement that has not been admitted is reported as NAME@ENDPOINT.
+        if (!source.isEmpty() && !(report.member() + "@").startsWith(source + "@")) {
+            found(
+                    Severity.NOTE,
+                    report.member(),
+                    "its metrics were not examined: " + report.http() + " serves those of " + source
+                            + ", so other findings can be wrong",
+                    "specify each member's own address with --http, ordered by member name");
+        }
         disk(report, report.metrics().get());
         rest(report, report.metrics().get());
         findings.addAll(CertificateFindings.of(report.member(), report.metrics().get()));

@@ -52,7 +52,7 @@ public record RestrictionFindings(List<Finding> found, List<Finding> notExamined
                     .ifPresent(all.found::add);
         }
         all.examine("the enforcement of roles was", "a login", () -> security(db));
-        all.examine("backups and archives were", "'backup'", () -> {
+        all.examine("backups and archives were", "'backup' and 'observe'", () -> {
             boolean isArchived =
                     !db.admin().archiveSource().archives(leader.endpoint()).isEmpty();
             List<String> unread = reports.stream()
@@ -119,7 +119,7 @@ public record RestrictionFindings(List<Finding> found, List<Finding> notExamined
         if (!unread.isEmpty()) {
             return List.of(note(
                     "backups were not examined on " + String.join(", ", unread) + ", whose metrics could not be read",
-                    "if roles are enforced, this requires 'observe'; otherwise retry when all members serve metrics"));
+                    "retry when all members respond; if roles are enforced, you also need 'observe'"));
         }
         return List.of(note(
                 "the leader knows of no archive, and no member reports a backup of the last " + BACKUP_AGE.toHours()

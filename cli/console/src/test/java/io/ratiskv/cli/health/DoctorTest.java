@@ -277,6 +277,18 @@ class DoctorTest {
     }
 
     @Test
+    void metrics_that_belong_to_another_member_are_noted() {
+        String ofN2 = HEALTHY + "ratiskv_member_info{member=\"n2\"} 1\n";
+        assertThat(sentences(Doctor.diagnose(List.of(
+                        member("n1", true),
+                        exam("n2", false, THREE, ofN2, List.of(), 0, 0.01),
+                        exam("n3", false, THREE, ofN2, List.of(), 0, 0.01)))))
+                .singleElement()
+                .asString()
+                .startsWith("NOTE n3: its metrics were not examined: h:2 serves those of n2");
+    }
+
+    @Test
     void a_member_without_metrics_is_only_noted() {
         MemberReport dark = new MemberReport(
                 "n1",
