@@ -19,6 +19,8 @@ import io.ratiskv.server.command.CommandBatch;
 import io.ratiskv.server.queue.SmallHeads;
 import io.ratiskv.server.storage.Family;
 import io.ratiskv.server.storage.Prefetcher;
+import io.ratiskv.server.storage.RocksStore;
+import io.ratiskv.server.storage.StoreBatch;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -162,7 +164,7 @@ class PrefetchTest {
         try (ReplicatedState cold = ReplicatedState.open(copy, StateLimits.defaults());
                 RocksDB any = RocksDB.open(directory.resolve("counters").toString())) {
             // Opening has cached the groups of delivered messages.
-            cold.store().space().compact(Family.LEASES);
+            rewriteTables(cold.store(), Family.LEASES);
             cold.store()
                     .prefetchWith(new Prefetcher(
                             task -> CompletableFuture.runAsync(task, work -> new Thread(work).start())
@@ -174,6 +176,18 @@ class PrefetchTest {
             apply(cold, entry);
             return any.getPerfContext().getBlockReadCount();
         }
+    }
+
+    /**
+     * Replaces every table of a family, so that none of its blocks is cached. Deleting two absent keys creates a table
+     * that overlaps all others; without it, the compaction would skip what a background compaction has already merged.
+     */
+    private static void rewriteTables(RocksStore store, Family family) {
+        StoreBatch batch = store.newBatch();
+        batch.delete(family, new byte[] {0});
+        batch.delete(family, new byte[] {-1, -1});
+        store.write(batch);
+        assertThat(store.space().compact(family)).isTrue();
     }
 
     /** Each key fills a block. */
