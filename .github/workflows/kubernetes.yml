@@ -10,8 +10,8 @@ permissions:
 
 env:
   IMAGE: ratis-kv:check
-  # Release 0.5
-  PREVIOUS_RELEASE: 8e8ad2cd1d74d8efd752a0582b9b5f7a7a72e9f2
+  # Release 0.7
+  PREVIOUS_RELEASE: b03119943e90c45d3a980ac537cc455f7bca0dd3
 
 jobs:
   check:
