@@ -1,5 +1,6 @@
 package io.ratiskv.cli;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static java.nio.charset.StandardCharsets.UTF_16;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -219,8 +220,7 @@ final class ApplyIT {
             assertThat(open.here("export", endpoints).expect(0).out()).doesNotContain("q: {}");
 
             old.upToFormat(7).restart("--raft.log-format=7");
-            await().atMost(Duration.ofMinutes(1))
-                    .untilAsserted(() -> open.here("apply", "f", endpoints).expect(0));
+            await().untilAsserted(() -> open.here("apply", "f", endpoints).expect(0));
             assertThat(open.here("export", endpoints).expect(0).out()).contains("queues:\n  q: {}\ntopics:");
 
             // Without a login, a binding has no owner.
@@ -284,7 +284,7 @@ final class ApplyIT {
 
         kvctl.here("apply", "same.yaml").expect(0);
 
-        other.get(2, TimeUnit.MINUTES).expect(0);
+        other.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS).expect(0);
         assertThat(access.users()).hasSize(8);
     }
 
@@ -338,7 +338,7 @@ final class ApplyIT {
     private static KvClient connect(String user) {
         return KvClient.builder()
                 .endpoints(member.endpoint())
-                .deadline(Duration.ofMinutes(1))
+                .deadline(TIMEOUT)
                 .certificates(kvctl.cluster().resolve("certificates/users/" + user))
                 .build();
     }

@@ -1,5 +1,6 @@
 package io.ratiskv.cli;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ratiskv.cli.session.ClientFactory;
@@ -17,7 +18,6 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -384,7 +384,7 @@ final class ApplyOwnershipIT {
     private static KvClient connect(String user) {
         return KvClient.builder()
                 .endpoints(member.endpoint())
-                .deadline(Duration.ofMinutes(1))
+                .deadline(TIMEOUT)
                 .certificates(kvctl.cluster().resolve("certificates/users/" + user))
                 .build();
     }

@@ -1,5 +1,6 @@
 package io.ratiskv.cli;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.ratiskv.protocol.tls.LiveCertificates;
@@ -15,7 +16,6 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Optional;
 
 /** Sends requests to a console the way its pages do. */
@@ -73,7 +73,7 @@ record Browser(HttpClient client, String place, Optional<String> forwardedFor) {
 
     private HttpRequest.Builder request(String name) {
         HttpRequest.Builder request =
-                HttpRequest.newBuilder(URI.create(place + name)).timeout(Duration.ofMinutes(1));
+                HttpRequest.newBuilder(URI.create(place + name)).timeout(TIMEOUT);
         forwardedFor.ifPresent(address -> request.header("X-Forwarded-For", address));
         return request;
     }

@@ -1,5 +1,6 @@
 package io.ratiskv.cli;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.SoftAssertions.assertSoftly;
@@ -14,7 +15,6 @@ import io.ratiskv.server.testing.EmbeddedMember;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.HexFormat;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -23,7 +23,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Revokes certificates and replaces passwords with {@code kvctl}, on one secured member. */
 final class CredentialChangesIT {
-    private static final Duration SOON = Duration.ofMinutes(1);
 
     @TempDir
     static Path directory;
@@ -56,7 +55,7 @@ final class CredentialChangesIT {
                             .out())
                     .contains("revoked all certificates of ann that were issued until", "except CN=ann");
 
-            await().atMost(SOON).untilAsserted(() -> assertRefused(open));
+            await().untilAsserted(() -> assertRefused(open));
         }
         Path justAfter = issue("ann");
         assertRefused(justBefore);
@@ -129,9 +128,8 @@ final class CredentialChangesIT {
             next.get("key");
         }
         awaitAudited("shop", "\"credential\":\"retained_password\"");
-        await().atMost(SOON)
-                .untilAsserted(() -> assertThat(run("user", "show", "shop").out())
-                        .contains("connections: 0, tokens: 0, last login: 2"));
+        await().untilAsserted(() ->
+                assertThat(run("user", "show", "shop").out()).contains("connections: 0, tokens: 0, last login: 2"));
 
         run("user", "password", "shop", "--discard-retained");
 
@@ -206,7 +204,7 @@ final class CredentialChangesIT {
     }
 
     private static KvClientBuilder client() {
-        return KvClient.builder().endpoints(member.endpoint()).deadline(SOON);
+        return KvClient.builder().endpoints(member.endpoint()).deadline(TIMEOUT);
     }
 
     private static KvClient login(String password) {
@@ -238,7 +236,6 @@ final class CredentialChangesIT {
     private static void awaitAudited(String user, String text) {
         Path log = kvctl.cluster().resolve("n1/data/audit/audit.jsonl");
         await(text)
-                .atMost(SOON)
                 .until(() -> Files.exists(log)
                         && Files.readAllLines(log).stream()
                                 .anyMatch(line -> line.contains("\"user\":\"" + user + "\"") && line.contains(text)));

@@ -1,8 +1,8 @@
 package io.ratiskv.cli;
 
 import static io.ratiskv.cli.RunbookSite.NEW_DATA;
-import static io.ratiskv.cli.RunbookSite.TIMEOUT;
 import static io.ratiskv.cli.RunbookSite.find;
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -232,9 +232,8 @@ final class DisasterRecoveryIT {
         shop.stop();
 
         shop.start("n2", "n3");
-        await().atMost(TIMEOUT)
-                .untilAsserted(() -> assertThat(site.run("doctor --timeout 3s").out())
-                        .contains("a membership change has not reached all members"));
+        await().untilAsserted(() -> assertThat(site.run("doctor --timeout 3s").out())
+                .contains("a membership change has not reached all members"));
 
         assertHasEverything(shop.start("n4"), "3=later");
     }
@@ -268,7 +267,7 @@ final class DisasterRecoveryIT {
                 Admin admin = shop.db().admin();
                 var unused = CompletableFuture.runAsync(
                         () -> admin.change(MembershipChange.add("n2", raft, second.endpoint())));
-                await().atMost(TIMEOUT).until(() -> isJoint(first.get()));
+                await().until(() -> isJoint(first.get()));
                 shop.stop();
             } finally {
                 released.complete(null);
@@ -276,9 +275,8 @@ final class DisasterRecoveryIT {
         }
 
         shop.start();
-        await().atMost(TIMEOUT)
-                .untilAsserted(() -> assertThat(site.run("doctor --timeout 1s").out())
-                        .contains("only 1 of 2 members respond", "disaster-recovery.md"));
+        await().untilAsserted(() -> assertThat(site.run("doctor --timeout 1s").out())
+                .contains("only 1 of 2 members respond", "disaster-recovery.md"));
         shop.stop();
         site.follow(SURVIVOR, "last.backup", DATA, "shop/n1").expect(0);
         restoreBackup("last.backup");
@@ -524,17 +522,14 @@ final class DisasterRecoveryIT {
             shop.db().put("orders/4", "majority");
         }
         shop.start("n1");
-        await().atMost(TIMEOUT)
-                .untilAsserted(() -> assertThat(shop.faults.get("n1")).contains("A leader contradicts"));
+        await().untilAsserted(() -> assertThat(shop.faults.get("n1")).contains("A leader contradicts"));
         shop.stop("n1");
         return shop;
     }
 
     private static void moveLeader(Cluster cluster, String member) {
         KvClient db = cluster.db();
-        await().atMost(TIMEOUT)
-                .ignoreExceptions()
-                .untilAsserted(() -> db.admin().change(MembershipChange.moveLeader(member)));
+        await().ignoreExceptions().untilAsserted(() -> db.admin().change(MembershipChange.moveLeader(member)));
     }
 
     /** The survivor is ahead of the archive by a message, which has created no revision. */

@@ -1,5 +1,6 @@
 package io.ratiskv.cli;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -9,7 +10,6 @@ import io.ratiskv.testing.RequiredTools;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -17,7 +17,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests {@code kvctl etcd compare} with a real etcd that requires a client certificate and a password. */
 final class EtcdCompareIT {
-    private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final String MEMBER = "certificates/members/etcd/";
     private static final String USER = "certificates/users/reader/";
     private static final String TRUST = " --etcd-cacert " + USER + "ca.crt";
@@ -53,7 +52,7 @@ final class EtcdCompareIT {
                 + " --listen-peer-urls http://127.0.0.1:" + (port + 1) + " --bcrypt-cost 4 --cert-file " + MEMBER
                 + "tls.crt --key-file " + MEMBER + "tls.key --trusted-ca-file trusted.crt");
         try {
-            await().atMost(TIMEOUT).until(() -> finish(etcdctl("get any")).exitValue() == 0);
+            await().until(() -> finish(etcdctl("get any")).exitValue() == 0);
             for (int i = 0; i < 10; i++) {
                 succeeds("put key/" + i + " value");
                 cluster.put("key/" + i, "value");

@@ -1,5 +1,6 @@
 package io.ratiskv.cli;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static java.util.stream.Collectors.groupingBy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -29,7 +30,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** {@code kvctl link run} between two secured clusters with their own authorities, and the permissions of the manual. */
 final class LinkIT {
-    private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final int MESSAGES = 400;
 
     @TempDir
@@ -71,13 +71,13 @@ final class LinkIT {
                     batch.forEach(message -> sent.add(message.passedTo("incoming")));
                 }
                 Process killed = link();
-                await().atMost(TIMEOUT).untilAsserted(() -> assertThat(output()).contains("needs send on incoming"));
+                await().untilAsserted(() -> assertThat(output()).contains("needs send on incoming"));
                 run(depot, "role grant link send incoming");
-                await().atMost(TIMEOUT).pollInterval(Duration.ofMillis(5)).until(() -> count(target, "incoming") > 0);
+                await().pollInterval(Duration.ofMillis(5)).until(() -> count(target, "incoming") > 0);
                 killed.destroyForcibly();
 
                 Process second = link();
-                await().atMost(TIMEOUT).until(() -> count(source, "orders") == 0);
+                await().until(() -> count(source, "orders") == 0);
                 second.destroy();
                 assertThat(exitCode(second)).as(output()).isZero();
                 assertThat(arrived(target).stream().collect(groupingBy(Message::group)))
@@ -93,7 +93,7 @@ final class LinkIT {
             assertThat(count(target, "incoming")).isEqualTo(MESSAGES);
 
             link("--accept-repeats", choice.group(1));
-            await().atMost(TIMEOUT).until(() -> count(target, "incoming") == MESSAGES + 1);
+            await().until(() -> count(target, "incoming") == MESSAGES + 1);
         }
     }
 

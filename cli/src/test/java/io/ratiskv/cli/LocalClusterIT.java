@@ -9,7 +9,6 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -76,8 +75,7 @@ final class LocalClusterIT {
         assertThat(kvctl.here("up", "--nodes", "1").expect(2).err()).contains("has 3 members, not 1");
         kvctl.here("kill", "n2").expect(0);
         // On a busy machine, a refused connection may take a while to be noticed. Until then the request times out.
-        await().atMost(Duration.ofSeconds(30))
-                .untilAsserted(
+        await().untilAsserted(
                         () -> assertThat(kvctl.here("status").expect(1).out()).contains("unreachable"));
         assertThat(kvctl.here("doctor").expect(1).out())
                 .contains("n2", "does not respond", "only 2 of 3 members respond", "restart it");

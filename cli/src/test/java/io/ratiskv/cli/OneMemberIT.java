@@ -1,5 +1,6 @@
 package io.ratiskv.cli;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -8,7 +9,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
@@ -79,7 +79,7 @@ final class OneMemberIT {
                         .toList(),
                 log,
                 log);
-        await().atMost(Duration.ofMinutes(2)).until(() -> count("row/") > 0);
+        await().until(() -> count("row/") > 0);
         // The launcher either execs Java or waits for it while it creates the archive, so kill both.
         first.descendants().forEach(ProcessHandle::destroyForcibly);
         first.destroyForcibly();
@@ -191,7 +191,6 @@ final class OneMemberIT {
         assertThat(browser.get("key?key=seen/2").body()).contains("edited", "\"expiresAt\":\"2");
 
         await("figures of some seconds")
-                .atMost(Duration.ofMinutes(1))
                 .untilAsserted(() -> assertThat(browser.get("cluster").body())
                         .contains("\"leader\":\"n1\"", "\"writesPerSecond\":", "\"step\":\"commit\""));
         for (String page : List.of("queues", "transactions", "sagas", "access")) {
@@ -235,7 +234,7 @@ final class OneMemberIT {
         kvctl.run("lock", "jobs", "--wait", "0s", "--", "true").expect(1);
 
         holder.destroy();
-        assertThat(holder.waitFor(30, TimeUnit.SECONDS)).isTrue();
+        assertThat(holder.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
         assertThat(holder.exitValue()).isEqualTo(TERMINATED);
         assertThat(runs(started)).isFalse();
         kvctl.run("lock", "jobs", "--wait", "0s", "--", "true").expect(0);
@@ -245,7 +244,7 @@ final class OneMemberIT {
         assertThat(Long.parseLong(Files.readString(directory.resolve("fence")).strip()))
                 .isGreaterThan(fence);
         kvctl.here("kill", "n1").expect(0);
-        assertThat(loser.waitFor(60, TimeUnit.SECONDS)).isTrue();
+        assertThat(loser.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
         assertThat(loser.exitValue()).as(this::notes).isEqualTo(7);
         assertThat(runs(started)).isFalse();
         assertThat(notes()).contains("lock 'jobs' is at risk");
@@ -274,7 +273,7 @@ final class OneMemberIT {
                         SCRIPT),
                 directory.resolve("out"),
                 directory.resolve("notes"));
-        await().atMost(Duration.ofSeconds(60)).until(() -> Files.exists(directory.resolve("started")));
+        await().until(() -> Files.exists(directory.resolve("started")));
         return holder;
     }
 

@@ -1,5 +1,6 @@
 package io.ratiskv.cli;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -84,9 +85,9 @@ final class QueueCommandIT {
         db.queues().send(Message.to("mails").group("ann"));
         try (Deliveries mails =
                 db.queues().take(Consume.from("mails").named("shop").prefetch(10))) {
-            mails.poll(Duration.ofMinutes(1)).orElseThrow().retry(Duration.ofHours(1), "mail server is down");
+            mails.poll(TIMEOUT).orElseThrow().retry(Duration.ofHours(1), "mail server is down");
             long held = db.queues().send(Message.to("mails"));
-            assertThat(mails.poll(Duration.ofMinutes(1))).isPresent();
+            assertThat(mails.poll(TIMEOUT)).isPresent();
 
             assertThat(printed("queue", "peek", "mails")).contains("mail server is down");
             assertThat(printed("queue", "show", "mails"))

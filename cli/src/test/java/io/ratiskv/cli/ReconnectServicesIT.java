@@ -1,8 +1,8 @@
 package io.ratiskv.cli;
 
 import static io.ratiskv.cli.RunbookSite.NEW_DATA;
-import static io.ratiskv.cli.RunbookSite.TIMEOUT;
 import static io.ratiskv.cli.RunbookSite.find;
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static io.ratiskv.transactions.testing.Callers.withoutWaiting;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -228,9 +228,8 @@ final class ReconnectServicesIT {
         relayToBoth(shop, "before");
         site.run("snapshot save shop.backup").expect(0);
         relayToBoth(shop, "after");
-        await().atMost(TIMEOUT)
-                .until(() -> column("relayed", "SELECT id FROM kept UNION SELECT id FROM plain")
-                        .isEmpty());
+        await().until(() -> column("relayed", "SELECT id FROM kept UNION SELECT id FROM plain")
+                .isEmpty());
         relay.stop();
         shop.stop();
 
@@ -288,9 +287,8 @@ final class ReconnectServicesIT {
 
     private static void startAndAwaitTheFirstStep(Sagas sagas, String id) {
         sagas.start(ORDER, id, "");
-        await().atMost(TIMEOUT)
-                .until(() -> sagas.status(id).steps().stream()
-                        .anyMatch(step -> step.current() && step.name().equals("approved")));
+        await().until(() -> sagas.status(id).steps().stream()
+                .anyMatch(step -> step.current() && step.name().equals("approved")));
     }
 
     private static void callService(String key) throws SQLException {
@@ -321,18 +319,16 @@ final class ReconnectServicesIT {
         for (String name : List.of("kept", "plain")) {
             String insert = "INSERT INTO " + name + " (destination, body) VALUES ('" + name + "', '" + body + "')";
             await("the relay to create its table")
-                    .atMost(TIMEOUT)
                     .ignoreExceptions()
                     .untilAsserted(() -> execute(source("relayed"), insert));
-            await().atMost(TIMEOUT).until(() -> cluster.messages(name).contains(body));
+            await().until(() -> cluster.messages(name).contains(body));
         }
     }
 
     private void carry(Cluster source, Cluster target, String options) throws IOException {
         Service link = link(source, target, options);
-        await().atMost(TIMEOUT)
-                .until(() ->
-                        !link.process().isAlive() || source.messages("orders").isEmpty());
+        await().until(() ->
+                !link.process().isAlive() || source.messages("orders").isEmpty());
         link.stop();
     }
 

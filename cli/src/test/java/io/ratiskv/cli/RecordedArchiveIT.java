@@ -1,5 +1,6 @@
 package io.ratiskv.cli;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ratiskv.cli.archive.Archive;
@@ -42,7 +43,6 @@ final class RecordedArchiveIT {
     private static final String PLAIN = "archive";
     private static final String ENCRYPTED = "encrypted-archive";
     private static final String KEY = "0123456789abcdef".repeat(4);
-    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final long LEASE = 42;
     private static final Message IN_BASE = Message.to("mails").body("in the base");
     private static final Message IN_PIECE =

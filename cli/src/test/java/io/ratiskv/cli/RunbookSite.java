@@ -1,5 +1,6 @@
 package io.ratiskv.cli;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -12,7 +13,6 @@ import io.ratiskv.server.testing.EmbeddedMember;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -27,7 +27,6 @@ import java.util.stream.Stream;
  * cluster that was created last.
  */
 final class RunbookSite implements AutoCloseable {
-    static final Duration TIMEOUT = Duration.ofMinutes(3);
     static final String ARCHIVE = "archive";
     /** The data directory of a restored or promoted member. */
     static final String NEW_DATA = "shop-2/n1";

@@ -1,5 +1,6 @@
 package io.ratiskv.cli;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -49,7 +50,7 @@ class SnapshotIT {
 
         assertThat(kvctl.start(save, piped, err)
                         .onExit()
-                        .get(2, TimeUnit.MINUTES)
+                        .get(TIMEOUT.toSeconds(), TimeUnit.SECONDS)
                         .exitValue())
                 .isZero();
         assertThat(kvctl.here("snapshot", "verify", piped.toString(), "--checksums-only")
@@ -61,7 +62,7 @@ class SnapshotIT {
         assumeTrue(Files.exists(full));
         assertThat(kvctl.start(save, full, err)
                         .onExit()
-                        .get(2, TimeUnit.MINUTES)
+                        .get(TIMEOUT.toSeconds(), TimeUnit.SECONDS)
                         .exitValue())
                 .isEqualTo(6);
         assertThat(err).content().contains("the backup is incomplete");
@@ -82,7 +83,7 @@ class SnapshotIT {
 
         assertThat(kvctl.start(salvage, piped, directory.resolve("salvaged.err"))
                         .onExit()
-                        .get(2, TimeUnit.MINUTES)
+                        .get(TIMEOUT.toSeconds(), TimeUnit.SECONDS)
                         .exitValue())
                 .isZero();
 

@@ -70,10 +70,8 @@ final class TokenCommandsIT {
                 if (step.expected().equals("metrics")) {
                     // A busy member may omit its metrics.
                     for (Site site : List.of(certified, withToken)) {
-                        await().atMost(Duration.ofMinutes(1))
-                                .untilAsserted(() -> assertThat(site.run(step))
-                                        .as(step.command())
-                                        .isEqualTo("metrics:"));
+                        await().untilAsserted(() ->
+                                assertThat(site.run(step)).as(step.command()).isEqualTo("metrics:"));
                     }
                 } else if (!step.expected().equals("offline")) {
                     softly.assertThat(withToken.run(step))
@@ -97,9 +95,8 @@ final class TokenCommandsIT {
             TestIssuer unpublished = new TestIssuer(directory.resolve("other"));
             unpublished.rotate();
             Files.writeString(directory.resolve("2/token"), unpublished.token("operator", Duration.ofHours(1)));
-            await().atMost(Duration.ofMinutes(1))
-                    .untilAsserted(() -> assertThat(withToken.run(new Step("a refusal", "status --timeout 3s")))
-                            .contains("has fetched its key"));
+            await().untilAsserted(() -> assertThat(withToken.run(new Step("a refusal", "status --timeout 3s")))
+                    .contains("has fetched its key"));
         }
     }
 
@@ -143,8 +140,7 @@ final class TokenCommandsIT {
             settings.add("--security.certificates=" + directory.resolve("certificates/members/n1"));
             issuer.settings().forEach((name, value) -> settings.add("--" + name + "=" + value));
             member.start(settings.toArray(String[]::new));
-            await().atMost(Duration.ofMinutes(2))
-                    .untilAsserted(
+            await().untilAsserted(
                             () -> succeed(
                                     "user add-subject admin --issuer test-issuer --subject operator --certificates certificates/users/admin"));
             credentials.forEach((name, value) ->

@@ -1,5 +1,6 @@
 package io.ratiskv.cli;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -55,10 +56,7 @@ final class UndoIT {
         kvctl = new RealKvctl(directory);
         member = kvctl.embed("--storage.quota-bytes=" + QUOTA_BYTES);
         endpoint = member.endpoint();
-        db = KvClient.builder()
-                .endpoints(endpoint)
-                .deadline(Duration.ofSeconds(30))
-                .build();
+        db = KvClient.builder().endpoints(endpoint).deadline(TIMEOUT).build();
     }
 
     @AfterAll
@@ -171,10 +169,9 @@ final class UndoIT {
                         Put.of("ttl/permanent", "v").withTtl(Duration.ofMillis(1)),
                         Add.of("ttl/sum", 2)))
                 .revision();
-        await().atMost(Duration.ofSeconds(60))
-                .until(() -> Instant.now().isAfter(gone)
-                        && db.get("ttl/untouched").isEmpty()
-                        && db.get("ttl/permanent").isEmpty());
+        await().until(() -> Instant.now().isAfter(gone)
+                && db.get("ttl/untouched").isEmpty()
+                && db.get("ttl/permanent").isEmpty());
         long latest = db.range(Range.key("ttl/")).revision();
 
         assertThat(run("undo ttl/ --prefix --revisions " + (before + 1) + ".." + latest)
@@ -261,7 +258,7 @@ final class UndoIT {
         } finally {
             undone.set(true);
         }
-        writer.get(1, TimeUnit.MINUTES);
+        writer.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
 
         assertThat(undo.expect(1).out()).contains("changed later");
         Map<String, Bytes> found = new HashMap<>();

@@ -1,5 +1,6 @@
 package io.ratiskv.cli;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -12,7 +13,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -71,7 +71,6 @@ final class UpSecureIT {
             assertThat(nativeCryptography("n1")).isEmpty();
         }
         await("figures of all members")
-                .atMost(Duration.ofMinutes(2))
                 .untilAsserted(() -> assertThat(
                                 kvctl.here("top", "--once", "-o", "json").out())
                         .containsPattern("\"free\":[1-9][0-9]+"));
@@ -168,8 +167,7 @@ final class UpSecureIT {
     }
 
     private void assertLeadsWithoutNativeCryptography(String member) throws IOException {
-        await().atMost(Duration.ofMinutes(2))
-                .untilAsserted(() -> kvctl.here("member", "move-leader", member).expect(0));
+        await().untilAsserted(() -> kvctl.here("member", "move-leader", member).expect(0));
         kvctl.here("put", "written-by", member).expect(0);
         if (OS.LINUX.isCurrentOs()) {
             assertThat(nativeCryptography(member)).isEmpty();
@@ -228,9 +226,8 @@ final class UpSecureIT {
                         .post("login", login.replace(password, "guessed"))
                         .statusCode())
                 .isEqualTo(401);
-        await().atMost(Duration.ofMinutes(3))
-                .untilAsserted(() ->
-                        assertThat(browser.post("login", login).statusCode()).isEqualTo(200));
+        await().untilAsserted(() ->
+                assertThat(browser.post("login", login).statusCode()).isEqualTo(200));
         assertThat(browser.get("key?key=greeting").body()).contains("\"text\":\"hello\"");
         assertThat(browser.get("keys").statusCode()).isEqualTo(403);
         assertThat(browser.get("access").body()).contains("\"self\":\"report\"", "\"users\":null");
@@ -244,7 +241,6 @@ final class UpSecureIT {
     /** In the audit log of any member: the console's clients connect to all of them. */
     private void awaitAudited(String text) {
         await(text + " in an audit log")
-                .atMost(Duration.ofMinutes(1))
                 .until(() -> Stream.of("n1", "n2", "n3")
                         .map(member -> data(member).resolve("audit"))
                         .flatMap(audit -> Stream.of(audit.resolve("audit.jsonl"), audit.resolve("refused.jsonl")))
@@ -300,7 +296,7 @@ final class UpSecureIT {
     private KvClientBuilder client() {
         return KvClient.builder()
                 .endpoints("127.0.0.1:" + kvctl.basePort(), "127.0.0.1:" + (kvctl.basePort() + 1))
-                .deadline(Duration.ofSeconds(30));
+                .deadline(TIMEOUT);
     }
 
     private static void assertRefused(KvClientBuilder unauthorized) {

@@ -1,5 +1,6 @@
 package io.ratiskv.deploy;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -128,7 +129,7 @@ class AppliedChartTest {
                 .directory(directory.toFile())
                 .start();
 
-        assertThat(shell.waitFor(1, TimeUnit.MINUTES)).isTrue();
+        assertThat(shell.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
         assertThat(shell.exitValue()).isEqualTo(exitCode);
         assertThat(Files.exists(directory.resolve("applied"))).isEqualTo(isApplied);
     }

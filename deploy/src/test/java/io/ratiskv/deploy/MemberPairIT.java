@@ -1,5 +1,6 @@
 package io.ratiskv.deploy;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ratiskv.deploy.hook.HookMain;
@@ -58,7 +59,7 @@ class MemberPairIT {
 
         for (Process member : processes) {
             member.destroy();
-            assertThat(member.waitFor(30, TimeUnit.SECONDS)).isTrue();
+            assertThat(member.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
         }
         for (int i = 0; i < MEMBERS; i++) {
             assertThat(log(i)).contains("serves clients").doesNotContain("InvalidClassException", "filter status");

@@ -1,5 +1,6 @@
 package io.ratiskv.deploy;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -176,7 +177,7 @@ class RollOutScriptTest {
         Process script = builder.start();
         try {
             Files.writeString(directory.resolve("script.pid"), Long.toString(script.pid()));
-            assertThat(script.waitFor(1, TimeUnit.MINUTES)).isTrue();
+            assertThat(script.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
         } finally {
             script.destroyForcibly();
         }

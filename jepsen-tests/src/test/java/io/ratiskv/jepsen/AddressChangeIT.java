@@ -1,6 +1,6 @@
 package io.ratiskv.jepsen;
 
-import static io.ratiskv.jepsen.Scenario.TIMEOUT;
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -16,7 +16,6 @@ import io.ratiskv.jepsen.nemesis.Nemeses;
 import io.ratiskv.jepsen.nemesis.Nemesis;
 import io.ratiskv.testing.RequiredTools;
 import io.ratiskv.testing.TestSeed;
-import java.time.Duration;
 import java.util.List;
 import java.util.Random;
 import java.util.function.BiConsumer;
@@ -25,7 +24,6 @@ import org.junit.jupiter.api.Test;
 
 /** Members keep their host names and come back at different IP addresses. */
 class AddressChangeIT {
-    private static final Duration RECOVERY_TIMEOUT = Duration.ofSeconds(60);
     private static final int MISSING_ENTRIES_MIN = 20;
 
     /**
@@ -57,11 +55,10 @@ class AddressChangeIT {
                     String leadersAddress = cluster.host(leader).address();
                     cluster.host(voter).dropFrom(leadersAddress);
                     await("the voter to fall behind")
-                            .atMost(RECOVERY_TIMEOUT)
                             .until(() -> appliedIndex(successor) - appliedIndex(voter) >= MISSING_ENTRIES_MIN);
                     hosts.takeOffline(leader);
 
-                    assertThat(cluster.awaitLeader(RECOVERY_TIMEOUT).id()).isEqualTo(successor.id());
+                    assertThat(cluster.awaitLeader(TIMEOUT).id()).isEqualTo(successor.id());
                     cluster.host(voter).acceptFrom(leadersAddress);
                     startElsewhere(cluster, leader);
                 });
@@ -105,14 +102,13 @@ class AddressChangeIT {
         cluster.movingHosts().orElseThrow().startElsewhere(member, new Random(1));
         // The time that a JVM needs to start depends on the machine and does not count.
         Poll.until(member.id() + " to listen", LocalCluster.START_TIMEOUT, member::greeting);
-        cluster.awaitServing(RECOVERY_TIMEOUT);
+        cluster.awaitServing(TIMEOUT);
     }
 
     private static void moveLeadership(LocalCluster cluster, KvClient operator, Member to) {
         operator.admin().change(MembershipChange.moveLeader(to.id()));
-        Poll.until(
-                to.id() + " to lead", RECOVERY_TIMEOUT, () -> cluster.leader().filter(leader -> leader == to));
-        cluster.awaitServing(RECOVERY_TIMEOUT);
+        Poll.until(to.id() + " to lead", TIMEOUT, () -> cluster.leader().filter(leader -> leader == to));
+        cluster.awaitServing(TIMEOUT);
     }
 
     private static long appliedIndex(Member member) {

@@ -1,6 +1,6 @@
 package io.ratiskv.jepsen;
 
-import static io.ratiskv.jepsen.Scenario.TIMEOUT;
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -153,7 +153,6 @@ class ArchiveIT {
                     Scenario.restartAs(
                             cluster, first, first.set("raft.log-format", "5").command());
                     await("log format 5")
-                            .atMost(TIMEOUT)
                             .ignoreException(ProtocolMismatchException.class)
                             .until(() -> queues.bind("events", "jobs", "a.*"));
                     workloads.awaitCalls(100);

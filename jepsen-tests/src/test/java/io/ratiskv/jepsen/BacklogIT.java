@@ -1,5 +1,6 @@
 package io.ratiskv.jepsen;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -57,7 +58,6 @@ class BacklogIT {
     private static final int GROUP_EVERY = 2_000;
 
     private static final int PER_CALL = 1_000;
-    private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     // Guarded by this.
     private final Map<String, Integer> lastOfGroup = new HashMap<>();

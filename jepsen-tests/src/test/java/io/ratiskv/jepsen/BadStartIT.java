@@ -1,6 +1,6 @@
 package io.ratiskv.jepsen;
 
-import static io.ratiskv.jepsen.Scenario.TIMEOUT;
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ratiskv.jepsen.cluster.LocalCluster;

@@ -1,5 +1,6 @@
 package io.ratiskv.jepsen;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -22,7 +23,6 @@ import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.time.Duration;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -40,7 +40,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** Replaces all certificates of three secured members and their clients while the clients write continuously. */
 @Tag("soak")
 class CertificateExchangeIT {
-    private static final Duration SOON = Duration.ofSeconds(60);
     private static final int ROUNDS = 2;
     private static final int WRITERS = 8;
 
@@ -66,7 +65,7 @@ class CertificateExchangeIT {
                         .build()) {
             cluster = started;
             files = started.directory().resolve("certificates");
-            Member leader = started.awaitLeader(SOON);
+            Member leader = started.awaitLeader(TIMEOUT);
             for (int i = 0; i < WRITERS; i++) {
                 String key = "key-" + i;
                 writers.execute(() -> write(client, key));
@@ -82,7 +81,7 @@ class CertificateExchangeIT {
                     .endpoints(started.endpoints().split(","))
                     .trust(Identity.userIn(files).resolve("ca.crt"))
                     .login("report", () -> password)
-                    .deadline(SOON) // The slow hash of a password, on a machine that is busy.
+                    .deadline(TIMEOUT) // The slow hash of a password, on a machine that is busy.
                     .connectTimeout(LiveCertificates.LOOK_EVERY.multipliedBy(2))
                     .build();
             writers.execute(() -> {
@@ -98,7 +97,7 @@ class CertificateExchangeIT {
             }
             over.set(true);
             writers.shutdown();
-            assertThat(writers.awaitTermination(SOON.toSeconds(), TimeUnit.SECONDS))
+            assertThat(writers.awaitTermination(TIMEOUT.toSeconds(), TimeUnit.SECONDS))
                     .isTrue();
             assertThat(failed).isEmpty();
             Identity.use(files); // This process, too, has other certificates now.
@@ -153,9 +152,7 @@ class CertificateExchangeIT {
             add(directory.resolve("ca.crt"), nextMembers);
             add(directory.resolve("clients-ca.crt"), nextUsers);
         }
-        await("the next authorities")
-                .atMost(SOON)
-                .until(() -> acceptedBy(next) == members().size());
+        await("the next authorities").until(() -> acceptedBy(next) == members().size());
 
         for (Path directory : members()) {
             nextMembers.member(directory.getFileName().toString(), "127.0.0.1").writeOwn(directory);
@@ -163,19 +160,17 @@ class CertificateExchangeIT {
         nextMembers.member("jepsen", "127.0.0.1").writeOwn(Identity.memberIn(files));
         nextUsers.user("admin").writeOwn(Identity.userIn(files));
         await("the next certificates")
-                .atMost(SOON)
                 .until(() -> showing(nextMembers, next) == members().size());
         // The client checks its certificates as often as members do, and has reconnected by then.
         await("the client")
                 .pollDelay(LiveCertificates.LOOK_EVERY.multipliedBy(3))
-                .atMost(SOON)
                 .until(() -> true);
 
         for (Path directory : everybody()) {
             TestCertificates.writeMembersCa(directory, nextMembers);
             TestCertificates.writeUsersCa(directory, nextUsers);
         }
-        await("the end of the old ones").atMost(SOON).until(() -> acceptedBy(old) == 0);
+        await("the end of the old ones").until(() -> acceptedBy(old) == 0);
     }
 
     private static void add(Path file, TestCertificates authority) throws IOException {

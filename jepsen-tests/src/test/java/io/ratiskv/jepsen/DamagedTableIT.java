@@ -1,6 +1,6 @@
 package io.ratiskv.jepsen;
 
-import static io.ratiskv.jepsen.Scenario.TIMEOUT;
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -44,7 +44,7 @@ class DamagedTableIT {
             damaged.start();
 
             // Its background scan may meet the damage before the snapshot does.
-            await().atMost(TIMEOUT).until(() -> {
+            await().until(() -> {
                 assertThatThrownBy(() -> damaged.takeSnapshot(TIMEOUT)).isInstanceOf(IOException.class);
                 return !damaged.process().isAlive();
             });
@@ -74,7 +74,6 @@ class DamagedTableIT {
             cluster.awaitServing(damaged, TIMEOUT);
             damaged.takeSnapshot(TIMEOUT);
             await("the log to be purged")
-                    .atMost(TIMEOUT)
                     .until(() ->
                             FileDamage.find(damaged.dataDirectory(), "log_0-.*").isEmpty());
             stopAndDamage(damaged);
@@ -82,7 +81,7 @@ class DamagedTableIT {
             cluster.awaitServing(damaged, TIMEOUT);
 
             assertThat(refusedReads(damaged, KEYS)).isPositive();
-            await().atMost(TIMEOUT).until(() -> damaged.process().log().contains("cannot rebuild its damaged store"));
+            await().until(() -> damaged.process().log().contains("cannot rebuild its damaged store"));
             for (int i = 0; i < KEYS; i++) {
                 assertThat(client.get(key(i)).orElseThrow().value().toArray()).isEqualTo(value(i));
             }

@@ -1,6 +1,6 @@
 package io.ratiskv.jepsen;
 
-import static io.ratiskv.jepsen.Scenario.TIMEOUT;
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -42,10 +42,8 @@ class DiskFullIT {
             member.kill();
             member.set("storage.min-free-bytes", "1024TiB").start();
             cluster.awaitServing(member, TIMEOUT);
-            await().atMost(TIMEOUT)
-                    .untilAsserted(
-                            () -> assertThat(member.status().orElseThrow().getAlarmsList())
-                                    .anyMatch(alarm -> alarm.contains("space")));
+            await().untilAsserted(() -> assertThat(member.status().orElseThrow().getAlarmsList())
+                    .anyMatch(alarm -> alarm.contains("space")));
 
             assertThatThrownBy(() -> client.put("refused", "1"))
                     .isInstanceOfSatisfying(
@@ -70,13 +68,11 @@ class DiskFullIT {
             Path filler = disk.fillUpTo(8);
             // Until the guard looks, writes go through: each try has a key of its own, and the last one was refused.
             AtomicInteger tries = new AtomicInteger();
-            await().atMost(TIMEOUT)
-                    .untilAsserted(() -> assertThatThrownBy(() -> client.withDeadline(Duration.ofSeconds(1))
-                                    .put("try/" + tries.incrementAndGet(), "1"))
-                            .isInstanceOf(KvException.class)
-                            .hasMessageContaining("space")
-                            .satisfies(
-                                    e -> assertThat(((KvException) e).outcome()).isEqualTo(Outcome.NOT_APPLIED)));
+            await().untilAsserted(() -> assertThatThrownBy(
+                            () -> client.withDeadline(Duration.ofSeconds(1)).put("try/" + tries.incrementAndGet(), "1"))
+                    .isInstanceOf(KvException.class)
+                    .hasMessageContaining("space")
+                    .satisfies(e -> assertThat(((KvException) e).outcome()).isEqualTo(Outcome.NOT_APPLIED)));
             assertThat(client.get("before").orElseThrow().valueText()).isEqualTo("1");
             assertThat(cluster.member("n1").status().orElseThrow().getAlarmsList())
                     .anyMatch(alarm -> alarm.contains("space"));

@@ -1,6 +1,6 @@
 package io.ratiskv.jepsen;
 
-import static io.ratiskv.jepsen.Scenario.TIMEOUT;
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -37,7 +37,7 @@ class ExactlyOnceIT {
                     CompletableFuture.supplyAsync(() -> counter.run(INCREMENTS));
             for (int kills = 1; kills <= 2; kills++) {
                 int third = kills * INCREMENTS / 3;
-                await().atMost(TIMEOUT).until(() -> run.isDone() || counter.acknowledged() > third);
+                await().until(() -> run.isDone() || counter.acknowledged() > third);
                 Member leader = cluster.awaitLeader(TIMEOUT);
                 leader.kill();
                 cluster.awaitLeaderOtherThan(leader, TIMEOUT);
@@ -86,8 +86,7 @@ class ExactlyOnceIT {
             while (!run.isDone()) {
                 long before = counter.acknowledged();
                 // Looked at often: all increments take half a second on a quick machine.
-                await().atMost(TIMEOUT)
-                        .pollDelay(Duration.ZERO)
+                await().pollDelay(Duration.ZERO)
                         .pollInterval(Duration.ofMillis(2))
                         .until(() -> run.isDone() || counter.acknowledged() > before + INCREMENTS / 20);
                 cluster.members().forEach(m -> m.proxy().cutAll());

@@ -1,6 +1,6 @@
 package io.ratiskv.jepsen;
 
-import static io.ratiskv.jepsen.Scenario.TIMEOUT;
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -46,7 +46,6 @@ class ForgottenEntriesIT {
             assertThat(nemesis.evidence()).isPresent();
             cluster.awaitSameState(TIMEOUT);
             await("the data that was set aside to be deleted")
-                    .atMost(TIMEOUT)
                     .until(() -> cluster.members().stream()
                             .noneMatch(member ->
                                     Files.exists(member.dataDirectory().resolve("earlier"))));
@@ -67,11 +66,11 @@ class ForgottenEntriesIT {
             long copied = victim.logEnd().orElseThrow();
             cluster.member("n3").kill();
             scenario.client(cluster).put("key", "acknowledged");
-            await().atMost(TIMEOUT).until(() -> witness.knownCommitOf(victim) > copied);
+            await().until(() -> witness.knownCommitOf(victim) > copied);
             witness.process().pause();
             rollBack(victim, copy);
             victim.start();
-            await().atMost(TIMEOUT).until(() -> victim.status().isPresent());
+            await().until(() -> victim.status().isPresent());
 
             witness.process().resume();
 
@@ -104,7 +103,7 @@ class ForgottenEntriesIT {
                 client.put("lost/" + i, "acknowledged");
             }
             long last = witness.logEnd().orElseThrow();
-            await().atMost(TIMEOUT).until(() -> LogFiles.committed(witness.dataDirectory()) >= last);
+            await().until(() -> LogFiles.committed(witness.dataDirectory()) >= last);
             witness.kill();
             rollBack(victim, copy);
             victim.start();
@@ -121,7 +120,6 @@ class ForgottenEntriesIT {
             long term = leader.status().orElseThrow().getTerm();
             leader.takeSnapshot(TIMEOUT);
             await("the log before term " + term + " to be purged")
-                    .atMost(TIMEOUT)
                     .ignoreExceptions()
                     .until(() -> FileDamage.find(leader.dataDirectory(), "log_\\d+-\\d+")
                             .isEmpty());
@@ -141,7 +139,6 @@ class ForgottenEntriesIT {
 
     private static void moveLeader(KvClient client, Member to) {
         await(to.id() + " to lead")
-                .atMost(TIMEOUT)
                 .ignoreExceptions()
                 .untilAsserted(() -> client.admin().change(MembershipChange.moveLeader(to.id())));
     }

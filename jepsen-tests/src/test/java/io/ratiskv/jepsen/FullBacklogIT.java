@@ -1,5 +1,6 @@
 package io.ratiskv.jepsen;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -23,7 +24,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** A backlog has used up the space, and a consumer that starts afterwards drains it. */
 class FullBacklogIT {
-    private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final int MESSAGES = 48;
     private static final int BODY_BYTES = 512 * 1024;
 
@@ -44,18 +44,16 @@ class FullBacklogIT {
                 db.queues().send(Message.toTopic("shop").body(Bytes.of(Load.value(i, BODY_BYTES))));
             }
             Scenario.restartAs(cluster, member, member.set(setting, limit).command());
-            await().atMost(TIMEOUT)
-                    .untilAsserted(() -> assertThatThrownBy(
-                                    () -> db.withDeadline(Duration.ofSeconds(1)).put("refused", ""))
-                            .isInstanceOf(OutOfSpaceException.class));
+            await().untilAsserted(() -> assertThatThrownBy(
+                            () -> db.withDeadline(Duration.ofSeconds(1)).put("refused", ""))
+                    .isInstanceOf(OutOfSpaceException.class));
 
             db.queues().declare(QueueSpec.of("orders"));
             db.queues().bind("shop", "orders");
             ConsumeHandle consumer =
                     db.queues().consume(Consume.from("orders"), (message, tx) -> tx.put("seen/" + message.id(), ""));
             try (consumer) {
-                await().atMost(TIMEOUT)
-                        .until(() -> db.queues().details("orders").info().messages() == 0);
+                await().until(() -> db.queues().details("orders").info().messages() == 0);
             }
 
             assertThat(db.range(Range.prefix("seen/")).entries()).hasSize(MESSAGES);

@@ -1,6 +1,6 @@
 package io.ratiskv.jepsen;
 
-import static io.ratiskv.jepsen.Scenario.TIMEOUT;
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -183,7 +183,6 @@ class InterruptedFillIT {
 
         filled.start();
         await("the snapshot to be installed")
-                .atMost(TIMEOUT)
                 .failFast("the leader sends tables again", () -> link.bytes() > sentMax)
                 .until(() -> filled.status()
                         .filter(status -> status.getSnapshotIndex() > 0)
@@ -220,7 +219,6 @@ class InterruptedFillIT {
     /** Files of a running member may disappear while they are listed. */
     private static void awaitStep(String step, Callable<Boolean> reached) {
         await(step)
-                .atMost(TIMEOUT)
                 .pollInterval(Duration.ofMillis(20))
                 .ignoreException(UncheckedIOException.class)
                 .until(reached);

@@ -1,6 +1,6 @@
 package io.ratiskv.jepsen;
 
-import static io.ratiskv.jepsen.Scenario.TIMEOUT;
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ratiskv.jepsen.cluster.Directories;
@@ -32,7 +32,6 @@ final class KvctlProcess implements AutoCloseable {
 
     private static final Pattern CHILD_TICKS = Pattern.compile("stat \\d+ \\(bash\\)(?: \\S+){13} (\\d+) (\\d+) ");
     private static final int MILLIS_PER_TICK = 10;
-    private static final int METRICS_TIMEOUT_MILLIS = 30_000;
 
     private final ServerProcess process;
     private final List<String> line;
@@ -149,8 +148,8 @@ final class KvctlProcess implements AutoCloseable {
                     (HttpURLConnection) URI.create("http://127.0.0.1:" + metricsPort + "/metrics")
                             .toURL()
                             .openConnection();
-            connection.setConnectTimeout(METRICS_TIMEOUT_MILLIS);
-            connection.setReadTimeout(METRICS_TIMEOUT_MILLIS);
+            connection.setConnectTimeout((int) TIMEOUT.toMillis());
+            connection.setReadTimeout((int) TIMEOUT.toMillis());
             try (InputStream body = connection.getInputStream()) {
                 return new String(body.readAllBytes(), StandardCharsets.UTF_8)
                         .lines()

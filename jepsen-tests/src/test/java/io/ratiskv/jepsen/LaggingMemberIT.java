@@ -1,6 +1,6 @@
 package io.ratiskv.jepsen;
 
-import static io.ratiskv.jepsen.Scenario.TIMEOUT;
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -66,7 +66,6 @@ class LaggingMemberIT {
             assertThat(cluster.awaitSameState(TIMEOUT).getHash()).isEqualTo(state.getHash());
             // It took none itself. Files of a live member may go while they are listed.
             await("snapshots of the wiped member")
-                    .atMost(TIMEOUT)
                     .ignoreExceptionsInstanceOf(UncheckedIOException.class)
                     .until(() -> !FileDamage.find(wiped.dataDirectory(), "MANIFEST.ratiskv")
                             .isEmpty());

@@ -1,6 +1,6 @@
 package io.ratiskv.jepsen;
 
-import static io.ratiskv.jepsen.Scenario.TIMEOUT;
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -75,7 +75,6 @@ class MembershipIT {
                 Scenario scenario = new Scenario()) {
             cluster.member("n3").start();
             await("n3 to have an identity")
-                    .atMost(TIMEOUT)
                     .until(() ->
                             Files.exists(cluster.member("n3").dataDirectory().resolve("member.properties")));
             cluster.member("n1").start();

@@ -1,6 +1,6 @@
 package io.ratiskv.jepsen;
 
-import static io.ratiskv.jepsen.Scenario.TIMEOUT;
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -235,7 +235,6 @@ class MembershipSequenceIT {
             others.forEach(paused ? member -> member.process().resume() : Member::start);
             awaitComplete();
             await("the founder to report the writes that it has kept")
-                    .atMost(TIMEOUT)
                     .ignoreExceptions()
                     .untilAsserted(() -> assertThat(status(founder).getAlarmsList())
                             .anyMatch(alarm -> alarm.contains("only copy of acknowledged writes")));
@@ -261,7 +260,6 @@ class MembershipSequenceIT {
         /** Repeats a refused change: on a busy machine, a running member can miss the leader's timeout. */
         private void change(MembershipChange change) {
             await(change.toString())
-                    .atMost(TIMEOUT)
                     .pollInSameThread()
                     .ignoreExceptionsMatching(failure -> failure instanceof MembershipException refused
                             && (refused.reason() == MembershipException.Reason.UNREACHABLE
@@ -291,7 +289,6 @@ class MembershipSequenceIT {
         /** Waits until every member serves the original history, and lists exactly the running incarnations. */
         private void awaitComplete() {
             await("the cluster to be complete")
-                    .atMost(TIMEOUT)
                     .pollInterval(Duration.ofMillis(250))
                     .failFast(() -> assertThat(current.values())
                             .as("the processes of the members")
@@ -351,7 +348,7 @@ class MembershipSequenceIT {
             /** Waits for two writes, because the first may have begun before this call. */
             void awaitProgress() {
                 int target = written.get() + 2;
-                await().atMost(TIMEOUT).untilAsserted(() -> {
+                await().untilAsserted(() -> {
                     if (task.isDone()) {
                         task.get(); // Throws what has ended it.
                     }

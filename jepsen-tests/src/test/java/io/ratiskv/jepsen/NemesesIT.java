@@ -1,6 +1,6 @@
 package io.ratiskv.jepsen;
 
-import static io.ratiskv.jepsen.Scenario.TIMEOUT;
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -84,6 +84,6 @@ class NemesesIT {
 
     private static void awaitMore(LedgerWorkload ledger) {
         int now = ledger.acknowledged();
-        await().atMost(TIMEOUT).until(() -> ledger.acknowledged() > now + 20);
+        await().until(() -> ledger.acknowledged() > now + 20);
     }
 }

@@ -1,5 +1,6 @@
 package io.ratiskv.jepsen;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
@@ -35,7 +36,6 @@ import org.junit.jupiter.api.Test;
 
 /** Tests quotas and the watch reserve through the client on a secured member. Each test uses its own teams. */
 class QuotasIT {
-    private static final Duration SOON = Duration.ofMinutes(1);
     private static final int WATCHES_MAX = 20;
 
     private static LocalCluster cluster;
@@ -64,9 +64,8 @@ class QuotasIT {
         try (KvClient db = team("bytes")) {
             db.put("bytes/1", "v".repeat(53));
             Quota quota = set("bytes", Resource.BYTES, 100);
-            await().atMost(SOON)
-                    .untilAsserted(() -> assertThat(db.accessControl().quotas())
-                            .containsExactly(new QuotaUsage(quota, OptionalLong.of(60), false)));
+            await().untilAsserted(() -> assertThat(db.accessControl().quotas())
+                    .containsExactly(new QuotaUsage(quota, OptionalLong.of(60), false)));
 
             assertThatThrownBy(() -> db.put("bytes/2", "v".repeat(53)))
                     .isInstanceOfSatisfying(QuotaExceededException.class, refused -> {
@@ -102,7 +101,7 @@ class QuotasIT {
             long lease = db.leases().grantOnce(Duration.ofMinutes(10));
 
             try (Deliveries deliveries = db.queues().take(Consume.from("flood.q"))) {
-                var delivery = deliveries.poll(SOON).orElseThrow();
+                var delivery = deliveries.poll(TIMEOUT).orElseThrow();
                 set("flood", Resource.RATE, 1);
                 List<? extends CompletableFuture<?>> flood = IntStream.range(0, 500)
                         .mapToObj(i -> db.async().put("flood/" + i, "v"))
@@ -143,9 +142,7 @@ class QuotasIT {
 
             open.remove(0).close();
             open.remove(0).close();
-            await().atMost(SOON)
-                    .ignoreExceptionsInstanceOf(KvException.class)
-                    .until(() -> open.add(watch(greedy, "greedy/more")));
+            await().ignoreExceptionsInstanceOf(KvException.class).until(() -> open.add(watch(greedy, "greedy/more")));
         } finally {
             open.forEach(WatchStream::close);
         }
@@ -153,7 +150,7 @@ class QuotasIT {
 
     private static WatchStream watch(KvClient db, String key) throws InterruptedException {
         WatchStream watch = db.watch(Watch.key(key));
-        assertThat(watch.poll(SOON)).isPresent();
+        assertThat(watch.poll(TIMEOUT)).isPresent();
         return watch;
     }
 

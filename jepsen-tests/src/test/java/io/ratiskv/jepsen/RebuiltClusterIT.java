@@ -1,6 +1,6 @@
 package io.ratiskv.jepsen;
 
-import static io.ratiskv.jepsen.Scenario.TIMEOUT;
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -40,9 +40,8 @@ class RebuiltClusterIT {
                     .maxAge(Duration.ofHours(1))
                     .build();
             db.watch(Watch.prefix("app/").fromSnapshot(), new Recorder());
-            await().atMost(TIMEOUT)
-                    .until(() ->
-                            cache.get("app/mode").exists() && cache.statistics().entries() == 1 && !items.isEmpty());
+            await().until(() ->
+                    cache.get("app/mode").exists() && cache.statistics().entries() == 1 && !items.isEmpty());
 
             Member member = cluster.members().get(0);
             member.killAndWipe();
@@ -51,7 +50,7 @@ class RebuiltClusterIT {
             KvClient other = scenario.client(cluster);
             assertThat(other.put("app/mode", "new").revision()).isEqualTo(written);
 
-            await().atMost(TIMEOUT).untilAsserted(() -> {
+            await().untilAsserted(() -> {
                 assertThat(cache.get("app/mode").entry().map(KeyValue::valueText))
                         .contains("new");
                 assertThat(items)

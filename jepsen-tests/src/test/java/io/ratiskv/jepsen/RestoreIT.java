@@ -1,6 +1,6 @@
 package io.ratiskv.jepsen;
 
-import static io.ratiskv.jepsen.Scenario.TIMEOUT;
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -64,7 +64,7 @@ class RestoreIT {
                     acknowledged.incrementAndGet();
                 }
             });
-            await().atMost(TIMEOUT).until(() -> acknowledged.get() > 50);
+            await().until(() -> acknowledged.get() > 50);
 
             long promised = acknowledged.get();
             Path file = save(clients.get(1), "prefix");
@@ -142,9 +142,8 @@ class RestoreIT {
             NearCache cache = NearCache.of(client, KeyRange.prefix("kept"))
                     .maxAge(Duration.ofHours(1))
                     .build();
-            await().atMost(TIMEOUT)
-                    .until(() -> cache.get("kept").entry().isPresent()
-                            && cache.statistics().entries() > 0);
+            await().until(() ->
+                    cache.get("kept").entry().isPresent() && cache.statistics().entries() > 0);
 
             // The write is sent, and its response is lost.
             old.setFaults(ProxyFaults.lossy(1, 0));
@@ -156,7 +155,7 @@ class RestoreIT {
                     return e;
                 }
             });
-            await("the write to be applied").atMost(TIMEOUT).until(() -> appliedUnseen(old));
+            await("the write to be applied").until(() -> appliedUnseen(old));
             old.members().forEach(Member::kill);
             old.setFaults(ProxyFaults.NONE);
             old.close();
@@ -236,7 +235,7 @@ class RestoreIT {
                     64,
                     Load.UNLIMITED,
                     n -> client.async().put(Put.of(Load.key("load/", n % 10_000), Load.value(n, valueBytes))))) {
-                await().atMost(TIMEOUT).until(() -> load.succeeded() > 640);
+                await().until(() -> load.succeeded() > 640);
                 file = timed("backup", () -> save(scenario.client(old), "large"));
                 System.out.println("puts during the backup: " + load.stop().requireNoFailure());
             }
@@ -246,9 +245,8 @@ class RestoreIT {
             NearCache cache = NearCache.of(client, KeyRange.prefix("load/"))
                     .maxAge(Duration.ofHours(1))
                     .build();
-            await().atMost(TIMEOUT)
-                    .until(() -> cache.get(Load.key("load/", 0)).entry().isPresent()
-                            && cache.statistics().entries() > 0);
+            await().until(() -> cache.get(Load.key("load/", 0)).entry().isPresent()
+                    && cache.statistics().entries() > 0);
             old.close();
 
             try (cache;

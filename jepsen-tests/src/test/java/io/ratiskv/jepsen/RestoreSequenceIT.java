@@ -1,6 +1,6 @@
 package io.ratiskv.jepsen;
 
-import static io.ratiskv.jepsen.Scenario.TIMEOUT;
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -369,7 +369,6 @@ class RestoreSequenceIT {
 
     static void eventually(String what, ThrowingRunnable assertion) {
         await(what)
-                .atMost(TIMEOUT)
                 .pollInterval(Duration.ofMillis(200))
                 .pollInSameThread()
                 .dontCatchUncaughtExceptions()

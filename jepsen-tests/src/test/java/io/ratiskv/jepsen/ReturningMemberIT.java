@@ -1,6 +1,6 @@
 package io.ratiskv.jepsen;
 
-import static io.ratiskv.jepsen.Scenario.TIMEOUT;
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -71,7 +71,6 @@ class ReturningMemberIT {
         long copied = member.logEnd().orElseThrow();
         client.put("after", "2");
         await("another member to learn what " + member.id() + " has committed")
-                .atMost(TIMEOUT)
                 .until(() -> cluster.members().stream()
                         .anyMatch(other -> !other.id().equals(member.id()) && other.knownCommitOf(member) > copied));
 
@@ -82,7 +81,6 @@ class ReturningMemberIT {
 
         assertThat(member.process().log()).contains("is older than what this member has acknowledged");
         await("a new incarnation of " + member.id())
-                .atMost(TIMEOUT)
                 .until(() -> !MembershipIT.incarnations(member).get(member.id()).equals(before.get(member.id())));
         cluster.awaitSameState(TIMEOUT);
     }
@@ -105,7 +103,6 @@ class ReturningMemberIT {
         away.start();
 
         await("the removed member to respond")
-                .atMost(TIMEOUT)
                 .ignoreExceptions()
                 .until(() -> client.admin().change(MembershipIT.adding(away)));
 
@@ -140,7 +137,6 @@ class ReturningMemberIT {
 
         // The outdated incarnation exits when it learns that it was replaced. Restart it, as a supervisor would.
         await(member.id() + " to serve")
-                .atMost(TIMEOUT)
                 .ignoreExceptionsInstanceOf(IllegalStateException.class)
                 .until(() -> {
                     if (!member.process().isAlive()) {

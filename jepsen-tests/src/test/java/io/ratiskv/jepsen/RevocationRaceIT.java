@@ -1,5 +1,6 @@
 package io.ratiskv.jepsen;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ratiskv.client.Grant;
@@ -35,7 +36,6 @@ import org.junit.jupiter.api.Test;
  */
 @Tag("soak")
 class RevocationRaceIT {
-    private static final Duration SOON = Duration.ofSeconds(60);
     private static final int ROUNDS = Integer.getInteger("rounds", 12);
     private static final long ROUND_MILLIS = 1_000;
     private static final String KEY = "k";
@@ -62,9 +62,9 @@ class RevocationRaceIT {
                         LocalCluster.start(ClusterSpec.named("revocation").secured());
                 KvClient admin = Identity.of(KvClient.builder())
                         .endpoints(cluster.endpoints().split(","))
-                        .deadline(SOON)
+                        .deadline(TIMEOUT)
                         .build()) {
-            cluster.awaitLeader(SOON);
+            cluster.awaitLeader(TIMEOUT);
             admin.put(KEY, "public");
             admin.accessControl()
                     .grant(
@@ -95,7 +95,7 @@ class RevocationRaceIT {
             }
             over.set(true);
             threads.shutdown();
-            assertThat(threads.awaitTermination(SOON.toSeconds(), TimeUnit.SECONDS))
+            assertThat(threads.awaitTermination(TIMEOUT.toSeconds(), TimeUnit.SECONDS))
                     .isTrue();
         } finally {
             over.set(true);

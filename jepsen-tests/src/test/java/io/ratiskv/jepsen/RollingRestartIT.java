@@ -1,6 +1,6 @@
 package io.ratiskv.jepsen;
 
-import static io.ratiskv.jepsen.Scenario.TIMEOUT;
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 
 import io.ratiskv.jepsen.cluster.ClusterSpec;
 import io.ratiskv.jepsen.cluster.LocalCluster;

@@ -1,5 +1,6 @@
 package io.ratiskv.jepsen;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -53,7 +54,6 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class RoundTripsIT {
-    private static final Duration TIMEOUT = Duration.ofMinutes(1);
     private static final Duration DISTANCE = Duration.ofMillis(300);
     private static final int TRIES = 5;
 
@@ -74,8 +74,7 @@ class RoundTripsIT {
         cluster = EmbeddedCluster.of(directory, 3, "--raft.election-timeout-min=3s", "--raft.election-timeout-max=6s");
         cluster.members().forEach(member -> member.parts(new Counting(member)));
         cluster.start().members().forEach(EmbeddedMember::awaitReady);
-        await().atMost(TIMEOUT)
-                .until(() -> logs.values().stream().anyMatch(log -> log.roundTripNanos() >= DISTANCE.toNanos()));
+        await().until(() -> logs.values().stream().anyMatch(log -> log.roundTripNanos() >= DISTANCE.toNanos()));
         String follower = cluster.members().stream()
                 .filter(member -> !logs.get(member).status().isLeader())
                 .findFirst()
@@ -182,14 +181,14 @@ class RoundTripsIT {
         Semaphore acquired = new Semaphore(0);
         CompletableFuture<Void> counted = new CompletableFuture<>();
         lock.lockAndGetFence();
-        await().atMost(TIMEOUT).until(() -> sum("ratiskv_watch_open_watches") == 0);
+        await().until(() -> sum("ratiskv_watch_open_watches") == 0);
         FutureTask<Boolean> waiter = new FutureTask<>(() -> lock.whileHeld(fence -> {
             acquired.release();
             counted.join();
             return true;
         }));
         new Thread(waiter, "waiter").start();
-        await().atMost(TIMEOUT).until(() -> sum("ratiskv_watch_open_watches") > 0);
+        await().until(() -> sum("ratiskv_watch_open_watches") > 0);
         db.put("key", "follows the grants in the background");
         Trips trips = count(() -> {
             lock.unlock();
@@ -229,9 +228,7 @@ class RoundTripsIT {
             long before = entries.get();
             while (writes.size() < 16) {
                 writes.add(db.async().put("key", "value"));
-                await().atMost(TIMEOUT)
-                        .pollInterval(Duration.ofMillis(5))
-                        .until(() -> entries.get() - before >= writes.size());
+                await().pollInterval(Duration.ofMillis(5)).until(() -> entries.get() - before >= writes.size());
             }
             assertThat(writes).noneMatch(CompletableFuture::isDone);
         } finally {

@@ -1,5 +1,6 @@
 package io.ratiskv.jepsen;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -32,8 +33,6 @@ import java.util.function.Supplier;
 
 /** Shared test support: small members, clients that close with the test, restarts and checks of histories. */
 final class Scenario implements AutoCloseable {
-    /** A virtual disk can block every sync for a minute. Waits end as soon as their condition holds. */
-    static final Duration TIMEOUT = Duration.ofMinutes(3);
 
     /** The limit that docs/operate/operations.md states. */
     private static final Duration SHUTDOWN_MAX = Duration.ofSeconds(30);

@@ -1,5 +1,6 @@
 package io.ratiskv.jepsen;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -59,7 +60,6 @@ class SecuredLoadIT {
     private static final int FIRST_PORT = 10_000;
 
     private static final byte TLS_HANDSHAKE = 0x16;
-    private static final Duration SOON = Duration.ofSeconds(60);
 
     /** Less than the members' timeout for a silent connection, so the new client cannot depend on one expiring. */
     private static final double NEWCOMER_SECONDS_MAX = 8;
@@ -82,7 +82,7 @@ class SecuredLoadIT {
                 .setting("n1", "http.listen", "127.0.0.1:" + probes);
         try (LocalCluster cluster = LocalCluster.start(spec);
                 KvClient client = client(cluster)) {
-            cluster.awaitLeader(SOON);
+            cluster.awaitLeader(TIMEOUT);
             for (int round = 1; round <= ROUNDS; round++) {
                 long end = System.nanoTime() + COMING.toNanos();
                 BooleanSupplier quietEnded = () -> System.nanoTime() - end > 0;
@@ -145,7 +145,7 @@ class SecuredLoadIT {
                 .productionJvm("1g")
                 .setting("limits.max-connections", Integer.toString(RETURNING + 100));
         try (LocalCluster cluster = LocalCluster.start(spec)) {
-            Member leader = cluster.awaitLeader(SOON);
+            Member leader = cluster.awaitLeader(TIMEOUT);
             Path user = Identity.userIn(cluster.directory().resolve("certificates"));
             try (ReturningClients clients = new ReturningClients(address(leader), user, RETURNING, read)) {
                 long begun = System.nanoTime();
@@ -170,7 +170,7 @@ class SecuredLoadIT {
     private static void awaitAllServed(ReturningClients clients) {
         for (int percent = 5; percent <= 100; percent += 5) {
             int least = RETURNING * percent / 100;
-            await(percent + " % of the clients").atMost(SOON).until(clients::served, served -> served >= least);
+            await(percent + " % of the clients").until(clients::served, served -> served >= least);
         }
     }
 
@@ -181,7 +181,7 @@ class SecuredLoadIT {
     private static KvClient client(LocalCluster cluster) {
         return Identity.of(KvClient.builder())
                 .endpoints(cluster.endpoints().split(","))
-                .deadline(SOON)
+                .deadline(TIMEOUT)
                 .build();
     }
 

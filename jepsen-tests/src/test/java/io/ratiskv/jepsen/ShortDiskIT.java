@@ -1,6 +1,6 @@
 package io.ratiskv.jepsen;
 
-import static io.ratiskv.jepsen.Scenario.TIMEOUT;
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -48,14 +48,13 @@ class ShortDiskIT {
             byte[] body = new byte[500_000];
             new Random(1).nextBytes(body);
             client.queues().send(Message.to("mail").body(body));
-            await("n1 to lead").atMost(TIMEOUT).ignoreExceptions().until(() -> {
+            await("n1 to lead").ignoreExceptions().until(() -> {
                 client.admin().change(MembershipChange.moveLeader("n1"));
                 return cluster.awaitLeader(TIMEOUT).id().equals("n1");
             });
             cluster.member("n3").kill();
             Path filler = disk.fillUpTo(12);
             await("the alarm")
-                    .atMost(TIMEOUT)
                     .until(() -> member.status()
                             .filter(status -> status.getAlarmsCount() > 0)
                             .isPresent());

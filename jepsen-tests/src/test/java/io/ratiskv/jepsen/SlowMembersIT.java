@@ -9,6 +9,7 @@ import io.ratiskv.jepsen.fault.CpuLimit;
 import io.ratiskv.jepsen.wire.WireConnection;
 import io.ratiskv.protocol.Consistency;
 import io.ratiskv.testing.RequiredTools;
+import io.ratiskv.testing.Timeouts;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -55,7 +56,7 @@ class SlowMembersIT {
                     .until(() -> cluster.members().stream()
                             .allMatch(member -> member.process().log().contains(" leads term ")));
             for (Member member : cluster.members()) {
-                try (WireConnection connection = member.connect(Scenario.TIMEOUT)) {
+                try (WireConnection connection = member.connect(Timeouts.TIMEOUT)) {
                     await(member.id() + " to serve")
                             .atMost(TIMEOUT)
                             .pollInterval(Duration.ofSeconds(1))

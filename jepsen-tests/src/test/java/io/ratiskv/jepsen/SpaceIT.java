@@ -1,5 +1,6 @@
 package io.ratiskv.jepsen;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -44,7 +45,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The cluster runs out of space and recovers through client deletes or consumers alone. */
 class SpaceIT {
-    private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final Duration REFUSED_FOR = Duration.ofSeconds(4);
     private static final int VALUE_BYTES = 32 * 1024;
     private static final int WRITERS = 4;
@@ -145,17 +145,16 @@ class SpaceIT {
                 OptionalLong process = cluster.member("n3").process().pid();
                 client.put("before", "1");
                 Path filler = fillUpTo(disk, 20);
-                await().atMost(TIMEOUT)
-                        .untilAsserted(() -> assertThatThrownBy(() -> client.withDeadline(Duration.ofSeconds(5))
-                                        .put("refused", "1"))
-                                .isInstanceOfSatisfying(OutOfSpaceException.class, e -> {
-                                    assertThat(e).hasMessageContaining("member n3");
-                                    assertThat(e.setting()).isEqualTo("storage.critical-free-bytes");
-                                }));
+                await().untilAsserted(() -> assertThatThrownBy(
+                                () -> client.withDeadline(Duration.ofSeconds(5)).put("refused", "1"))
+                        .isInstanceOfSatisfying(OutOfSpaceException.class, e -> {
+                            assertThat(e).hasMessageContaining("member n3");
+                            assertThat(e.setting()).isEqualTo("storage.critical-free-bytes");
+                        }));
                 client.delete("before");
                 assertThat(cluster.member("n3").process().pid()).isEqualTo(process);
                 cluster.member("n3").kill();
-                await().atMost(TIMEOUT).ignoreExceptions().until(() -> {
+                await().ignoreExceptions().until(() -> {
                     client.put("without it", "1");
                     return true;
                 });
@@ -222,7 +221,6 @@ class SpaceIT {
                     .requireNoFailure();
             deleted.forEach(stored::remove);
             await("the alarms to clear")
-                    .atMost(TIMEOUT)
                     .until(() -> cluster.members().stream()
                             .allMatch(member -> member.status()
                                     .filter(status -> status.getAlarmsCount() == 0)

@@ -1,5 +1,6 @@
 package io.ratiskv.jepsen;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -26,7 +27,7 @@ class SpareLeasesIT {
         try (EmbeddedMember member = EmbeddedMember.startAlone(directory).awaitReady();
                 KvClient db = KvClient.builder()
                         .endpoints(member.endpoint())
-                        .deadline(Scenario.TIMEOUT)
+                        .deadline(TIMEOUT)
                         .build()) {
             FencedLock lock = FencedLock.of(db, "a", TTL);
             HeldTask<Long> ownLease =
@@ -63,16 +64,15 @@ class SpareLeasesIT {
             FencedLock deleted = FencedLock.of(db, "deleted", Duration.ofSeconds(10));
             deleted.lockAndGetFence();
             db.delete(deleted.key());
-            await().atMost(Scenario.TIMEOUT).pollInSameThread().until(() -> !deleted.isHeld());
+            await().pollInSameThread().until(() -> !deleted.isHeld());
             deleted.unlock();
 
-            await().atMost(Scenario.TIMEOUT).until(() -> db.leases().list().isEmpty());
+            await().until(() -> db.leases().list().isEmpty());
         }
     }
 
     /** An unlock does not wait for a slow member. */
     private static void awaitRelease(KvClient db) {
-        await().atMost(Scenario.TIMEOUT)
-                .until(() -> db.range(Range.prefix("a/")).entries().isEmpty());
+        await().until(() -> db.range(Range.prefix("a/")).entries().isEmpty());
     }
 }

@@ -1,6 +1,6 @@
 package io.ratiskv.jepsen;
 
-import static io.ratiskv.jepsen.Scenario.TIMEOUT;
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -142,7 +142,6 @@ class StandbyIT {
     private static void assertEachMessageHasOneEffect(
             KvClient client, List<String> queues, List<Recorded> calls, Map<String, String> promoted) {
         await("the promoted queues to drain")
-                .atMost(TIMEOUT)
                 .until(() -> queues.stream()
                         .allMatch(queue ->
                                 client.queues().find(queue).orElseThrow().messages() == 0));

@@ -1,6 +1,6 @@
 package io.ratiskv.jepsen;
 
-import static io.ratiskv.jepsen.Scenario.TIMEOUT;
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -123,7 +123,7 @@ class TlsMigrationIT {
 
     private void awaitWrites() {
         long target = appliedIndex() + 200;
-        await("the writers to make progress").atMost(TIMEOUT).until(() -> appliedIndex() > target);
+        await("the writers to make progress").until(() -> appliedIndex() > target);
     }
 
     private long appliedIndex() {

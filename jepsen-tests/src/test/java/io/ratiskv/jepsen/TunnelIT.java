@@ -1,6 +1,6 @@
 package io.ratiskv.jepsen;
 
-import static io.ratiskv.jepsen.Scenario.TIMEOUT;
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -79,10 +79,9 @@ class TunnelIT {
                     item = watch.poll(TIMEOUT).orElseThrow();
                 }
                 assertThat(item.revision()).isEqualTo(revision);
-                await().atMost(TIMEOUT)
-                        .untilAsserted(() -> assertThatThrownBy(() -> db.admin().status(lost.endpoint()))
-                                .isInstanceOf(UnavailableException.class)
-                                .hasMessageContainingAll("no such host", "cannot reach it either"));
+                await().untilAsserted(() -> assertThatThrownBy(() -> db.admin().status(lost.endpoint()))
+                        .isInstanceOf(UnavailableException.class)
+                        .hasMessageContainingAll("no such host", "cannot reach it either"));
             }
         }
     }
@@ -109,7 +108,7 @@ class TunnelIT {
 
                 String via =
                         "\"user\":\"ann\",\"via\":\"" + relay.id() + "\",\"address\":\"127.0.0.1\",\"request\":\"put\"";
-                await().atMost(TIMEOUT).pollInSameThread().ignoreExceptions().untilAsserted(() -> {
+                await().pollInSameThread().ignoreExceptions().untilAsserted(() -> {
                     // On a busy machine, an election may have made the relay the leader.
                     if (cluster.awaitLeader(TIMEOUT) == relay) {
                         moveLeader(admin, cluster);
@@ -145,9 +144,8 @@ class TunnelIT {
                 admin.accessControl().disableUser("ann");
                 // The first write may be lost with its tunnel, and then has an unknown outcome.
                 assertThatThrownBy(() -> ann.put("ann/2", "too late")).isInstanceOf(KvException.class);
-                await().atMost(TIMEOUT)
-                        .untilAsserted(() -> assertThatThrownBy(() -> ann.put("ann/2", "too late"))
-                                .isInstanceOf(PermissionDeniedException.class));
+                await().untilAsserted(() -> assertThatThrownBy(() -> ann.put("ann/2", "too late"))
+                        .isInstanceOf(PermissionDeniedException.class));
                 assertThat(admin.get("ann/2")).isEmpty();
             }
         }
@@ -208,8 +206,7 @@ class TunnelIT {
 
     /** On a busy machine, a connection to one member or a transfer of leadership may time out. */
     private static <T> T retried(Callable<T> call) {
-        return await().atMost(TIMEOUT)
-                .pollInSameThread()
+        return await().pollInSameThread()
                 .ignoreExceptionsInstanceOf(KvException.class)
                 .until(call, result -> true);
     }

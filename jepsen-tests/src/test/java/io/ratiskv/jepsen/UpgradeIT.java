@@ -1,6 +1,6 @@
 package io.ratiskv.jepsen;
 
-import static io.ratiskv.jepsen.Scenario.TIMEOUT;
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -114,7 +114,6 @@ class UpgradeIT {
                     traffic.awaitPuts(PUTS_BETWEEN_STEPS);
                 }
                 await("the leader to learn that all members read the new format")
-                        .atMost(TIMEOUT)
                         .ignoreException(ProtocolMismatchException.class)
                         .until(() -> operator.admin().protect(KeyRange.prefix("accepted/")));
                 traffic.awaitPuts(PUTS_BETWEEN_STEPS);

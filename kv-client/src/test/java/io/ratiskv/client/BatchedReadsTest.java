@@ -1,5 +1,6 @@
 package io.ratiskv.client;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -34,7 +35,7 @@ class BatchedReadsTest {
         return KvClient.builder()
                 .endpoints(member.address())
                 .attemptTimeout(Duration.ofSeconds(20))
-                .deadline(Duration.ofSeconds(20));
+                .deadline(TIMEOUT);
     }
 
     @AfterEach
@@ -191,11 +192,11 @@ class BatchedReadsTest {
         db.transactWithoutResult(tx -> {
             CompletableFuture<Integer> outer = tx.getAsync("k/0").thenApply(found -> {
                 CompletableFuture.allOf(tx.getAsync("k/1"))
-                        .orTimeout(20, TimeUnit.SECONDS)
+                        .orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS)
                         .join();
                 return tx.range(Range.all()).entries().size();
             });
-            assertThat(outer).succeedsWithin(Duration.ofSeconds(20)).isEqualTo(3);
+            assertThat(outer).succeedsWithin(TIMEOUT).isEqualTo(3);
         });
     }
 
@@ -209,7 +210,7 @@ class BatchedReadsTest {
                     CompletableFuture<Integer> second = tx.getAsync("b").thenApply(b -> first.join());
                     return first.join() + second.join();
                 }))
-                .succeedsWithin(Duration.ofSeconds(20))
+                .succeedsWithin(TIMEOUT)
                 .isEqualTo(2);
     }
 

@@ -1,5 +1,7 @@
 package io.ratiskv.client;
 
+import static io.ratiskv.testing.Timeouts.BEYOND_TIMEOUT;
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ratiskv.client.fake.FakeMember;
@@ -7,7 +9,6 @@ import io.ratiskv.client.fake.FakeMember.Action;
 import io.ratiskv.client.fake.FakeStore;
 import io.ratiskv.client.internal.connection.threads.ClientThreads;
 import io.ratiskv.protocol.Request;
-import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -32,7 +33,7 @@ class CallersCodeTest {
         // By name: it has to be looked up.
         return KvClient.builder()
                 .endpoints(member.address().replace("127.0.0.1", "localhost"))
-                .deadline(Duration.ofSeconds(20));
+                .deadline(TIMEOUT);
     }
 
     @Test
@@ -58,9 +59,7 @@ class CallersCodeTest {
         try (KvClient db = client().build()) {
             holdUpAThreadForEachProcessor(db);
             member.breakConnections();
-            Awaitility.await()
-                    .atMost(Duration.ofSeconds(15))
-                    .untilAsserted(() -> assertThat(db.get("a0")).isPresent());
+            Awaitility.await().untilAsserted(() -> assertThat(db.get("a0")).isPresent());
             end.countDown();
         }
     }
@@ -69,7 +68,7 @@ class CallersCodeTest {
     void slow_callbacks_on_every_processor_do_not_block_other_asynchronous_calls() {
         try (KvClient db = client().build()) {
             holdUpAThreadForEachProcessor(db);
-            assertThat(db.async().get("a0")).succeedsWithin(Duration.ofSeconds(15));
+            assertThat(db.async().get("a0")).succeedsWithin(TIMEOUT);
             end.countDown();
         }
     }
@@ -78,7 +77,7 @@ class CallersCodeTest {
     @Test
     void full_pools_of_listeners_and_transactions_delay_neither_futures_nor_lease_listeners() {
         try (KvClient db = client().build()) {
-            Lease lease = db.leases().grant(Duration.ofMinutes(1));
+            Lease lease = db.leases().grant(BEYOND_TIMEOUT);
             CompletableFuture<Lease.State> closed = new CompletableFuture<>();
             lease.onState(state -> {
                 if (state == Lease.State.CLOSED) {
@@ -106,11 +105,11 @@ class CallersCodeTest {
                     return true;
                 });
             }
-            Awaitility.await().atMost(Duration.ofSeconds(30)).until(() -> blocked.get() == 2 * ClientThreads.POOL_MAX);
+            Awaitility.await().until(() -> blocked.get() == 2 * ClientThreads.POOL_MAX);
 
             lease.close();
-            assertThat(closed).succeedsWithin(Duration.ofSeconds(15));
-            assertThat(db.async().get("a")).succeedsWithin(Duration.ofSeconds(15));
+            assertThat(closed).succeedsWithin(TIMEOUT);
+            assertThat(db.async().get("a")).succeedsWithin(TIMEOUT);
             end.countDown();
         }
     }

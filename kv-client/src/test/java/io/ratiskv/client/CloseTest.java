@@ -1,5 +1,7 @@
 package io.ratiskv.client;
 
+import static io.ratiskv.testing.Timeouts.BEYOND_TIMEOUT;
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -29,7 +31,7 @@ class CloseTest {
     private final KvClient db = KvClient.builder()
             .endpoints(member.address())
             .name(name)
-            .deadline(Duration.ofSeconds(20))
+            .deadline(TIMEOUT)
             .build();
 
     @AfterEach
@@ -46,8 +48,7 @@ class CloseTest {
 
     private void assertNoThreadIsLeft() {
         // A thread of a pool that has ended is still there for the moment it takes to run out.
-        await().atMost(Duration.ofSeconds(30))
-                .untilAsserted(() -> assertThat(threads(name)).isEmpty());
+        await().untilAsserted(() -> assertThat(threads(name)).isEmpty());
         assertThat(threads("globalEventExecutor")).isSubsetOf(before);
     }
 
@@ -101,11 +102,11 @@ class CloseTest {
 
     @Test
     void close_revokes_leases_after_the_writes_in_flight_complete() {
-        db.leases().grant(Duration.ofMinutes(1));
+        db.leases().grant(BEYOND_TIMEOUT);
         member.next(BodyCase.PUT, Action.LOSE_REQUEST);
         CompletableFuture<PutResult> put = db.async().put("guarded", "mine");
         await().until(() -> member.seen(BodyCase.PUT).size() == 1);
-        db.close(Duration.ofSeconds(20));
+        db.close(BEYOND_TIMEOUT);
         assertThat(put).isCompleted();
         List<BodyCase> order =
                 member.seen().stream().map(request -> request.getBodyCase()).toList();
@@ -118,11 +119,11 @@ class CloseTest {
 
     @Test
     void a_lease_can_be_revoked_immediately_while_close_waits_for_other_calls() {
-        Lease lease = db.leases().grant(Duration.ofMinutes(1));
+        Lease lease = db.leases().grant(BEYOND_TIMEOUT);
         member.script(request -> request.hasPut() ? Action.LOSE_REQUEST : Action.SERVE);
         CompletableFuture<PutResult> open = db.async().put("a", "1");
         await().until(() -> !member.seen(BodyCase.PUT).isEmpty());
-        CompletableFuture<Void> closing = CompletableFuture.runAsync(() -> db.close(Duration.ofSeconds(15)));
+        CompletableFuture<Void> closing = CompletableFuture.runAsync(() -> db.close(BEYOND_TIMEOUT));
         await().until(this::takesNoCalls);
         lease.close();
         assertThat(member.seen(BodyCase.LEASE_REVOKE)).hasSize(1);
@@ -137,9 +138,8 @@ class CloseTest {
         db.put("a", "1");
         member.script(request -> Action.LOSE_ANSWER);
         CompletableFuture<PutResult> put =
-                db.async().withDeadline(Duration.ofMinutes(1)).put("a", "2");
-        CompletableFuture<?> get =
-                db.async().withDeadline(Duration.ofMinutes(1)).get("a");
+                db.async().withDeadline(BEYOND_TIMEOUT).put("a", "2");
+        CompletableFuture<?> get = db.async().withDeadline(BEYOND_TIMEOUT).get("a");
         await().until(() -> store.applied() == 2);
 
         db.close(Duration.ofMillis(50));
@@ -162,7 +162,7 @@ class CloseTest {
                 .endpoints(member.address())
                 .name(name)
                 .identity("i")
-                .deadline(Duration.ofMinutes(1))
+                .deadline(BEYOND_TIMEOUT)
                 .build()) {
             named.put("a", "1");
             RequestId id = new RequestId("i", 1, 1, 7);

@@ -1,5 +1,7 @@
 package io.ratiskv.client;
 
+import static io.ratiskv.testing.Timeouts.BEYOND_TIMEOUT;
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
@@ -83,7 +85,7 @@ class DeadlineTest {
                 .identity("i")
                 .deadline(DEADLINE)
                 .build()) {
-            var put = db.async().withDeadline(Duration.ofSeconds(20)).put("a", "1");
+            var put = db.async().withDeadline(TIMEOUT).put("a", "1");
 
             assertThatThrownBy(db::unresolved).isInstanceOf(UnavailableException.class);
 
@@ -159,7 +161,7 @@ class DeadlineTest {
             server.start();
             try (KvClient db = KvClient.builder()
                     .endpoints("127.0.0.1:" + http.getLocalPort())
-                    .deadline(Duration.ofMinutes(1))
+                    .deadline(BEYOND_TIMEOUT)
                     .build()) {
                 assertThatThrownBy(() -> db.get("a")).isInstanceOf(ProtocolMismatchException.class);
             }
@@ -172,7 +174,7 @@ class DeadlineTest {
             member.pause();
             try (KvClient db = KvClient.builder()
                     .endpoints(member.address())
-                    .deadline(Duration.ofMinutes(1))
+                    .deadline(BEYOND_TIMEOUT)
                     .build()) {
                 Thread caller = Thread.currentThread();
                 Thread interrupter = new Thread(caller::interrupt);
@@ -198,7 +200,7 @@ class DeadlineTest {
                     .deadline(DEADLINE)
                     .inFlightMax(1)
                     .build()) {
-                var first = db.async().withDeadline(Duration.ofMinutes(1)).get("a");
+                var first = db.async().withDeadline(BEYOND_TIMEOUT).get("a");
                 assertThatThrownBy(() -> db.async().get("b").join()).hasCauseInstanceOf(OverloadedException.class);
                 assertThatThrownBy(() -> db.get("c")).isInstanceOf(OverloadedException.class);
                 assertThat(first).isNotDone();

@@ -20,7 +20,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The first member fails for good, while the second can serve. */
 class FailedMemberTest extends HistoryFixture {
-    private static final Duration SOON = Duration.ofSeconds(20);
 
     private final FakeStore store = new FakeStore();
     private final FakeMember failing = member(store, history("aaaa"));
@@ -33,7 +32,7 @@ class FailedMemberTest extends HistoryFixture {
         failing.behind(true).script(request -> Action.LOSE_REQUEST);
 
         CompletableFuture<PutResult> put = db.async().put("a", "2");
-        await().atMost(SOON).until(() -> {
+        await().until(() -> {
             db.admin().status(failing.address());
             return put.isDone();
         });
@@ -64,12 +63,12 @@ class FailedMemberTest extends HistoryFixture {
     void reads_avoid_a_nearest_member_that_is_behind_until_it_has_caught_up() {
         KvClient db = client(TwoMembers.builder(healthy).nearest(failing.address()));
         failing.behind(true).script(request -> Action.error(ErrorCode.UNAVAILABLE));
-        await().atMost(SOON).until(() -> !failing.seen(BodyCase.RANGE).isEmpty() || asksFailing(db));
+        await().until(() -> !failing.seen(BodyCase.RANGE).isEmpty() || asksFailing(db));
 
-        await().atMost(SOON).until(() -> !asksFailing(db));
+        await().until(() -> !asksFailing(db));
         failing.behind(false).script(request -> Action.SERVE);
 
-        await().atMost(SOON).until(() -> asksFailing(db));
+        await().until(() -> asksFailing(db));
     }
 
     private boolean asksFailing(KvClient db) {
@@ -98,7 +97,7 @@ class FailedMemberTest extends HistoryFixture {
                 failing.behind(true);
             }
 
-            await().atMost(SOON).until(() -> healthy.watches().open() == 1);
+            await().until(() -> healthy.watches().open() == 1);
             assertThat(healthy.seen(BodyCase.TAKE)).isNotEmpty();
         }
     }
@@ -112,7 +111,7 @@ class FailedMemberTest extends HistoryFixture {
             healthy.behind(true);
             failing.behind(true).announce(history("aaaa", failing.address(), healthy.address()));
 
-            await().atMost(SOON).until(() -> healthy.seen(BodyCase.STATUS).size() >= 3);
+            await().until(() -> healthy.seen(BodyCase.STATUS).size() >= 3);
 
             assertThat(healthy.seen(BodyCase.WATCH)).isEmpty();
         }
@@ -135,7 +134,7 @@ class FailedMemberTest extends HistoryFixture {
         db.async().put("a", "2");
 
         // It connects a second time only if it has kept its first connection.
-        await().atMost(SOON).until(() -> failing.callers().size() >= connections + 2);
+        await().until(() -> failing.callers().size() >= connections + 2);
         assertThat(store.revision()).isEqualTo(revision);
     }
 

@@ -1,5 +1,7 @@
 package io.ratiskv.client;
 
+import static io.ratiskv.testing.Timeouts.BEYOND_TIMEOUT;
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ratiskv.client.fake.FakeMember;
@@ -9,7 +11,6 @@ import io.ratiskv.protocol.Error;
 import io.ratiskv.protocol.ErrorCode;
 import io.ratiskv.protocol.Request.BodyCase;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -18,11 +19,10 @@ import org.junit.jupiter.api.Test;
 
 /** The application's code throws checked exceptions that it does not declare, as Kotlin code does. */
 class FailingApplicationCodeTest {
-    private static final Duration SOON = Duration.ofSeconds(15);
 
     private final FakeMember member = FakeMember.start(new FakeStore());
     private final KvClientBuilder client =
-            KvClient.builder().endpoints(member.address()).deadline(SOON);
+            KvClient.builder().endpoints(member.address()).deadline(TIMEOUT);
     private final IOException failure = new IOException("not JSON");
 
     @AfterEach
@@ -50,14 +50,14 @@ class FailingApplicationCodeTest {
                     end.complete(reason);
                 }
             });
-            assertThat(end).succeedsWithin(SOON).isEqualTo(Optional.of(failure));
+            assertThat(end).succeedsWithin(TIMEOUT).isEqualTo(Optional.of(failure));
         }
     }
 
     @Test
     void a_lease_listener_is_called_after_another_one_and_the_uncaught_exception_handler_have_failed() {
         try (KvClient db = client.build()) {
-            Lease lease = db.leases().grant(Duration.ofMinutes(1));
+            Lease lease = db.leases().grant(BEYOND_TIMEOUT);
             CompletableFuture<Throwable> reported = new CompletableFuture<>();
             CompletableFuture<Lease.State> heard = new CompletableFuture<>();
             lease.onState(state -> {
@@ -68,7 +68,7 @@ class FailingApplicationCodeTest {
                 throw undeclared();
             });
             lease.onState(heard::complete);
-            assertThat(heard).succeedsWithin(SOON);
+            assertThat(heard).succeedsWithin(TIMEOUT);
             assertThat(reported).isCompletedWithValue(failure);
         }
     }
@@ -85,7 +85,7 @@ class FailingApplicationCodeTest {
                     throw undeclared();
                 })
                 .build()) {
-            assertThat(db.async().put("a", "1")).succeedsWithin(SOON);
+            assertThat(db.async().put("a", "1")).succeedsWithin(TIMEOUT);
         }
     }
 
@@ -108,7 +108,7 @@ class FailingApplicationCodeTest {
                 })
                 .build()) {
             member.next(BodyCase.RANGE, Action.error(Error.newBuilder().setCode(ErrorCode.NOT_LEADER)));
-            assertThat(db.async().get("a")).succeedsWithin(SOON);
+            assertThat(db.async().get("a")).succeedsWithin(TIMEOUT);
             assertThat(member.seen(BodyCase.RANGE)).hasSizeGreaterThan(1);
         }
     }

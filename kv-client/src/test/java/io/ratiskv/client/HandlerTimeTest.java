@@ -1,5 +1,6 @@
 package io.ratiskv.client;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ratiskv.client.fake.FakeMember.Action;
@@ -182,7 +183,7 @@ class HandlerTimeTest extends QueueFixture {
         try (Deliveries jobs = queues.take(Consume.from("jobs"))) {
             eventually().until(store::consumers, List::isEmpty);
             assertThat(queues.consumers().get(0).trouble()).containsInstanceOf(ConsumerStalledException.class);
-            assertThat(jobs.poll(Duration.ofSeconds(30))).isPresent();
+            assertThat(jobs.poll(TIMEOUT)).isPresent();
         }
     }
 }

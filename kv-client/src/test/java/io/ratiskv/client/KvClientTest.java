@@ -1,5 +1,6 @@
 package io.ratiskv.client;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -26,7 +27,7 @@ class KvClientTest {
     private final FakeMember member = FakeMember.start(store);
     private final KvClient db = KvClient.builder()
             .endpoints(member.address())
-            .deadline(Duration.ofSeconds(20))
+            .deadline(TIMEOUT)
             // Tests count requests, which a pause of this process must not repeat.
             .attemptTimeout(Duration.ofSeconds(10))
             .build();
@@ -111,10 +112,8 @@ class KvClientTest {
             refuse.run(slow, repeated, out);
         });
 
-        try (KvClient repeating = KvClient.builder()
-                .endpoints(member.address())
-                .deadline(Duration.ofSeconds(20))
-                .build()) {
+        try (KvClient repeating =
+                KvClient.builder().endpoints(member.address()).deadline(TIMEOUT).build()) {
             assertThatThrownBy(() -> repeating.add("a", 1)).isInstanceOf(ProtocolMismatchException.class);
         }
     }

@@ -1,5 +1,6 @@
 package io.ratiskv.client;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -163,7 +164,7 @@ class LeasesTest {
             for (int i = 0; i < 128; i++) {
                 client.async().get("a");
             }
-            assertThat(client.async().leases().keepAlive(id)).succeedsWithin(Duration.ofSeconds(20));
+            assertThat(client.async().leases().keepAlive(id)).succeedsWithin(TIMEOUT);
         } finally {
             client.close(Duration.ZERO);
         }

@@ -1,5 +1,6 @@
 package io.ratiskv.client;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -162,7 +163,7 @@ class LoginTest {
         login.join();
 
         assertThat(uncaught).isEmpty();
-        assertThat(get).failsWithin(Duration.ofSeconds(20));
+        assertThat(get).failsWithin(TIMEOUT);
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.ratiskv.client;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ratiskv.client.fake.FakeMember;
@@ -34,7 +35,7 @@ class ManyWritesTest {
             // Comes to the network thread after all of them: to look through those that wait for each takes half a
             // minute.
             assertThat(db.async().withDeadline(Duration.ofMillis(1)).get("a"))
-                    .failsWithin(Duration.ofSeconds(10))
+                    .failsWithin(TIMEOUT)
                     .withThrowableOfType(ExecutionException.class)
                     .withCauseInstanceOf(UnavailableException.class);
             db.close(Duration.ZERO);

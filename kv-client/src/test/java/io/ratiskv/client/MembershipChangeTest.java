@@ -1,5 +1,6 @@
 package io.ratiskv.client;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.catchThrowable;
@@ -145,11 +146,11 @@ class MembershipChangeTest {
             CompletableFuture<Boolean> change;
             try (KvClient db = KvClient.builder().endpoints(member.address()).build()) {
                 change = db.async().admin().change(MembershipChange.remove("n4"), started::complete);
-                assertThat(started).succeedsWithin(Duration.ofSeconds(20));
+                assertThat(started).succeedsWithin(TIMEOUT);
             }
 
             assertThat(change)
-                    .failsWithin(Duration.ofSeconds(20))
+                    .failsWithin(TIMEOUT)
                     .withThrowableThat()
                     .havingCause()
                     .isInstanceOfSatisfying(ClientClosedException.class, failure -> {
@@ -164,7 +165,7 @@ class MembershipChangeTest {
                 KvClient db = KvClient.builder().endpoints(member.address()).build()) {
             MembershipChange nowhere = new MembershipChange(MembershipChange.Kind.ADD, new Member("n4", null, null));
             assertThat(db.async().admin().change(nowhere, step -> {}))
-                    .failsWithin(Duration.ofSeconds(20))
+                    .failsWithin(TIMEOUT)
                     .withThrowableThat()
                     .withCauseInstanceOf(NullPointerException.class);
         }
@@ -175,7 +176,7 @@ class MembershipChangeTest {
         try (FakeMember member = FakeMember.start(new FakeStore());
                 KvClient db = KvClient.builder()
                         .endpoints(member.address())
-                        .deadline(Duration.ofSeconds(20))
+                        .deadline(TIMEOUT)
                         .attemptTimeout(Duration.ofMillis(100))
                         .build()) {
             AtomicBoolean asked = new AtomicBoolean();

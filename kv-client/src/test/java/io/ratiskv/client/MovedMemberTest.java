@@ -1,5 +1,6 @@
 package io.ratiskv.client;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -56,7 +57,7 @@ class MovedMemberTest {
     private static KvClient shortDeadline(FakeMember member) {
         return KvClient.builder()
                 .endpoints(List.of(member.address()))
-                .deadline(Duration.ofSeconds(20))
+                .deadline(TIMEOUT)
                 .attemptTimeout(Duration.ofMillis(100))
                 .build();
     }

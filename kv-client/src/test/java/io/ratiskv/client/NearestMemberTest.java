@@ -1,6 +1,7 @@
 package io.ratiskv.client;
 
 import static io.ratiskv.protocol.Request.BodyCase.RANGE;
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ratiskv.client.fake.FakeMember.Action;
@@ -39,7 +40,7 @@ class NearestMemberTest extends LeaderAndFollower {
                         TwoMembers.untimed(leader).nearest(follower.address()).build();
                 WatchStream watch = db.watch(Watch.key("a"))) {
             assertThat(db.get("a")).isEmpty();
-            assertThat(watch.poll(Duration.ofSeconds(20))).isPresent();
+            assertThat(watch.poll(TIMEOUT)).isPresent();
         }
     }
 

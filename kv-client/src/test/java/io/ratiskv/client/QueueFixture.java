@@ -1,5 +1,6 @@
 package io.ratiskv.client;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -39,7 +40,7 @@ abstract class QueueFixture extends TwoMembers {
     }
 
     static ConditionFactory eventually() {
-        return await().atMost(Duration.ofSeconds(30)).pollInterval(Duration.ofMillis(10));
+        return await().atMost(TIMEOUT).pollInterval(Duration.ofMillis(10));
     }
 
     /** The settlements that the members were sent, applied or not. */

@@ -1,5 +1,6 @@
 package io.ratiskv.client;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -224,7 +225,7 @@ class RetryTest extends LeaderAndFollower {
 
             assertThat(puts)
                     .allSatisfy(put -> assertThat(put)
-                            .failsWithin(Duration.ofSeconds(15))
+                            .failsWithin(TIMEOUT)
                             .withThrowableOfType(ExecutionException.class)
                             .withCauseInstanceOf(OverloadedException.class));
             // The first, 400, a hundred that were saved up, and one in ten.
@@ -304,7 +305,7 @@ class RetryTest extends LeaderAndFollower {
     @Test
     void a_read_carries_the_minimum_revision_and_the_deadline_of_its_view() {
         try (KvClient db = builder(leader).build()) {
-            db.withMinRevision(1).withDeadline(Duration.ofSeconds(20)).get("a");
+            db.withMinRevision(1).withDeadline(TIMEOUT).get("a");
             Request request = leader.seen(BodyCase.RANGE).get(0);
             assertThat(request.getRange().getMinRevision()).isEqualTo(1);
             assertThat(request.getDeadlineMs()).isBetween(1, 20_000);

@@ -1,5 +1,6 @@
 package io.ratiskv.client;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ratiskv.client.fake.FakeMember;
@@ -22,7 +23,7 @@ class SessionCloserTest {
     }
 
     private KvClientBuilder client() {
-        return KvClient.builder().endpoints(member.address()).deadline(Duration.ofSeconds(20));
+        return KvClient.builder().endpoints(member.address()).deadline(TIMEOUT);
     }
 
     @Test
@@ -64,7 +65,7 @@ class SessionCloserTest {
         member.script(request -> request.hasCloseSession() ? Action.LOSE_ANSWER : Action.SERVE);
 
         assertThat(CompletableFuture.runAsync(() -> db.close(Duration.ofMinutes(10))))
-                .succeedsWithin(Duration.ofSeconds(30));
+                .succeedsWithin(TIMEOUT);
         assertThat(store.sessions().open()).isZero();
     }
 }

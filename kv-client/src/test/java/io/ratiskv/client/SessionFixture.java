@@ -1,5 +1,6 @@
 package io.ratiskv.client;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
@@ -23,7 +24,7 @@ abstract class SessionFixture {
         return KvClient.builder()
                 .endpoints(member.address())
                 .identity(identity)
-                .deadline(Duration.ofSeconds(20))
+                .deadline(TIMEOUT)
                 .attemptTimeout(Duration.ofMillis(100))
                 .build();
     }

@@ -1,5 +1,7 @@
 package io.ratiskv.client;
 
+import static io.ratiskv.testing.Timeouts.BEYOND_TIMEOUT;
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
@@ -32,7 +34,7 @@ class SessionTest extends SessionFixture {
             db.put("a", "1");
             member.script(request -> request.hasPut() ? Action.error(noSpace) : Action.SERVE);
             CompletableFuture<PutResult> longDeadline =
-                    db.async().withDeadline(Duration.ofMinutes(1)).put("large", "x");
+                    db.async().withDeadline(BEYOND_TIMEOUT).put("large", "x");
             for (int i = 0; i < 100; i++) {
                 db.delete("a" + i);
             }
@@ -65,8 +67,8 @@ class SessionTest extends SessionFixture {
         try (KvClient db = KvClient.builder()
                 .endpoints(member.address())
                 .inFlightMax(20_000)
-                .deadline(Duration.ofMinutes(2))
-                .attemptTimeout(Duration.ofMinutes(1))
+                .deadline(BEYOND_TIMEOUT)
+                .attemptTimeout(BEYOND_TIMEOUT)
                 .build()) {
             db.put("session", "open");
             CountDownLatch gone = new CountDownLatch(1);
@@ -83,8 +85,7 @@ class SessionTest extends SessionFixture {
             // No member can serve the client any longer.
             member.welcome(Welcome.newBuilder().setVersion(1).setClusterId("theirs"));
             gone.countDown();
-            await().atMost(Duration.ofMinutes(1))
-                    .until(() -> puts.stream().allMatch(CompletableFuture::isCompletedExceptionally));
+            await().until(() -> puts.stream().allMatch(CompletableFuture::isCompletedExceptionally));
         }
     }
 
@@ -189,7 +190,7 @@ class SessionTest extends SessionFixture {
 
     @Test
     void an_anonymous_session_requests_a_retention_longer_than_the_maximum_deadline() {
-        KvClientBuilder builder = KvClient.builder().endpoints(member.address()).deadline(Duration.ofSeconds(20));
+        KvClientBuilder builder = KvClient.builder().endpoints(member.address()).deadline(TIMEOUT);
         try (KvClient anonymous = builder.build();
                 KvClient chosen = builder.sessionRetention(Duration.ofDays(2)).build();
                 KvClient named = open("i")) {

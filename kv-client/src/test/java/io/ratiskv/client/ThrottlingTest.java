@@ -1,5 +1,6 @@
 package io.ratiskv.client;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -32,7 +33,7 @@ class ThrottlingTest {
     private KvClientBuilder builder() {
         return KvClient.builder()
                 .endpoints(leader.address())
-                .deadline(Duration.ofSeconds(20))
+                .deadline(TIMEOUT)
                 .attemptTimeout(Duration.ofSeconds(10))
                 .throttling(new Throttling(1.2, LONG));
     }

@@ -1,5 +1,6 @@
 package io.ratiskv.client;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -104,9 +105,10 @@ class TlsTest {
         SSLContext context = MEMBERS.localMember("n1").ordinaryContext(MEMBERS);
         try (ServerSocket port = context.getServerSocketFactory().createServerSocket(0);
                 AutoCloseable client = caller(port, timeout)) {
-            Duration waited = await().atMost(Duration.ofMinutes(1))
-                    .ignoreExceptions() // On a busy machine a handshake does not get through in the time that is left.
-                    .until(() -> waitedAfterLateHandshake(port, timeout.dividedBy(2)), any -> true);
+            Duration waited =
+                    await().ignoreExceptions() // On a busy machine a handshake does not get through in the time that is
+                            // left.
+                            .until(() -> waitedAfterLateHandshake(port, timeout.dividedBy(2)), any -> true);
 
             assertThat(waited).isGreaterThanOrEqualTo(timeout);
         }
@@ -143,7 +145,7 @@ class TlsTest {
                 .endpoints("127.0.0.1:" + port.getLocalPort())
                 .certificates(user("ann"))
                 .connectTimeout(connectTimeout)
-                .deadline(Duration.ofMinutes(2))
+                .deadline(TIMEOUT)
                 .build();
         db.async().get("a");
         return () -> db.close(Duration.ZERO);
@@ -209,12 +211,11 @@ class TlsTest {
 
             member.close();
             FakeMember untrusted = member(OTHERS, member.port());
-            await().atMost(Duration.ofSeconds(20))
-                    .untilAsserted(() -> assertThatThrownBy(() -> db.get("a")).isInstanceOf(TlsException.class));
+            await().untilAsserted(() -> assertThatThrownBy(() -> db.get("a")).isInstanceOf(TlsException.class));
             untrusted.close();
             member(MEMBERS, member.port());
 
-            await().atMost(Duration.ofSeconds(20)).ignoreExceptions().until(() -> db.put("a", "2") != null);
+            await().ignoreExceptions().until(() -> db.put("a", "2") != null);
             assertThat(nextChange(watch).revision()).isGreaterThan(revision);
         }
     }

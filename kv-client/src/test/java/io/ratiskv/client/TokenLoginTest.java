@@ -1,5 +1,6 @@
 package io.ratiskv.client;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -33,7 +34,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Clients with a token of the form USER.LIFETIME_MILLIS.SIGNATURE, and a member that never enforces the lifetime. */
 class TokenLoginTest {
-    private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final TestCertificates CA = TestCertificates.authority("members");
 
     @TempDir
@@ -70,7 +70,7 @@ class TokenLoginTest {
         try (KvClient db = client().token(() -> tokens.get(Math.min(3, calls.getAndIncrement())))
                 .build()) {
             db.put("greeting", "hello");
-            await().atMost(TIMEOUT).until(() -> presented().contains("ann.1.second"));
+            await().until(() -> presented().contains("ann.1.second"));
         }
         assertThat(presented()).startsWith("ann.1.first", "ann.1.forged", "ann.1.second");
     }
@@ -101,7 +101,7 @@ class TokenLoginTest {
                 db -> db.admin().status(member.address()),
                 db -> {
                     WatchStream watch = db.watch(Watch.prefix("a"));
-                    await().atMost(TIMEOUT).until(() -> member.watches().open() == 1);
+                    await().until(() -> member.watches().open() == 1);
                     watch.close();
                 });
         for (Consumer<KvClient> use : uses) {
@@ -141,14 +141,13 @@ class TokenLoginTest {
         CompletableFuture<String> supplied = new CompletableFuture<>();
         try (KvClient db = client().token(supplied::join).build()) {
             Future<?> waiting = db.async().get("a");
-            await().atMost(TIMEOUT).until(() -> supplied.getNumberOfDependents() > 0);
+            await().until(() -> supplied.getNumberOfDependents() > 0);
 
             Runnable read = () -> db.withDeadline(Duration.ofMillis(50)).get("a");
             assertThatThrownBy(read::run).isInstanceOf(UnavailableException.class);
             // A call whose deadline passes before its first attempt names no endpoint.
             String cause = "the login is waiting for this client's credentials";
-            await().atMost(TIMEOUT)
-                    .untilAsserted(() -> assertThatThrownBy(read::run).hasMessageContaining(cause));
+            await().untilAsserted(() -> assertThatThrownBy(read::run).hasMessageContaining(cause));
             supplied.complete(token);
 
             assertThat(waiting).succeedsWithin(TIMEOUT);

@@ -1,5 +1,6 @@
 package io.ratiskv.client;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -33,10 +34,8 @@ import org.junit.jupiter.api.Test;
 class TransactTest {
     private final FakeStore store = new FakeStore();
     private final FakeMember member = FakeMember.start(store);
-    private final KvClient db = KvClient.builder()
-            .endpoints(member.address())
-            .deadline(Duration.ofSeconds(20))
-            .build();
+    private final KvClient db =
+            KvClient.builder().endpoints(member.address()).deadline(TIMEOUT).build();
 
     @AfterEach
     void close() {
@@ -75,7 +74,7 @@ class TransactTest {
     @Test
     void concurrent_increments_lose_no_update() {
         List<CompletableFuture<Integer>> all = new ArrayList<>();
-        AsyncKv longDeadline = db.async().withDeadline(Duration.ofSeconds(30));
+        AsyncKv longDeadline = db.async().withDeadline(TIMEOUT);
         for (int i = 0; i < 40; i++) {
             all.add(longDeadline.transact(this::increment));
         }

@@ -1,5 +1,7 @@
 package io.ratiskv.client;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
+
 import io.ratiskv.client.fake.FakeMember;
 import io.ratiskv.client.fake.FakeStore;
 import io.ratiskv.client.fake.UntimedCluster;
@@ -24,7 +26,7 @@ abstract class TwoMembers {
     static KvClientBuilder builder(FakeMember... members) {
         return KvClient.builder()
                 .endpoints(List.of(members).stream().map(FakeMember::address).toList())
-                .deadline(Duration.ofSeconds(20))
+                .deadline(TIMEOUT)
                 .attemptTimeout(Duration.ofMillis(500));
     }
 

@@ -1,5 +1,6 @@
 package io.ratiskv.client;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -8,7 +9,6 @@ import io.ratiskv.client.TypedWatchListener.Change;
 import io.ratiskv.client.fake.FakeMember;
 import io.ratiskv.client.fake.FakeStore;
 import io.ratiskv.protocol.Request.BodyCase;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -18,11 +18,10 @@ import org.junit.jupiter.api.Test;
 
 /** Adds, watches and scans of keys in a typed view. */
 class TypedKvTest {
-    private static final Duration SOON = Duration.ofSeconds(20);
 
     private final FakeMember member = FakeMember.start(new FakeStore());
     private final KvClient db =
-            KvClient.builder().endpoints(member.address()).deadline(SOON).build();
+            KvClient.builder().endpoints(member.address()).deadline(TIMEOUT).build();
     private final TypedKv<String, Long> numbers =
             db.view(Codec.TEXT, Codec.DECIMAL).withPrefix("n/");
 
@@ -57,7 +56,7 @@ class TypedKvTest {
         db.put("outside", "text");
         List<Change<String, Long>> seen = new CopyOnWriteArrayList<>();
         CompletableFuture<Throwable> end = new CompletableFuture<>();
-        db.withDeadline(SOON)
+        db.withDeadline(TIMEOUT)
                 .view(Codec.TEXT, Codec.DECIMAL)
                 .withPrefix("n/")
                 .watch(Watch.of(KeyRange.all()).fromSnapshot().withPrevious(), new TypedWatchListener<>() {
@@ -71,12 +70,12 @@ class TypedKvTest {
                         reason.ifPresent(end::complete);
                     }
                 });
-        await().atMost(SOON).until(() -> !seen.isEmpty());
+        await().until(() -> !seen.isEmpty());
         numbers.put("a", 2L);
         numbers.delete("a");
         db.put("n/b", "text");
 
-        assertThat(end).succeedsWithin(SOON).isInstanceOf(NumberFormatException.class);
+        assertThat(end).succeedsWithin(TIMEOUT).isInstanceOf(NumberFormatException.class);
         assertThat(seen)
                 .containsExactly(
                         new Change<>("a", Optional.of(1L), Optional.empty()),

@@ -1,5 +1,6 @@
 package io.ratiskv.client;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -23,11 +24,10 @@ import org.junit.jupiter.api.Test;
 /** A transaction commits all the work of its body, or none. */
 class UnfinishedBodyTest {
     private static final Executor SLOW = CompletableFuture.delayedExecutor(30, TimeUnit.MILLISECONDS);
-    private static final Duration SOON = Duration.ofSeconds(20);
 
     private final FakeMember member = FakeMember.start(new FakeStore());
     private final KvClient db =
-            KvClient.builder().endpoints(member.address()).deadline(SOON).build();
+            KvClient.builder().endpoints(member.address()).deadline(TIMEOUT).build();
     private final TypedKv<String, Long> numbers =
             db.view(Codec.TEXT, Codec.DECIMAL).withPrefix("n/");
 
@@ -65,7 +65,7 @@ class UnfinishedBodyTest {
                     tx.add("n/a", 1);
                     return tx.getAsync("b").thenCompose(found -> afterCommit);
                 }))
-                .succeedsWithin(SOON);
+                .succeedsWithin(TIMEOUT);
         assertThat(numbers.get("a")).contains(1L);
     }
 
@@ -115,7 +115,7 @@ class UnfinishedBodyTest {
         }));
         assertThat(rate).isEqualTo(2);
         assertThat(db.async().transactAwaiting(tx -> slowRate().thenAccept(found -> tx.add("n/returned", found))))
-                .succeedsWithin(SOON);
+                .succeedsWithin(TIMEOUT);
         assertThat(numbers.getAll(List.of("returned", "other")).values()).containsExactly(4L, 1L);
     }
 

@@ -1,10 +1,10 @@
 package io.ratiskv.client;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ratiskv.client.fake.FakeMember;
 import io.ratiskv.client.fake.FakeStore;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ExecutorService;
@@ -25,7 +25,7 @@ class VirtualThreadsTest {
                 KvClient db = KvClient.builder()
                         .endpoints(member.address())
                         .inFlightMax(16)
-                        .deadline(Duration.ofSeconds(30))
+                        .deadline(TIMEOUT)
                         .build()) {
             // By reflection: this compiles for Java 17.
             ExecutorService threads = (ExecutorService)

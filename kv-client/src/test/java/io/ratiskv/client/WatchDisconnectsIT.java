@@ -1,10 +1,10 @@
 package io.ratiskv.client;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ratiskv.client.fake.FakeMember;
 import io.ratiskv.client.fake.FakeStore;
-import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 /** A watch whose connection breaks repeatedly. */
@@ -18,11 +18,11 @@ class WatchDisconnectsIT {
                 KvClient client = KvClient.builder()
                         .endpoints(one.address(), two.address())
                         .name("disconnects")
-                        .deadline(Duration.ofSeconds(20))
+                        .deadline(TIMEOUT)
                         .build();
                 KvClient writer = KvClient.builder()
                         .endpoints(one.address(), two.address())
-                        .deadline(Duration.ofSeconds(20))
+                        .deadline(TIMEOUT)
                         .build();
                 WatchStream watch = client.watch(Watch.key("a"))) {
             WatchItems.begun(watch);

@@ -1,5 +1,6 @@
 package io.ratiskv.client;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -27,7 +28,7 @@ class WatchFacesTest {
     private final ExecutorService single = Executors.newSingleThreadExecutor(task -> new Thread(task, "the-only-one"));
     private final KvClient db = KvClient.builder()
             .endpoints(member.address())
-            .deadline(Duration.ofSeconds(20))
+            .deadline(TIMEOUT)
             .executor(single)
             .build();
 
@@ -93,7 +94,7 @@ class WatchFacesTest {
     void a_listener_can_call_the_client_even_with_a_direct_executor() {
         try (KvClient direct = KvClient.builder()
                 .endpoints(member.address())
-                .deadline(Duration.ofSeconds(20))
+                .deadline(TIMEOUT)
                 .executor(Runnable::run)
                 .build()) {
             Recorder reading = new Recorder(item -> direct.get("a"));

@@ -1,5 +1,6 @@
 package io.ratiskv.client;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ratiskv.client.fake.FakeMember;
@@ -41,7 +42,7 @@ class WatchFaultsTest {
                 FakeMember well = FakeMember.start(store);
                 KvClient writer = KvClient.builder()
                         .endpoints(well.address())
-                        .deadline(Duration.ofSeconds(20))
+                        .deadline(TIMEOUT)
                         .build();
                 KvClient reader = KvClient.builder()
                         .endpoints(one.address(), two.address())

@@ -3,6 +3,8 @@ package io.ratiskv.client;
 import static io.ratiskv.client.WatchItems.begun;
 import static io.ratiskv.client.WatchItems.next;
 import static io.ratiskv.client.WatchItems.text;
+import static io.ratiskv.testing.Timeouts.BEYOND_TIMEOUT;
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -69,7 +71,8 @@ class WatchResumptionTest extends TwoMembers {
         db.put("k", "small");
         AtomicInteger opened = new AtomicInteger();
         AtomicReference<Thread> firstTurn = new AtomicReference<>();
-        CompletableFuture<Boolean> reopened = new CompletableFuture<Boolean>().orTimeout(30, TimeUnit.SECONDS);
+        CompletableFuture<Boolean> reopened =
+                new CompletableFuture<Boolean>().orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         for (FakeMember member : List.of(one, two)) {
             member.watches().frames(1, 1).script(frame -> {
                 if (frame.getKind() == WatchResponse.Kind.CREATED) {
@@ -94,8 +97,7 @@ class WatchResumptionTest extends TwoMembers {
                 .map(stream -> CompletableFuture.supplyAsync(() -> firstTwo(stream), task -> new Thread(task).start()))
                 .toList();
 
-        await().atMost(Duration.ofSeconds(30))
-                .until(() -> results.stream().filter(CompletableFuture::isDone).count() >= watches - stalled);
+        await().until(() -> results.stream().filter(CompletableFuture::isDone).count() >= watches - stalled);
         for (var result : results.stream().filter(CompletableFuture::isDone).toList()) {
             assertThat(result.join()).map(WatchItem::revision).containsExactly(large, large + 1);
             assertThat(((WatchItem.Changes) result.join().get(0)).events()).hasSize(parts);
@@ -295,9 +297,9 @@ class WatchResumptionTest extends TwoMembers {
         }
         // It resumes because the member closed it, not because a response was overdue.
         try (KvClient longDeadline =
-                        builder(one, two).attemptTimeout(Duration.ofMinutes(1)).build();
+                        builder(one, two).attemptTimeout(BEYOND_TIMEOUT).build();
                 WatchStream watch = longDeadline.watch(Watch.key("a"))) {
-            assertThat(watch.poll(Duration.ofSeconds(20))).isPresent();
+            assertThat(watch.poll(TIMEOUT)).isPresent();
             db.put("a", "1");
             assertThat(next(watch, 1)).hasSize(1);
         }

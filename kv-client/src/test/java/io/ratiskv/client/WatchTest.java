@@ -4,6 +4,7 @@ import static io.ratiskv.client.WatchItems.begun;
 import static io.ratiskv.client.WatchItems.next;
 import static io.ratiskv.client.WatchItems.text;
 import static io.ratiskv.client.WatchItems.texts;
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -195,14 +196,14 @@ class WatchTest extends TwoMembers {
             await().until(() -> resuming.revision() == plain.revision()
                     && one.watches().open() + two.watches().open() == 2);
             db.put("a", "before");
-            assertThat(calls.poll(20, TimeUnit.SECONDS)).isEqualTo("before");
+            assertThat(calls.poll(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isEqualTo("before");
             next(plain, 1);
 
             for (FakeMember member : List.of(one, two)) {
                 member.script(request -> request.hasWatch() ? Action.error(ErrorCode.PERMISSION_DENIED) : Action.SERVE);
             }
             List.of(one, two).forEach(member -> member.watches().cut());
-            assertThat(calls.poll(20, TimeUnit.SECONDS)).isEqualTo("PermissionDeniedException");
+            assertThat(calls.poll(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isEqualTo("PermissionDeniedException");
             assertThat(resuming.trouble()).containsInstanceOf(PermissionDeniedException.class);
             assertThatThrownBy(() -> next(plain, 1)).isInstanceOf(PermissionDeniedException.class);
             db.put("a", "meanwhile");

@@ -40,8 +40,7 @@ class WrongClusterTest extends LeaderAndFollower {
 
             // It continues when its own cluster is back, after the delay between connection attempts.
             leader.welcome(Welcome.newBuilder().setVersion(1).setClusterId("first"));
-            await().atMost(Duration.ofSeconds(20))
-                    .ignoreExceptions()
+            await().ignoreExceptions()
                     .until(() -> db.get("a").orElseThrow().valueText().equals("1"));
         }
     }

@@ -1,5 +1,6 @@
 package io.ratiskv.server;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -15,7 +16,6 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -29,7 +29,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Two members over real Ratis, of which one alone is no majority. */
 class AdminServerIT {
-    private static final Duration SOON = Duration.ofSeconds(60);
     private static final Pattern NAME = Pattern.compile("^\\| `([a-z0-9_]+)` \\| ([a-z]+) ", Pattern.MULTILINE);
 
     @TempDir
@@ -50,26 +49,25 @@ class AdminServerIT {
 
     @Test
     void a_member_without_a_majority_is_live_and_becomes_ready_when_the_majority_returns() throws Exception {
-        await().atMost(SOON).until(() -> status(0, "/readyz") == 200 && status(1, "/readyz") == 200);
+        await().until(() -> status(0, "/readyz") == 200 && status(1, "/readyz") == 200);
         cluster.member(1).stop();
-        await().atMost(SOON).until(() -> body(0, "/readyz").contains("[-] leader: none is known"));
+        await().until(() -> body(0, "/readyz").contains("[-] leader: none is known"));
         assertThat(status(0, "/livez")).isEqualTo(200);
         assertThat(status(0, "/startupz")).isEqualTo(200);
         cluster.member(1).start();
-        await().atMost(SOON).until(() -> status(0, "/readyz") == 200);
+        await().until(() -> status(0, "/readyz") == 200);
     }
 
     @Test
     void a_running_member_reports_every_documented_metric_except_those_of_rare_events() throws Exception {
-        await().atMost(SOON).until(() -> status(0, "/readyz") == 200 && status(1, "/readyz") == 200);
+        await().until(() -> status(0, "/readyz") == 200 && status(1, "/readyz") == 200);
         Map<String, String> described = NAME.matcher(Files.readString(Path.of("..", "docs", "reference", "metrics.md")))
                 .results()
                 .collect(Collectors.toMap(found -> found.group(1), found -> found.group(2)));
         assertThat(described).hasSizeGreaterThan(80);
         // Most metrics of queues have a value for each queue.
-        await().atMost(SOON)
-                .until(() -> OneRequest.defineQueue(cluster.member(0).clientPort(), "orders")
-                        || OneRequest.defineQueue(cluster.member(1).clientPort(), "orders"));
+        await().until(() -> OneRequest.defineQueue(cluster.member(0).clientPort(), "orders")
+                || OneRequest.defineQueue(cluster.member(1).clientPort(), "orders"));
         // What only happens in trouble, is only counted once it has happened, or needs certificates.
         Set<String> rare = Set.of(
                 "ratiskv_certificate_remaining_seconds",
@@ -91,7 +89,7 @@ class AdminServerIT {
                 "ratiskv_transport_refused_requests_total",
                 "ratis_grpc_inconsistent_messages_total",
                 "ratis_grpc_timed_out_messages_total");
-        await().atMost(SOON).untilAsserted(() -> {
+        await().untilAsserted(() -> {
             Set<String> missing = new TreeSet<>(described.keySet());
             missing.removeAll(rare);
             for (int i = 0; i < 2; i++) {
@@ -111,9 +109,8 @@ class AdminServerIT {
                 ServerSocket taken = new ServerSocket(member.httpPort(), 1, InetAddress.getLoopbackAddress())) {
             member.start();
 
-            await().atMost(SOON)
-                    .untilAsserted(() -> assertThat(OneRequest.defineQueue(member.clientPort(), "orders"))
-                            .isTrue());
+            await().untilAsserted(() -> assertThat(OneRequest.defineQueue(member.clientPort(), "orders"))
+                    .isTrue());
         }
     }
 
@@ -127,8 +124,6 @@ class AdminServerIT {
 
     private HttpResponse<String> get(int i, String path) throws IOException, InterruptedException {
         URI uri = URI.create("http://" + cluster.member(i).httpEndpoint() + path);
-        return client.send(
-                HttpRequest.newBuilder(uri).timeout(Duration.ofSeconds(30)).build(),
-                HttpResponse.BodyHandlers.ofString());
+        return client.send(HttpRequest.newBuilder(uri).timeout(TIMEOUT).build(), HttpResponse.BodyHandlers.ofString());
     }
 }

@@ -56,7 +56,6 @@ import org.junit.jupiter.api.io.TempDir;
  * which decides what files there are to choose from. The short test therefore names its files.
  */
 class RandomDamageIT {
-    private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final int VICTIM = 2;
     private static final int KEYS = 40;
     private static final String DAMAGE_ALARM = "its store is damaged";
@@ -302,7 +301,6 @@ class RandomDamageIT {
 
     private static ConditionFactory eventually(String what) {
         return await(what)
-                .atMost(TIMEOUT)
                 .dontCatchUncaughtExceptions()
                 .pollInSameThread()
                 .pollDelay(Duration.ZERO)

@@ -16,7 +16,6 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
@@ -29,7 +28,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Three members of one cluster, which are given certificates while they run. */
 class SecuredClusterIT {
-    private static final Duration SOON = Duration.ofMinutes(3);
     private static final int SIZE = 3;
 
     @TempDir
@@ -65,7 +63,6 @@ class SecuredClusterIT {
     /** Any member that leads takes it. */
     private void put(@Nullable LiveCertificates certificates, String key) {
         await(key)
-                .atMost(SOON)
                 .ignoreExceptionsInstanceOf(IOException.class)
                 .until(() -> IntStream.range(0, SIZE).anyMatch(i -> written(i, certificates, key)));
     }

@@ -1,5 +1,6 @@
 package io.ratiskv.cli.command;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -82,7 +83,6 @@ import org.junit.jupiter.api.io.TempDir;
  * read from the manual: user shop has the default namespace, and user billing has its own.
  */
 final class LimitedUserIT {
-    private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final Namespace BILLING = Namespace.of("billing");
 
     @TempDir
@@ -113,7 +113,7 @@ final class LimitedUserIT {
             assertThat(run.exitCode()).as(run.output()).isZero();
         }
         member.start("--security.certificates=" + directory.resolve("certificates/members/n1"));
-        await().atMost(TIMEOUT).until(() -> as("admin", "user show admin").exitCode() == 0);
+        await().until(() -> as("admin", "user show admin").exitCode() == 0);
         Files.readAllLines(Path.of("../docs/develop/transactions.md")).stream()
                 .filter(line -> line.startsWith("kvctl role grant "))
                 .forEach(line ->
@@ -229,10 +229,9 @@ final class LimitedUserIT {
 
         assertThat(as("shop", "queue peek shop.news").output()).contains("is withheld", "kvctl topic bind");
         assertThat(as("admin", "queue show shop.news").output()).contains("withheld from", "topic news");
-        await().atMost(TIMEOUT)
-                .untilAsserted(() -> assertThat(as("admin", "doctor --http https://" + tlsListen)
-                                .output())
-                        .contains("queue shop.news is withheld"));
+        await().untilAsserted(() -> assertThat(
+                        as("admin", "doctor --http https://" + tlsListen).output())
+                .contains("queue shop.news is withheld"));
         succeed("admin", "topic bind news shop.news");
         succeed("shop", "queue peek shop.news");
         succeed("shop", "queue delete shop.news");
@@ -250,11 +249,10 @@ final class LimitedUserIT {
                     .containsPattern("critical .*outbox orders is blocked: a.*b .*kvctl sync check")
                     .doesNotContain("\033");
             ClusterView console = ClusterView.of(db, List.of(endpoint), new Elections());
-            await().atMost(TIMEOUT)
-                    .untilAsserted(() -> assertThat(Api.of()
-                                    .answer("cluster", console, new Query(Map.of()))
-                                    .compact())
-                            .contains("outbox orders is blocked"));
+            await().untilAsserted(() -> assertThat(Api.of()
+                            .answer("cluster", console, new Query(Map.of()))
+                            .compact())
+                    .contains("outbox orders is blocked"));
 
             assertThat(as("shop", doctor).output())
                     .containsPattern("note .*outboxes and table sync were not examined.*'read' on the prefix 'sync/'")
@@ -364,7 +362,7 @@ final class LimitedUserIT {
             db.put(Put.of("shop/workers/" + alive.id(), "announced").withLease(alive.id()));
             LeaderElection election = LeaderElection.of(db, "shop/workers", TIMEOUT);
             try (WatchHandle watch = election.observe(leader -> seen.add(leader.map(Leader::proposalText)))) {
-                await().atMost(TIMEOUT).until(() -> !seen.isEmpty());
+                await().until(() -> !seen.isEmpty());
                 assertThat(election.leader()).isEmpty();
                 assertThat(FencedLock.of(db, "shop/workers", TIMEOUT).tryLock()).isPresent();
 
@@ -374,7 +372,7 @@ final class LimitedUserIT {
                 db.leases().revoke(gateway);
                 assertThat(election.campaign(Bytes.of("java"), Duration.ZERO)).isPresent();
 
-                await().atMost(TIMEOUT).until(() -> seen.contains(Optional.of("java")));
+                await().until(() -> seen.contains(Optional.of("java")));
                 assertThat(seen)
                         .containsExactly(Optional.empty(), Optional.of("go"), Optional.empty(), Optional.of("java"));
             }
@@ -418,7 +416,7 @@ final class LimitedUserIT {
 
             FutureTask<Long> waiter = new FutureTask<>(lock::lockAndGetFence);
             new Thread(waiter).start();
-            await().atMost(TIMEOUT).until(() -> succeed("worker", "watch list").contains("line narrow/#"));
+            await().until(() -> succeed("worker", "watch list").contains("line narrow/#"));
             assertThat(waiter).isNotDone();
             admin.leases().revoke(gateway);
 
@@ -447,7 +445,7 @@ final class LimitedUserIT {
             Leadership java = election.campaign("java");
             joinAsGateway(admin, "vote");
             try (WatchHandle watch = election.observe(observer)) {
-                await().atMost(TIMEOUT).until(() -> !seen.isEmpty());
+                await().until(() -> !seen.isEmpty());
                 assertThat(election.leader().map(Leader::proposalText)).hasValue("java");
                 java.resign();
 
@@ -595,10 +593,10 @@ final class LimitedUserIT {
                         }))
                         .isInstanceOf(RolledBackException.class);
                 JtaTransactions.of(billing).database("shared", shared);
-                await().atMost(TIMEOUT).until(() -> count(shared, "pg_prepared_xacts") < 2);
+                await().until(() -> count(shared, "pg_prepared_xacts") < 2);
             });
 
-            await().atMost(TIMEOUT).until(() -> count(shared, "pg_prepared_xacts") == 0);
+            await().until(() -> count(shared, "pg_prepared_xacts") == 0);
             assertThat(count(shared, "item WHERE id = 1")).isOne();
             assertThat(count(shared, "item")).isOne();
         } finally {

@@ -1,5 +1,6 @@
 package io.ratiskv.cli.health;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -30,7 +31,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Three members in this JVM, of which one has a wrong row or a different hash. */
 final class MembersDifferIT {
-    private static final Duration SOON = Duration.ofMinutes(2);
     private static final String NO_PAUSE = "--compare.rows-pause=0s";
     private static final String OUTVOTED = "ratiskv_compare_outvoted_state";
     private static final String UNDECIDED = "ratiskv_compare_undecided_state";
@@ -48,8 +48,8 @@ final class MembersDifferIT {
         for (int i = 0; i < 3; i++) {
             members.start(i, NO_PAUSE);
         }
-        db = KvClient.builder().endpoints(members.endpoints()).deadline(SOON).build();
-        await().atMost(SOON).until(() -> members.total("ratiskv_member_ready_state") == 3);
+        db = KvClient.builder().endpoints(members.endpoints()).deadline(TIMEOUT).build();
+        await().until(() -> members.total("ratiskv_member_ready_state") == 3);
         db.put("key", "value");
     }
 
@@ -62,7 +62,7 @@ final class MembersDifferIT {
     @Test
     void a_corrupt_row_is_detected_under_constant_writes_and_replacing_the_disk_clears_the_finding() throws Exception {
         int wrong = members.follower();
-        await().atMost(SOON).until(() -> members.value(wrong, "ratiskv_mvcc_live_keys") == 1);
+        await().until(() -> members.value(wrong, "ratiskv_mvcc_live_keys") == 1);
         members.stop(wrong);
         flipValue(wrong, "key");
 
@@ -85,8 +85,7 @@ final class MembersDifferIT {
 
         replaceDisk(wrong);
         members.start(wrong, NO_PAUSE);
-        await().atMost(SOON)
-                .until(() -> members.total("ratiskv_member_ready_state") == 3 && members.total(OUTVOTED) == 0);
+        await().until(() -> members.total("ratiskv_member_ready_state") == 3 && members.total(OUTVOTED) == 0);
         assertThat(kvctl(0, "check", "--wait", "60s")).contains("3 members are equal");
     }
 
@@ -97,7 +96,7 @@ final class MembersDifferIT {
         db.put("key", "again");
 
         awaitOutvoted(wrong);
-        await().atMost(SOON).untilAsserted(() -> assertThat(members.leader()).isNotEqualTo(wrong));
+        await().untilAsserted(() -> assertThat(members.leader()).isNotEqualTo(wrong));
         assertNamed(wrong, "their state hashes differ");
     }
 
@@ -107,21 +106,21 @@ final class MembersDifferIT {
         replaceDisk(empty);
         members.misapplyPuts(members.leader());
         db.put("key", "again");
-        await().atMost(SOON).until(() -> members.total(UNDECIDED) == 2);
+        await().until(() -> members.total(UNDECIDED) == 2);
         List<Integer> others = List.of((empty + 1) % 3, (empty + 2) % 3);
         others.forEach(member -> db.admin().snapshot(members.endpoint(member)));
         assertThat(kvctl(1, "doctor")).contains("no majority agrees");
 
         members.start(empty, NO_PAUSE);
-        await().atMost(SOON).until(() -> members.value(empty, INSTALLED) == 1);
-        await().atMost(SOON).during(Duration.ofSeconds(6)).until(() -> members.value(empty, INSTALLED) == 1);
+        await().until(() -> members.value(empty, INSTALLED) == 1);
+        await().during(Duration.ofSeconds(6)).until(() -> members.value(empty, INSTALLED) == 1);
 
         // The operator overrides the refusal.
         for (int member : others) {
             members.stop(member);
             members.start(member, "--compare.enabled=false");
         }
-        await().atMost(SOON).until(() -> members.value(empty, INSTALLED) > 1);
+        await().until(() -> members.value(empty, INSTALLED) > 1);
     }
 
     @Test
@@ -131,17 +130,17 @@ final class MembersDifferIT {
         Path kept = Files.createDirectory(directory.resolve("n" + member).resolve("earlier.1"));
         Files.createFile(kept.resolve("contradicts-cluster"));
         members.start(member, NO_PAUSE);
-        await().atMost(SOON).until(() -> members.total("ratiskv_member_ready_state") == 3);
+        await().until(() -> members.total("ratiskv_member_ready_state") == 3);
 
         assertThat(kvctl(1, "doctor")).contains("earlier.1 may have the only copy");
         assertThat(members.total("ratiskv_member_kept_writes_state")).isEqualTo(1);
 
         Files.move(kept, directory.resolve("saved"));
-        await().atMost(SOON).until(() -> members.total("ratiskv_member_kept_writes_state") == 0);
+        await().until(() -> members.total("ratiskv_member_kept_writes_state") == 0);
     }
 
     private void awaitOutvoted(int member) {
-        await().atMost(SOON).until(() -> members.total(OUTVOTED + "{peer=\"n" + member + "\"}") == 3);
+        await().until(() -> members.total(OUTVOTED + "{peer=\"n" + member + "\"}") == 3);
     }
 
     private void assertNamed(int wrong, String what) throws IOException {

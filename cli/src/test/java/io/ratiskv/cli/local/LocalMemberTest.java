@@ -1,5 +1,6 @@
 package io.ratiskv.cli.local;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -39,7 +40,7 @@ final class LocalMemberTest {
         } finally {
             started.destroyForcibly();
         }
-        assertThat(Processes.awaitExit(started, Duration.ofSeconds(10))).isTrue();
+        assertThat(Processes.awaitExit(started, TIMEOUT)).isTrue();
         assertThat(member.process()).isEmpty();
     }
 

@@ -1,6 +1,7 @@
 package io.ratiskv.release;
 
 import static io.ratiskv.testing.Jvms.JAVA;
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -14,7 +15,6 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
@@ -198,8 +198,7 @@ class ImageFilesIT {
         HttpClient http = HttpClient.newHttpClient();
         Process gateway = builder.start();
         try {
-            await().atMost(Duration.ofMinutes(1))
-                    .ignoreExceptionsInstanceOf(IOException.class)
+            await().ignoreExceptionsInstanceOf(IOException.class)
                     .untilAsserted(() -> assertThat(http.send(range, HttpResponse.BodyHandlers.ofString())
                                     .body())
                             .contains("\"revision\""));
@@ -210,7 +209,10 @@ class ImageFilesIT {
                             directory.resolve("none").toString());
             assertThat(refusal(builder, 2)).contains("security.certificates: ", "none does not exist");
             gateway.destroy();
-            assertThat(gateway.onExit().get(1, TimeUnit.MINUTES).exitValue()).isZero();
+            assertThat(gateway.onExit()
+                            .get(TIMEOUT.toSeconds(), TimeUnit.SECONDS)
+                            .exitValue())
+                    .isZero();
         } finally {
             gateway.destroyForcibly();
         }
@@ -221,7 +223,10 @@ class ImageFilesIT {
         Path output = directory.resolve("refusal.log");
         Process gateway = builder.redirectOutput(output.toFile()).start();
         try {
-            assertThat(gateway.onExit().get(1, TimeUnit.MINUTES).exitValue()).isEqualTo(exitCode);
+            assertThat(gateway.onExit()
+                            .get(TIMEOUT.toSeconds(), TimeUnit.SECONDS)
+                            .exitValue())
+                    .isEqualTo(exitCode);
         } finally {
             gateway.destroyForcibly();
         }

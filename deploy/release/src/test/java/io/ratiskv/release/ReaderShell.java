@@ -1,5 +1,6 @@
 package io.ratiskv.release;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
@@ -18,8 +19,6 @@ import java.util.Map;
 final class ReaderShell implements AutoCloseable {
     /** Long enough for Maven to download Spring Boot. */
     private static final Duration BLOCK_TIMEOUT = Duration.ofMinutes(5);
-
-    private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(60);
 
     private final Path directory;
     private final Path scratch;
@@ -68,7 +67,7 @@ final class ReaderShell implements AutoCloseable {
     @Override
     public void close() {
         bash.destroyForcibly();
-        await().atMost(EXIT_TIMEOUT).until(() -> {
+        await().atMost(TIMEOUT).until(() -> {
             List<ProcessHandle> left = backgroundProcesses();
             left.forEach(ProcessHandle::destroyForcibly);
             return left.isEmpty() && !bash.isAlive();

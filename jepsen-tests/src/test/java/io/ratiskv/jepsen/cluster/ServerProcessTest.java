@@ -1,5 +1,6 @@
 package io.ratiskv.jepsen.cluster;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -15,7 +16,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 @DisabledOnOs(OS.WINDOWS)
 class ServerProcessTest {
-    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     @TempDir
     Path directory;
@@ -47,7 +47,7 @@ class ServerProcessTest {
             awaitLine(process, "up");
             process.pause();
             assertThat(process.isPaused()).isTrue();
-            await().atMost(TIMEOUT).until(() -> state(process).equals("T"));
+            await().until(() -> state(process).equals("T"));
             process.terminate();
             assertThat(process.awaitExit(Duration.ofMillis(300))).isEmpty();
             process.resume();
@@ -104,7 +104,7 @@ class ServerProcessTest {
     }
 
     private static void awaitLine(ServerProcess process, String line) {
-        await().atMost(TIMEOUT).until(() -> process.log().contains(line));
+        await().until(() -> process.log().contains(line));
     }
 
     private static String state(ServerProcess process) throws java.io.IOException {

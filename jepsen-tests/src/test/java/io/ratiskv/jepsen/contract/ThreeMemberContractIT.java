@@ -1,5 +1,6 @@
 package io.ratiskv.jepsen.contract;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
@@ -17,8 +18,6 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class ThreeMemberContractIT extends KvContract {
-    /** Far beyond the two calls that are to end, and what they would take if they had no deadline of their own. */
-    private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
     ThreeMemberContractIT() {
         super(3);

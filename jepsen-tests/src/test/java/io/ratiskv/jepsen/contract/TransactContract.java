@@ -1,5 +1,6 @@
 package io.ratiskv.jepsen.contract;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
@@ -50,7 +51,7 @@ interface TransactContract extends ContractFixture {
                     .join();
         } finally {
             pool.shutdownNow();
-            pool.awaitTermination(10, TimeUnit.SECONDS);
+            pool.awaitTermination(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         }
         assertThat(db().get(key("counter")).orElseThrow().valueText()).isEqualTo("36");
         assertThat(db().get(key("counter")).orElseThrow().version()).isEqualTo(36);
@@ -75,7 +76,7 @@ interface TransactContract extends ContractFixture {
             }
         });
         try {
-            Committed<Long> report = db().withDeadline(Duration.ofSeconds(30)).transactReporting(tx -> {
+            Committed<Long> report = db().withDeadline(TIMEOUT).transactReporting(tx -> {
                 long seen = tx.get(key("counter")).orElseThrow().version();
                 // Its duration is the subject of the test.
                 LockSupport.parkNanos(Duration.ofMillis(200).toNanos());
@@ -94,7 +95,7 @@ interface TransactContract extends ContractFixture {
     }
 
     private void incrementTimes(int thread, int times) {
-        var kv = (thread % 2 == 0 ? db() : other()).withDeadline(Duration.ofSeconds(30));
+        var kv = (thread % 2 == 0 ? db() : other()).withDeadline(TIMEOUT);
         for (int i = 0; i < times; i++) {
             kv.transact(tx -> {
                 int count = tx.get(key("counter"))

@@ -1,5 +1,6 @@
 package io.ratiskv.jepsen.load;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -21,7 +22,6 @@ import org.HdrHistogram.Histogram;
  * release, so that it can run with the client library of any build.
  */
 public final class WriterProcess implements AutoCloseable {
-    private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final int WRITES_PER_SECOND = 100;
     private static final String WRITING = "writing";
     private static final String PASSED = "passed: ";

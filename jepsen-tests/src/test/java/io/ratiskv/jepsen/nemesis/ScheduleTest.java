@@ -10,7 +10,6 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 class ScheduleTest {
-    private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final Pace QUICK = new Pace(Duration.ofMillis(4), Duration.ofMillis(3), Duration.ofMillis(12), 2);
 
     private final List<String> calls = FakeNemesis.calls();
@@ -28,7 +27,7 @@ class ScheduleTest {
 
     private void runUntil(int faults) {
         try (Schedule schedule = start(all, 5)) {
-            await().atMost(TIMEOUT).until(() -> timeline.spans().size() >= faults);
+            await().until(() -> timeline.spans().size() >= faults);
         }
     }
 
@@ -39,7 +38,7 @@ class ScheduleTest {
         calls.clear();
         Timeline slow = new Timeline(System.nanoTime());
         try (Schedule schedule = Schedule.start(all, QUICK, 5, slow, () -> {})) {
-            await().atMost(TIMEOUT).until(() -> slow.spans().size() >= 30);
+            await().until(() -> slow.spans().size() >= 30);
         }
         assertThat(begins().subList(0, 25)).isEqualTo(first);
     }
@@ -78,17 +77,16 @@ class ScheduleTest {
     @Test
     void while_the_schedule_is_on_hold_active_faults_end_and_no_new_fault_starts() {
         try (Schedule schedule = start(all, 5)) {
-            await().atMost(TIMEOUT).until(() -> begins().size() >= 3);
+            await().until(() -> begins().size() >= 3);
             schedule.hold(true);
             // One may have been on its way.
             int most = begins().size() + 1;
 
-            await().atMost(TIMEOUT)
-                    .during(QUICK.interval().multipliedBy(50))
+            await().during(QUICK.interval().multipliedBy(50))
                     .until(() -> timeline.activeFaults().isEmpty() && begins().size() <= most);
 
             schedule.hold(false);
-            await().atMost(TIMEOUT).until(() -> begins().size() > most + 3);
+            await().until(() -> begins().size() > most + 3);
         }
     }
 
@@ -136,7 +134,7 @@ class ScheduleTest {
         wipe.takesToBegin = Duration.ofMillis(300);
         Pace pace = new Pace(Duration.ofMillis(40), Duration.ofMillis(3), Duration.ofMillis(12), 2);
         try (Schedule schedule = Schedule.start(all, pace, 5, timeline, healed::incrementAndGet)) {
-            await().atMost(TIMEOUT).until(() -> timeline.spans().size() >= 12);
+            await().until(() -> timeline.spans().size() >= 12);
         }
         List<FaultSpan> spans = timeline.spans();
         assertThat(timeline.counts()).containsKey("wipe");
@@ -156,9 +154,8 @@ class ScheduleTest {
             return quiet.get() > 0 && alone && healed.get() == 0;
         };
         try (Schedule schedule = start(all, 5)) {
-            await().atMost(TIMEOUT)
-                    .until(() -> timeline.counts().containsKey("pause")
-                            && timeline.spans().size() >= 20);
+            await().until(() ->
+                    timeline.counts().containsKey("pause") && timeline.spans().size() >= 20);
             quiet.incrementAndGet();
         }
         assertThat(timeline.unseen()).isEmpty();
@@ -171,7 +168,7 @@ class ScheduleTest {
         FakeNemesis never = new FakeNemesis("never", false, calls);
         never.leavesEvidence = () -> false;
         try (Schedule schedule = start(List.of(never), 5)) {
-            await().atMost(TIMEOUT).until(() -> timeline.spans().size() >= 1);
+            await().until(() -> timeline.spans().size() >= 1);
         }
         assertThat(timeline.unseen()).containsExactly("never");
         assertThat(timeline.counts().get("never")).isGreaterThan(Schedule.TRIES_AT_THE_END);

@@ -1,5 +1,6 @@
 package io.ratiskv.jepsen.proxy;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.within;
@@ -25,7 +26,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class FrameProxyTest {
-    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final Duration SHORT = Duration.ofSeconds(1);
     private static final long SEED = 42;
 
@@ -123,7 +123,7 @@ class FrameProxyTest {
                 connection.sendRaw(Frames.frame(putRequest(id)));
             }
             List<Integer> ids = new ArrayList<>();
-            await().atMost(TIMEOUT).until(() -> {
+            await().until(() -> {
                 ProxyCounts counts = proxy.counts();
                 return counts.answers() + counts.droppedAnswers() == count + 1;
             });
@@ -151,9 +151,9 @@ class FrameProxyTest {
         proxy.setFaults(ProxyFaults.lossy(0, 1));
         try (WireConnection connection = WireConnection.open(proxy.port(), TIMEOUT)) {
             connection.put("k", "v");
-            await().atMost(TIMEOUT).until(() -> member.requests() == 2);
+            await().until(() -> member.requests() == 2);
             assertThat(connection.put("k", "v").hasPut()).isTrue();
-            await().atMost(TIMEOUT).until(() -> member.requests() == 4);
+            await().until(() -> member.requests() == 4);
         }
         assertThat(proxy.counts().answers()).isEqualTo(3);
         assertThat(proxy.counts().duplicatedRequests()).isEqualTo(2);
@@ -165,7 +165,7 @@ class FrameProxyTest {
             proxy.setFaults(ProxyFaults.lossy(0, 1).with(Duplicates.SAME_CONNECTION_ONE_ANSWER, Duration.ZERO));
             connection.sendRaw(Frames.frame(putRequest(7)));
             assertThat(connection.receive().getPut().getRevision()).isEqualTo(1);
-            await().atMost(TIMEOUT).until(() -> proxy.counts().droppedAnswers() == 1);
+            await().until(() -> proxy.counts().droppedAnswers() == 1);
 
             proxy.setFaults(ProxyFaults.lossy(0, 1).with(Duplicates.SAME_CONNECTION_BOTH_ANSWERS, Duration.ZERO));
             connection.sendRaw(Frames.frame(putRequest(8)));
@@ -179,7 +179,7 @@ class FrameProxyTest {
         proxy.setFaults(ProxyFaults.lossy(0, 1).with(Duplicates.SAME_CONNECTION_ONE_ANSWER, Duration.ofMillis(300)));
         try (WireConnection connection = WireConnection.open(proxy.port(), TIMEOUT)) {
             connection.put("k", "v");
-            await().atMost(TIMEOUT).until(() -> proxy.counts().droppedAnswers() == 1);
+            await().until(() -> proxy.counts().droppedAnswers() == 1);
         }
         assertThat(member.requests()).isEqualTo(2);
     }
@@ -214,7 +214,7 @@ class FrameProxyTest {
         try (WireConnection connection = WireConnection.open(proxy.port(), TIMEOUT)) {
             proxy.silenceTowardsClient();
             CompletableFuture<Long> revision = CompletableFuture.supplyAsync(() -> put(connection));
-            await().atMost(TIMEOUT).until(() -> member.requests() == 1);
+            await().until(() -> member.requests() == 1);
             assertThat(revision).isNotDone();
             proxy.heal();
             assertThat(revision).succeedsWithin(TIMEOUT).isEqualTo(1L);
@@ -231,13 +231,12 @@ class FrameProxyTest {
     void a_request_through_the_proxy_fails_if_the_member_is_down() throws IOException {
         member.close();
         // The port is now free, and may even be taken by this connection itself; in that case, retry.
-        await().atMost(TIMEOUT)
-                .untilAsserted(() -> assertThatThrownBy(() -> {
-                            try (WireConnection open = WireConnection.open(proxy.port(), SHORT)) {
-                                open.put("k", "v");
-                            }
-                        })
-                        .isInstanceOf(IOException.class));
+        await().untilAsserted(() -> assertThatThrownBy(() -> {
+                    try (WireConnection open = WireConnection.open(proxy.port(), SHORT)) {
+                        open.put("k", "v");
+                    }
+                })
+                .isInstanceOf(IOException.class));
     }
 
     private static long put(WireConnection connection) {

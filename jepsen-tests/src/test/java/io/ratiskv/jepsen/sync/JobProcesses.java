@@ -1,6 +1,7 @@
 package io.ratiskv.jepsen.sync;
 
 import static io.ratiskv.jepsen.sync.SyncChecks.eventually;
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ratiskv.jepsen.cluster.LocalCluster;
@@ -114,7 +115,7 @@ final class JobProcesses implements AutoCloseable {
         Files.createFile(Breakpoints.request(shared, step, fault));
         ServerProcess victim = Poll.until(
                 "a process to reach " + step,
-                SyncChecks.TIMEOUT,
+                TIMEOUT,
                 () -> processes.stream()
                         .filter(process -> Files.exists(file(process, Breakpoints.HIT)))
                         .findAny());
@@ -158,7 +159,7 @@ final class JobProcesses implements AutoCloseable {
 
     void awaitReady() {
         for (ServerProcess process : processes) {
-            Poll.until("the jobs in " + process.directory() + " to start", SyncChecks.TIMEOUT, () -> {
+            Poll.until("the jobs in " + process.directory() + " to start", TIMEOUT, () -> {
                 assertThat(process.isAlive())
                         .as("the process of %s is alive", process.logFile())
                         .isTrue();

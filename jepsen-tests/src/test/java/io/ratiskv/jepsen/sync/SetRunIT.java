@@ -1,6 +1,7 @@
 package io.ratiskv.jepsen.sync;
 
 import static io.ratiskv.jepsen.sync.SyncChecks.eventually;
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ratiskv.client.KvClient;
@@ -267,7 +268,7 @@ class SetRunIT {
         DataSource from = source.newPool();
         DataSource to = target.newPool();
         PositionProtocol protocol = new PositionProtocol.InJava(sync, from, to);
-        protocol.await(protocol.take(), SyncChecks.TIMEOUT);
+        protocol.await(protocol.take(), TIMEOUT);
 
         assertTablesAreEqual();
         try (Connection connection = source.connect()) {

@@ -1,5 +1,7 @@
 package io.ratiskv.jepsen.sync;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
+
 import io.ratiskv.sync.Position;
 import io.ratiskv.sync.PositionNotReachedException;
 import java.sql.Connection;
@@ -219,7 +221,7 @@ final class ShopClients implements AutoCloseable {
         closing.countDown();
         threads.shutdown();
         for (Future<?> client : running) {
-            client.get(SyncChecks.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+            client.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         }
     }
 }

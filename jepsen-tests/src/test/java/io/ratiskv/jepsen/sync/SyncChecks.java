@@ -1,5 +1,6 @@
 package io.ratiskv.jepsen.sync;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.awaitility.Awaitility.await;
 
 import io.ratiskv.client.KvClient;
@@ -12,8 +13,6 @@ import org.awaitility.core.ThrowingRunnable;
 
 /** What the tests of this package share: the members' settings, waits, and reading a queue. */
 final class SyncChecks {
-    /** A virtual disk can block every sync for a minute. Waits end as soon as their condition holds. */
-    static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     private SyncChecks() {}
 

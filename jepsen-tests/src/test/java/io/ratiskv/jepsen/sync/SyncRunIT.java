@@ -1,6 +1,7 @@
 package io.ratiskv.jepsen.sync;
 
 import static io.ratiskv.jepsen.sync.SyncChecks.eventually;
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertAll;
 
@@ -101,7 +102,7 @@ class SyncRunIT {
         } finally {
             done.countDown();
         }
-        verifier.get(SyncChecks.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+        verifier.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         for (Writers running : writers.values()) {
             running.close();
         }

@@ -1,5 +1,7 @@
 package io.ratiskv.jepsen.sync;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
+
 import io.ratiskv.client.Message;
 import io.ratiskv.jepsen.sync.MessageHistory.Outcome;
 import io.ratiskv.jepsen.sync.MessageHistory.Send;
@@ -155,7 +157,7 @@ final class Writers implements AutoCloseable {
         closing.countDown();
         threads.shutdown();
         for (Future<?> writer : running) {
-            writer.get(SyncChecks.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+            writer.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         }
     }
 }

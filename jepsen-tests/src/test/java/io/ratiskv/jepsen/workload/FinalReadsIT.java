@@ -17,7 +17,6 @@ import io.ratiskv.jepsen.history.RevisionRequest;
 import io.ratiskv.jepsen.history.SetRequest;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -35,7 +34,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("soak") // Checks the workloads, not the store; SmokeIT runs them all.
 class FinalReadsIT {
     private static final long CALLS = 250;
-    private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
     private static LocalCluster cluster;
     private static KvClient client;
@@ -69,7 +67,7 @@ class FinalReadsIT {
                         System.nanoTime(),
                         Files.createDirectories(cluster.directory().resolve(name))));
         workload.start();
-        await().atMost(TIMEOUT).until(meter::stopped);
+        await().until(meter::stopped);
         WorkloadResult result = workload.finish();
 
         Map<String, Integer> written = new HashMap<>();

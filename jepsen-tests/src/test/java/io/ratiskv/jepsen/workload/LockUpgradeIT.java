@@ -1,5 +1,6 @@
 package io.ratiskv.jepsen.workload;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -35,7 +36,6 @@ import org.junit.jupiter.api.Test;
  */
 @Tag("soak")
 class LockUpgradeIT {
-    private static final Duration TIMEOUT = Duration.ofMinutes(3);
     private static final Duration TTL = Duration.ofSeconds(2);
     private static final int LOCKS = 2;
     private static final int HOLDERS = 4;
@@ -115,7 +115,7 @@ class LockUpgradeIT {
     /** Each value names the thread that has written it. */
     private static void awaitWritesOfAll(KvClient db) {
         Set<String> writers = new HashSet<>();
-        await().atMost(TIMEOUT).until(() -> {
+        await().until(() -> {
             db.range(Range.prefix("data/"))
                     .entries()
                     .forEach(entry -> writers.add(entry.valueText().split(":", -1)[1]));

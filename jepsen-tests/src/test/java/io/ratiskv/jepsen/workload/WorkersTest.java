@@ -7,7 +7,6 @@ import static org.awaitility.Awaitility.await;
 import io.ratiskv.client.ClientClosedException;
 import io.ratiskv.client.Outcome;
 import io.ratiskv.client.UnavailableException;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
@@ -24,8 +23,7 @@ class WorkersTest {
                 Workers.endIfClosed(new ClientClosedException("closed", Outcome.NOT_APPLIED, null));
             }
         });
-        await().atMost(Duration.ofSeconds(30))
-                .untilAsserted(() -> assertThat(workers.running()).isZero());
+        await().untilAsserted(() -> assertThat(workers.running()).isZero());
         assertThat(steps).hasValue(5);
         assertThatThrownBy(workers::stop).hasCauseInstanceOf(ClientClosedException.class);
     }

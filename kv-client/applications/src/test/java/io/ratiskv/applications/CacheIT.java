@@ -1,5 +1,6 @@
 package io.ratiskv.applications;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -76,7 +77,6 @@ class CacheIT {
     @RegisterExtension
     static final KvCluster cluster = KvCluster.members(1);
 
-    private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final Codec<Object> SERIALIZED =
             Codec.of(new SerializingConverter()::convert, new DeserializingConverter()::convert);
 
@@ -221,7 +221,7 @@ class CacheIT {
     }
 
     private static Cache shared(String name) {
-        return instance(LIMIT, true, SERIALIZED).getCache(name);
+        return instance(TIMEOUT, true, SERIALIZED).getCache(name);
     }
 
     private static Cache cache(String name) {
@@ -288,8 +288,7 @@ class CacheIT {
         Stream.of("short", "day", "month", "forever")
                 .forEach(name -> cache(name).put("key", name));
 
-        await().atMost(LIMIT)
-                .until(() -> db.range(Range.prefix("cache/short/")).entries().isEmpty());
+        await().until(() -> db.range(Range.prefix("cache/short/")).entries().isEmpty());
         assertThat(count("cache.puts", "short")).isEqualTo(1);
         assertThat(Stream.of("day", "month", "forever"))
                 .allSatisfy(
@@ -383,9 +382,8 @@ class CacheIT {
         cluster.pause("n1");
         try {
             // One timeout for each call would take more than half an hour.
-            await().atMost(LIMIT)
-                    .until(() ->
-                            IntStream.range(0, 1_000).allMatch(key -> "loaded".equals(cache.get(key, () -> "loaded"))));
+            await().until(() ->
+                    IntStream.range(0, 1_000).allMatch(key -> "loaded".equals(cache.get(key, () -> "loaded"))));
             assertThat(requireNonNull(cache.retrieve("untouched")).join()).isNull();
             cache.evict("evicted");
             cache.put("updated", "new");
@@ -394,7 +392,7 @@ class CacheIT {
             cluster.resume("n1");
         }
 
-        await().atMost(LIMIT).untilAsserted(() -> {
+        await().untilAsserted(() -> {
             assertThat(cache.get("evicted")).isNull();
             assertThat(other.get("evicted")).isNull();
             assertThat(other.get("updated")).isNull();
@@ -465,7 +463,7 @@ class CacheIT {
         });
 
         Cache.ValueWrapper present =
-                instance(client, LIMIT, true, SERIALIZED).getCache("torn").putIfAbsent("claimed", "second");
+                instance(client, TIMEOUT, true, SERIALIZED).getCache("torn").putIfAbsent("claimed", "second");
 
         assertThat(present).extracting(Cache.ValueWrapper::get).isEqualTo("first");
         assertThat(other.get("claimed", String.class)).isEqualTo("first");
@@ -585,7 +583,7 @@ class CacheIT {
 
     @Test
     void a_json_codec_without_types_keeps_null_and_never_returns_a_map_for_a_record() {
-        Cache cache = instance(LIMIT, true, application.getBean(KvJson.class).codec(Object.class))
+        Cache cache = instance(TIMEOUT, true, application.getBean(KvJson.class).codec(Object.class))
                 .getCache("codec");
 
         cache.put("null", null);
@@ -641,7 +639,7 @@ class CacheIT {
     @Test
     void instances_with_and_without_legacy_keys_see_each_others_changes() {
         Cache with = shared("mixed");
-        KvCacheManager manager = instance(LIMIT, false, SERIALIZED);
+        KvCacheManager manager = instance(TIMEOUT, false, SERIALIZED);
         Cache without = manager.getCache("mixed");
 
         for (List<Cache> pair : List.of(List.of(with, without), List.of(without, with))) {

@@ -27,7 +27,6 @@ import java.lang.annotation.RetentionPolicy;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -68,7 +67,6 @@ import org.springframework.validation.beanvalidation.MethodValidationPostProcess
 /** Imported settings and their changes, with the Boot that this module is built with. */
 @Tag("shortened")
 class ConfigIT extends SharedCluster {
-    private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     private final String prefix = UUID.randomUUID() + "/";
     private final List<Set<String>> events = new CopyOnWriteArrayList<>();
@@ -424,12 +422,12 @@ class ConfigIT extends SharedCluster {
         cluster.kill("n1");
         try {
             run(List.of(), "--spring.config.import=optional:ratis-kv:" + prefix, "--ratis-kv.deadline=1s");
-            await().atMost(TIMEOUT).until(() -> gauge("unreachable") == 1);
+            await().until(() -> gauge("unreachable") == 1);
         } finally {
             cluster.restart("n1");
         }
 
-        await().atMost(TIMEOUT).until(() -> !events.isEmpty());
+        await().until(() -> !events.isEmpty());
         assertThat(application().getBean(Shop.class).state()).startsWith("stored");
         assertThat(gauge("unreachable")).isZero();
     }
@@ -511,13 +509,12 @@ class ConfigIT extends SharedCluster {
     private void apply(String... changes) {
         int before = events.size();
         commit(changes);
-        await().atMost(TIMEOUT)
-                .untilAsserted(() -> assertThat(events).as(health()).hasSizeGreaterThan(before));
+        await().untilAsserted(() -> assertThat(events).as(health()).hasSizeGreaterThan(before));
     }
 
     private void reject(String reason, String... changes) {
         commit(changes);
-        await().atMost(TIMEOUT).untilAsserted(() -> assertThat(health()).contains("rejected=", reason));
+        await().untilAsserted(() -> assertThat(health()).contains("rejected=", reason));
     }
 
     /** Boot 3 and Boot 4 have the interface in different packages. */

@@ -1,5 +1,6 @@
 package io.ratiskv.applications;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -23,7 +24,6 @@ import io.ratiskv.transactions.saga.Sagas;
 import io.ratiskv.transactions.saga.Tcc;
 import io.ratiskv.transactions.saga.UnknownSagaException;
 import java.lang.reflect.Method;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CancellationException;
 import org.junit.jupiter.api.Test;
@@ -50,7 +50,6 @@ import org.springframework.transaction.support.TransactionTemplate;
 
 /** Writes to the store inside transactions in which they take no part. */
 class DualWritesIT extends SharedCluster {
-    private static final Duration WAIT_MAX = Duration.ofMinutes(1);
     private static final Saga<String> BUY = Tcc.named("buy", 1, Codec.TEXT)
             .participant("stock", step -> {}, step -> {}, step -> {})
             .build();
@@ -159,7 +158,7 @@ class DualWritesIT extends SharedCluster {
                     Methods methods = context.getBean(Methods.class);
                     List<Runnable> writes = List.of(
                             () -> kv.put("refused/1", "1"),
-                            () -> kv.put("refused/2", "1", WAIT_MAX),
+                            () -> kv.put("refused/2", "1", TIMEOUT),
                             () -> kv.add("refused/3", 1),
                             () -> kv.delete("refused/4"),
                             () -> kv.send("refused", "1"),
@@ -225,13 +224,13 @@ class DualWritesIT extends SharedCluster {
             SagaHandle joined = transactions.call(t -> {
                 SagaHandle handle = sagas.start(BUY, "joined", "");
                 assertThatIllegalStateException().isThrownBy(handle::status).withMessageContaining("after the commit");
-                assertThatIllegalStateException().isThrownBy(() -> handle.await(WAIT_MAX));
+                assertThatIllegalStateException().isThrownBy(() -> handle.await(TIMEOUT));
                 assertRefused(() -> sagas.signal("separate", "paid", ""));
                 return handle;
             });
 
-            assertThat(joined.await(WAIT_MAX).phase()).isEqualTo(SagaStatus.Phase.DONE);
-            assertThat(sagas.await("separate", WAIT_MAX).phase()).isEqualTo(SagaStatus.Phase.DONE);
+            assertThat(joined.await(TIMEOUT).phase()).isEqualTo(SagaStatus.Phase.DONE);
+            assertThat(sagas.await("separate", TIMEOUT).phase()).isEqualTo(SagaStatus.Phase.DONE);
             assertThatThrownBy(() -> sagas.status("cancelled")).isInstanceOf(UnknownSagaException.class);
         });
     }

@@ -27,7 +27,6 @@ import jakarta.persistence.InheritanceType;
 import jakarta.persistence.MappedSuperclass;
 import jakarta.persistence.SequenceGenerator;
 import jakarta.persistence.TableGenerator;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -99,7 +98,6 @@ import org.springframework.transaction.support.TransactionTemplate;
 @SuppressWarnings("deprecation") // the deprecated mode must keep working
 @Tag("shortened")
 class FrameworksIT extends SharedCluster {
-    private static final Duration LIMIT = Duration.ofMinutes(1);
     private static final String JDBC = "jdbc";
     private static final String NOTES = "note";
     private static final Table<?> NOTE = table(NOTES);
@@ -213,12 +211,12 @@ class FrameworksIT extends SharedCluster {
 
     /** Runs work in each kind of transaction. Those that do not name a manager use Boot's, which is JPA's. */
     static class Boundaries {
-        @KvTransactional(timeout = "2m")
+        @KvTransactional(timeout = "10m")
         public void global(Runnable work) {
             work.run();
         }
 
-        @KvTransactional(timeout = "2m")
+        @KvTransactional(timeout = "10m")
         @Transactional
         public String declined(Runnable work) {
             work.run();
@@ -670,10 +668,9 @@ class FrameworksIT extends SharedCluster {
         });
 
         // The messages are ordered, so an unexpected one would precede the last.
-        await().atMost(LIMIT)
-                .untilAsserted(() -> assertThat(cluster.client().queues().peek(queue, 0, 10))
-                        .map(message -> new String(message.sent().body().toArray(), UTF_8))
-                        .containsExactly("one phase", "two phases"));
+        await().untilAsserted(() -> assertThat(cluster.client().queues().peek(queue, 0, 10))
+                .map(message -> new String(message.sent().body().toArray(), UTF_8))
+                .containsExactly("one phase", "two phases"));
     }
 
     @Test

@@ -1,6 +1,7 @@
 package io.ratiskv.applications;
 
 import static io.ratiskv.applications.FrameworksIT.cancel;
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -26,7 +27,6 @@ import io.ratiskv.transactions.Transactions;
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.EntityManagerFactory;
 import jakarta.transaction.Status;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -100,7 +100,6 @@ import org.springframework.web.client.RestClient;
 @Tag("shortened")
 @OnBothBoots
 class JtaIT extends SharedCluster {
-    private static final Duration LIMIT = Duration.ofMinutes(2);
     private static final List<AutoCloseable> started = new ArrayList<>();
 
     private static Service shop;
@@ -133,7 +132,7 @@ class JtaIT extends SharedCluster {
     }
 
     static class Methods {
-        @KvTransactional(timeout = "2m")
+        @KvTransactional(timeout = "10m")
         @Transactional(readOnly = true)
         public void globalReadOnly(Runnable work) {
             work.run();
@@ -161,7 +160,7 @@ class JtaIT extends SharedCluster {
 
     @Transactional(readOnly = true)
     static class Queries {
-        @KvTransactional(timeout = "2m")
+        @KvTransactional(timeout = "10m")
         public void global(Runnable work) {
             work.run();
         }
@@ -274,8 +273,7 @@ class JtaIT extends SharedCluster {
 
         /** The messages are ordered, so an unexpected one would precede the last. */
         void awaitMessages(KvCluster store, String... bodies) {
-            await().atMost(LIMIT)
-                    .ignoreExceptions()
+            await().ignoreExceptions()
                     .untilAsserted(() -> assertThat(store.client().queues().peek(queue(), 0, 10))
                             .map(message -> new String(message.sent().body().toArray(), UTF_8))
                             .containsExactly(bodies));
@@ -337,8 +335,7 @@ class JtaIT extends SharedCluster {
     @AfterEach
     void no_transaction_is_left() {
         assertThat(shop.bean(JtaTransactions.class).getStatus()).isEqualTo(Status.STATUS_NO_TRANSACTION);
-        await().atMost(LIMIT)
-                .until(() -> shop.outside().queryForList(engine.preparedQuery()).isEmpty());
+        await().until(() -> shop.outside().queryForList(engine.preparedQuery()).isEmpty());
     }
 
     @Test
@@ -395,10 +392,8 @@ class JtaIT extends SharedCluster {
         awaitCallbacks(
                 "after commit ordered", "completed ordered [ordered]", "after commit taken", "completed taken [taken]");
         assertThat(shop.bean(TransactionsIT.Outcomes.class).told()).containsExactly("committed ordered 1");
-        await().atMost(LIMIT)
-                .untilAsserted(() -> assertThat(
-                                warehouse.bean(TransactionsIT.Outcomes.class).told())
-                        .containsExactly("committed taken 1"));
+        await().untilAsserted(() ->
+                assertThat(warehouse.bean(TransactionsIT.Outcomes.class).told()).containsExactly("committed taken 1"));
     }
 
     @Test
@@ -411,10 +406,8 @@ class JtaIT extends SharedCluster {
 
         awaitCallbacks("rolled back ordered []", "rolled back taken []");
         assertThat(shop.bean(TransactionsIT.Outcomes.class).told()).containsExactly("rolled back ordered");
-        await().atMost(LIMIT)
-                .untilAsserted(() -> assertThat(
-                                warehouse.bean(TransactionsIT.Outcomes.class).told())
-                        .containsExactly("rolled back taken"));
+        await().untilAsserted(() ->
+                assertThat(warehouse.bean(TransactionsIT.Outcomes.class).told()).containsExactly("rolled back taken"));
     }
 
     @Test
@@ -443,7 +436,7 @@ class JtaIT extends SharedCluster {
         });
 
         awaitCallbacks("lazy", "lazy", "lazy");
-        await().atMost(LIMIT).until(() -> sessions.stream().noneMatch(EntityManager::isOpen));
+        await().until(() -> sessions.stream().noneMatch(EntityManager::isOpen));
         assertThat(shop.labels()).containsOnly("lazy", "written");
         assertThat(warehouse.labels()).containsOnly("lazy", "written");
     }
@@ -607,7 +600,7 @@ class JtaIT extends SharedCluster {
                                 assertThat(warehouse.isCached(taken)).isFalse();
                             },
                             task -> new Thread(task).start())
-                    .orTimeout(LIMIT.toSeconds(), TimeUnit.SECONDS)
+                    .orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS)
                     .join();
         };
 
@@ -745,7 +738,7 @@ class JtaIT extends SharedCluster {
             } catch (DataAccessException late) {
                 assertThat(shop.bean(JtaTransactions.class).getRollbackOnly()).isTrue();
             }
-            await().pollInSameThread().atMost(LIMIT).until(shop.bean(JtaTransactions.class)::getRollbackOnly);
+            await().pollInSameThread().until(shop.bean(JtaTransactions.class)::getRollbackOnly);
         };
 
         assertThatThrownBy(() -> methods.brief(slow)).isInstanceOf(UnexpectedRollbackException.class);
@@ -871,7 +864,7 @@ class JtaIT extends SharedCluster {
 
     /** A global transaction that Spring has not begun, like that of a called service. */
     private void block(Runnable work) {
-        shop.bean(Transactions.class).run(LIMIT, t -> work.run());
+        shop.bean(Transactions.class).run(TIMEOUT, t -> work.run());
     }
 
     private static Consumer<Runnable> with(Propagation propagation) {
@@ -930,12 +923,12 @@ class JtaIT extends SharedCluster {
     }
 
     private void awaitCallbacks(String... expected) {
-        await().atMost(LIMIT).untilAsserted(() -> assertThat(told).containsExactlyInAnyOrder(expected));
+        await().untilAsserted(() -> assertThat(told).containsExactlyInAnyOrder(expected));
     }
 
     /** Hibernate's locks expire after a minute, so a longer wait would prove nothing. */
     private static void assertCached(Service service, long id, String label) {
-        await().atMost(Duration.ofSeconds(50)).until(() -> service.isCached(id));
+        await().until(() -> service.isCached(id));
         assertThat(service.find(id).label).isEqualTo(label);
     }
 

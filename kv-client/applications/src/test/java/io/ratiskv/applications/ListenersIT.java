@@ -1,5 +1,6 @@
 package io.ratiskv.applications;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -60,7 +61,6 @@ import reactor.core.scheduler.Schedulers;
 /** Queue listeners on a real cluster, with the Boot that this module is built with. */
 @Tag("shortened")
 class ListenersIT extends SharedCluster {
-    private static final Duration LIMIT = Duration.ofMinutes(1);
 
     @Configuration(proxyBeanMethods = false)
     @ImportAutoConfiguration(KvAutoConfiguration.class)
@@ -301,7 +301,8 @@ class ListenersIT extends SharedCluster {
         try (ConfigurableApplicationContext application =
                 start(Slow.class, "--ratis-kv.deadline=2s", "--spring.lifecycle.timeout-per-shutdown-phase=5m")) {
             Slow slow = application.getBean(Slow.class);
-            assertThat(slow.started.await(LIMIT.toSeconds(), TimeUnit.SECONDS)).isTrue();
+            assertThat(slow.started.await(TIMEOUT.toSeconds(), TimeUnit.SECONDS))
+                    .isTrue();
             CompletableFuture.delayedExecutor(2_500, TimeUnit.MILLISECONDS).execute(slow.mayEnd::countDown);
         }
 
@@ -502,6 +503,6 @@ class ListenersIT extends SharedCluster {
     }
 
     private static ConditionFactory await() {
-        return Awaitility.await().atMost(LIMIT);
+        return Awaitility.await();
     }
 }

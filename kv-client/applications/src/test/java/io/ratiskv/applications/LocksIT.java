@@ -1,5 +1,6 @@
 package io.ratiskv.applications;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static java.time.Duration.ZERO;
 import static java.time.Duration.ofDays;
 import static java.time.Duration.ofHours;
@@ -37,9 +38,8 @@ import org.springframework.context.annotation.Configuration;
 @SuppressWarnings("LockNotBeforeTry") // unlocking is what these tests examine
 @Tag("shortened")
 class LocksIT extends SharedCluster {
-    private static final Duration LIMIT = Duration.ofSeconds(60);
 
-    private final KvLockRegistry registry = new KvLockRegistry(cluster.client(), "locks/", LIMIT);
+    private final KvLockRegistry registry = new KvLockRegistry(cluster.client(), "locks/", TIMEOUT);
 
     private boolean isFreeForAnotherThread(String key) {
         return CompletableFuture.supplyAsync(() -> {
@@ -124,11 +124,9 @@ class LocksIT extends SharedCluster {
     void a_job_that_outlasts_its_lock_cannot_release_or_extend_that_of_its_successor() {
         for (Duration atMost : new Duration[] {ofMillis(10), ofMillis(1_500)}) {
             SimpleLock unlocked = lockJob("slow", atMost, ZERO).orElseThrow();
-            SimpleLock extended = await().atMost(LIMIT)
-                    .until(() -> lockJob("slow", atMost, ZERO), Optional::isPresent)
+            SimpleLock extended = await().until(() -> lockJob("slow", atMost, ZERO), Optional::isPresent)
                     .orElseThrow();
-            SimpleLock successor = await().atMost(LIMIT)
-                    .until(() -> lockJob("slow", ofHours(1), ZERO), Optional::isPresent)
+            SimpleLock successor = await().until(() -> lockJob("slow", ofHours(1), ZERO), Optional::isPresent)
                     .orElseThrow();
 
             unlocked.unlock();

@@ -2,6 +2,8 @@ package io.ratiskv.applications;
 
 import static io.ratiskv.applications.ProgramRunner.STALE;
 import static io.ratiskv.applications.TransactionProgram.INDEPENDENT;
+import static io.ratiskv.testing.Timeouts.BEYOND_TIMEOUT;
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.fail;
 import static org.awaitility.Awaitility.await;
@@ -78,10 +80,6 @@ import org.springframework.web.context.support.GenericWebApplicationContext;
  */
 @Tag("shortened")
 class ManagerComparisonIT extends SharedCluster {
-    private static final Duration LIMIT = Duration.ofMinutes(2);
-
-    /** Well below the timeout of the transactions, which would also release their branches. */
-    private static final Duration RELEASE_LIMIT = Duration.ofMinutes(1);
 
     private final List<AutoCloseable> started = new ArrayList<>();
 
@@ -493,7 +491,7 @@ class ManagerComparisonIT extends SharedCluster {
         private void block(Runnable body, boolean rollsBack) {
             Failure cancellation = new Failure();
             try {
-                starter.bean(Transactions.class).run(LIMIT, t -> {
+                starter.bean(Transactions.class).run(BEYOND_TIMEOUT, t -> {
                     body.run();
                     if (rollsBack) {
                         throw cancellation;
@@ -511,7 +509,7 @@ class ManagerComparisonIT extends SharedCluster {
             CompletableFuture<Object> completed = new CompletableFuture<>();
             boolean[] hasVoted = {false};
             try {
-                caller.run(LIMIT, t -> {
+                caller.run(BEYOND_TIMEOUT, t -> {
                     request(t, handler, completed);
                     hasVoted[0] = true;
                     // The store records either decision, even if the called service has only read.
@@ -540,7 +538,7 @@ class ManagerComparisonIT extends SharedCluster {
             Failure declined = new Failure();
             int commits = 0;
             try {
-                caller.run(LIMIT, t -> {
+                caller.run(BEYOND_TIMEOUT, t -> {
                     (isFirst ? program : bill).accept(t);
                     t.vote(middle.join(t.header(), joined -> {
                                 (isFirst ? bill : program).accept(joined);
@@ -563,11 +561,10 @@ class ManagerComparisonIT extends SharedCluster {
         }
 
         private void awaitEnd(CompletableFuture<Object> completed) {
-            assertThat(completed).succeedsWithin(RELEASE_LIMIT);
+            assertThat(completed).succeedsWithin(TIMEOUT);
             await().pollInSameThread()
                     .pollDelay(Duration.ZERO)
                     .pollInterval(Duration.ofMillis(5))
-                    .atMost(RELEASE_LIMIT)
                     .until(() -> server.queryForList(engine.preparedQuery()).isEmpty());
         }
 

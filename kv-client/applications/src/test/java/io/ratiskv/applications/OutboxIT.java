@@ -1,5 +1,6 @@
 package io.ratiskv.applications;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -40,7 +41,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.Statement;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
@@ -95,7 +95,6 @@ import org.springframework.transaction.support.TransactionTemplate;
 /** {@link KvOutbox} and sync jobs in applications with real databases. */
 @Tag("shortened")
 class OutboxIT extends SharedCluster {
-    private static final Duration LIMIT = Duration.ofMinutes(1);
     private static final String TRACE = "00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01";
     private static final String JPA = "transactionManager";
     private static final String JDBC = "jdbc";
@@ -298,7 +297,7 @@ class OutboxIT extends SharedCluster {
                 writers.add(CompletableFuture.runAsync(write, task -> new Thread(task).start()));
             }
             for (CompletableFuture<Void> writer : writers) {
-                writer.get(LIMIT.toSeconds(), TimeUnit.SECONDS);
+                writer.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
             }
         } finally {
             relay.start();
@@ -458,7 +457,7 @@ class OutboxIT extends SharedCluster {
                                     "--ratis-kv.deadline=3m",
                                     "--ratis-kv.queues.renames.bindings.news=#"),
                             task -> new Thread(task).start())
-                    .get(2 * LIMIT.toSeconds(), TimeUnit.SECONDS);
+                    .get(2 * TIMEOUT.toSeconds(), TimeUnit.SECONDS);
             shop = application;
             commit(
                     JPA,
@@ -476,9 +475,8 @@ class OutboxIT extends SharedCluster {
                     .hasSize(1);
 
             cluster.resume("n1");
-            await().atMost(LIMIT)
-                    .untilAsserted(() -> assertThat(shop().getBean(Renames.class).received)
-                            .containsExactly("pears application/json " + TRACE));
+            await().untilAsserted(() -> assertThat(shop().getBean(Renames.class).received)
+                    .containsExactly("pears application/json " + TRACE));
         } finally {
             cluster.resume("n1");
             if (application != null) {
@@ -495,10 +493,9 @@ class OutboxIT extends SharedCluster {
         commit(JDBC, PROPAGATION_REQUIRED, () -> shop().getBean(KvOutbox.class).send("not-declared", "held"));
 
         try {
-            await().atMost(LIMIT)
-                    .untilAsserted(() -> assertThat(StarterIT.healthOf(shop().getBean("ratisKvSyncHealthIndicator")))
-                            .startsWith("UP")
-                            .contains("HOLDING", "not-declared"));
+            await().untilAsserted(() -> assertThat(StarterIT.healthOf(shop().getBean("ratisKvSyncHealthIndicator")))
+                    .startsWith("UP")
+                    .contains("HOLDING", "not-declared"));
         } finally {
             cluster.client().queues().declare(QueueSpec.of("not-declared"));
         }
@@ -555,7 +552,7 @@ class OutboxIT extends SharedCluster {
                 .withBean("target", HikariDataSource.class, () -> pool(target))
                 .run(context -> {
                     TableSync sync = context.getBean(TableSync.class);
-                    await().atMost(LIMIT).untilAsserted(() -> {
+                    await().untilAsserted(() -> {
                         assertThat(copy.queryForList("SELECT name FROM people_copy WHERE secret IS NULL", String.class))
                                 .containsExactly("ann");
                         assertThat(sync.verify("billing").isEqual()).isTrue();
@@ -650,7 +647,7 @@ class OutboxIT extends SharedCluster {
 
     /** The last expected message was sent last, so an unexpected one would have arrived before it. */
     private void awaitMessages(List<String> bodies) {
-        await().atMost(LIMIT).until(() -> messages().size() >= bodies.size());
+        await().until(() -> messages().size() >= bodies.size());
         assertThat(messages()).isEqualTo(bodies);
     }
 

@@ -15,7 +15,6 @@ import io.ratiskv.transactions.NotPreparableException;
 import io.ratiskv.transactions.Transactions;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
-import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import javax.sql.DataSource;
@@ -31,7 +30,6 @@ import org.springframework.transaction.support.TransactionTemplate;
 /** On the JTA manager, caches and entities follow the outcome of the whole transaction. */
 @Tag("shortened")
 class OutcomesIT extends SharedCluster {
-    private static final Duration LIMIT = Duration.ofMinutes(1);
     private static final AtomicBoolean losesDecision = new AtomicBoolean();
 
     private static DatabaseServer server;
@@ -98,17 +96,17 @@ class OutcomesIT extends SharedCluster {
 
         Service restarted = Service.start(cluster, "shop", url, "--spring.main.web-application-type=none");
         try {
-            await().atMost(LIMIT).until(() -> restarted.isCached(id));
+            await().until(() -> restarted.isCached(id));
             assertThat(restarted.find(id).label).isEqualTo("old");
             String branch = shop.outside().queryForObject(Engine.POSTGRESQL.preparedQuery(), String.class);
             shop.outside().execute("COMMIT PREPARED '" + branch + "'");
 
-            await().atMost(LIMIT).until(() -> "new".equals(restarted.find(id).label));
+            await().until(() -> "new".equals(restarted.find(id).label));
         } finally {
             restarted.context().close();
         }
-        await().atMost(LIMIT).until(() -> shop.isCached(id) && label.get().equals("new"));
-        await().atMost(LIMIT).until(() -> methods.cached("note", label).equals("new"));
+        await().until(() -> shop.isCached(id) && label.get().equals("new"));
+        await().until(() -> methods.cached("note", label).equals("new"));
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.ratiskv.applications;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -31,7 +32,6 @@ import jakarta.persistence.Entity;
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.Id;
 import jakarta.persistence.PersistenceContext;
-import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -88,7 +88,6 @@ import org.springframework.web.reactive.function.client.WebClient;
 @ParameterizedClass
 @MethodSource(Engine.SELECTED)
 class SetsIT extends SharedCluster {
-    private static final Duration LIMIT = Duration.ofMinutes(2);
     private static final AtomicInteger IDS = new AtomicInteger();
     private static final Deque<AutoCloseable> started = new ArrayDeque<>();
     private static final String CAPTURE = "--ratis-kv.sync.capture-sets.shop.columns.Order_Lines[0]=Item_Name";
@@ -295,7 +294,7 @@ class SetsIT extends SharedCluster {
                 Arguments.NO_DATABASE,
                 "--billing=" + url(billing),
                 "--spring.cloud.openfeign.circuitbreaker.enabled=true");
-        await().atMost(LIMIT).until(() -> follower().consistentAt().isPresent());
+        await().until(() -> follower().consistentAt().isPresent());
     }
 
     @AfterEach
@@ -319,9 +318,8 @@ class SetsIT extends SharedCluster {
         assertThat(sql(billing).queryForList("SELECT article FROM billed_lines WHERE secret IS NULL", String.class))
                 .contains("item " + id);
         // Another test may have just restarted the follower, which has then not measured its age yet.
-        await().atMost(LIMIT)
-                .untilAsserted(() -> assertThat(get(RestClient.create(), url(billing) + "/actuator/health"))
-                        .containsPattern("\"billing-shop\":\\{[^}]*\"consistentAgeSeconds\":"));
+        await().untilAsserted(() -> assertThat(get(RestClient.create(), url(billing) + "/actuator/health"))
+                .containsPattern("\"billing-shop\":\\{[^}]*\"consistentAgeSeconds\":"));
         assertThat(billing.getBean(MeterRegistry.class)
                         .find("ratis.kv.sync.lag")
                         .tag("name", "billing-shop")
@@ -381,7 +379,7 @@ class SetsIT extends SharedCluster {
                         .get()
                         .uri(url(billing) + "/lines/" + id)
                         .exchangeToMono(response -> response.bodyToMono(String.class))
-                        .block(LIMIT));
+                        .block(TIMEOUT));
             case "Feign" ->
                 Feign.builder()
                         .addCapability(new KvFeignPositions(positions(shop)))
@@ -476,12 +474,11 @@ class SetsIT extends SharedCluster {
             default -> app.getBean(Global.class).run(sendFirst);
         });
 
-        await().atMost(LIMIT)
-                .until(() -> cluster.client().queues().peek("billing", 0, 10).stream()
-                        .anyMatch(message -> message.state() == QueuedMessage.State.DELAYED));
+        await().until(() -> cluster.client().queues().peek("billing", 0, 10).stream()
+                .anyMatch(message -> message.state() == QueuedMessage.State.DELAYED));
         followerJobs().start();
         Map<String, String> received = billing.getBean(Reader.class).received();
-        await().atMost(LIMIT).until(() -> received.containsKey(Integer.toString(id)));
+        await().until(() -> received.containsKey(Integer.toString(id)));
         assertThat(received).containsEntry(Integer.toString(id), "found 1 after 0 failures");
     }
 
@@ -521,9 +518,8 @@ class SetsIT extends SharedCluster {
     /** A call without a position would not wait, and find nothing. */
     private static void startFollowerOnceBillingWaits() {
         Thread starter = new Thread(() -> {
-            await().atMost(LIMIT)
-                    .until(() -> Thread.getAllStackTraces().keySet().stream()
-                            .anyMatch(thread -> thread.getName().equals("sync-billing-shop-call")));
+            await().until(() -> Thread.getAllStackTraces().keySet().stream()
+                    .anyMatch(thread -> thread.getName().equals("sync-billing-shop-call")));
             followerJobs().start();
         });
         starter.setDaemon(true);

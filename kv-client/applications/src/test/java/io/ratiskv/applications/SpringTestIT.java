@@ -6,7 +6,6 @@ import static org.awaitility.Awaitility.await;
 import io.ratiskv.client.KeyValue;
 import io.ratiskv.client.KvClient;
 import io.ratiskv.junit.KvCluster;
-import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -83,8 +82,7 @@ class SpringTestIT {
 
                 client.put("config/greeting", "changed");
 
-                await().atMost(Duration.ofMinutes(1))
-                        .until(() -> "changed".equals(test.environment.getProperty("greeting")));
+                await().until(() -> "changed".equals(test.environment.getProperty("greeting")));
             } finally {
                 spring.afterTestClass();
             }

@@ -26,7 +26,6 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -295,12 +294,10 @@ class StarterIT extends SharedCluster {
             assertThat(healthOf(health)).contains("DOWN");
 
             cluster.restart("n1");
-            await().atMost(Duration.ofSeconds(30))
-                    .untilAsserted(() -> assertThat(healthOf(health)).contains("UP"));
+            await().untilAsserted(() -> assertThat(healthOf(health)).contains("UP"));
             test.queues().send(Message.to("orders").body("pears"));
 
-            await().atMost(Duration.ofSeconds(30))
-                    .untilAsserted(
+            await().untilAsserted(
                             () -> assertThat(shop.getBean(Shop.class).shipped).contains("pears"));
         }
     }

@@ -1,5 +1,6 @@
 package io.ratiskv.applications;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -31,7 +32,6 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 
 /** Starts an application while its identity provider is down. */
 class TokenOutageIT {
-    private static final Duration SOON = Duration.ofMinutes(1);
     private static final KvCluster cluster = KvCluster.members(1);
 
     @TempDir
@@ -67,7 +67,7 @@ class TokenOutageIT {
         admin = KvClient.builder()
                 .endpoints(cluster.endpoints())
                 .certificates(files)
-                .deadline(SOON)
+                .deadline(TIMEOUT)
                 .build();
         admin.accessControl().grant("all", List.of(Grant.of(Grant.Verb.ADMIN)));
         admin.accessControl().addUser("shop", List.of("all"));
@@ -93,9 +93,9 @@ class TokenOutageIT {
                     assertThat(context).hasNotFailed();
                     isDown = false;
 
-                    await().atMost(SOON).until(() -> admin.queues().find(check).isPresent());
+                    await().until(() -> admin.queues().find(check).isPresent());
                     admin.queues().send(Message.to(check).body("book"));
-                    assertThat(context.getBean(Shipping.class).received).succeedsWithin(SOON);
+                    assertThat(context.getBean(Shipping.class).received).succeedsWithin(TIMEOUT);
                 });
 
         assertThat(Warnings.of(KvListener.class, run)).anyMatch(line -> line.contains("reprice misses the changes"));

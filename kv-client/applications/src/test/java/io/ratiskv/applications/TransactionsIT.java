@@ -1,5 +1,6 @@
 package io.ratiskv.applications;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -42,7 +43,6 @@ import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.net.URI;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -107,7 +107,6 @@ import reactor.core.scheduler.Schedulers;
 @SuppressWarnings("deprecation") // the deprecated mode must keep working
 @Tag("shortened")
 class TransactionsIT extends SharedCluster {
-    private static final Duration LIMIT = Duration.ofMinutes(1);
 
     private static PostgresServer postgres;
     private static ConfigurableApplicationContext shop;
@@ -468,7 +467,7 @@ class TransactionsIT extends SharedCluster {
         assertThat(told(shop)).containsExactly("committed apple " + (before + 1));
         assertThat(db.get("bought/apple").map(KeyValue::valueText)).contains("[1]");
         assertThat(db.queues().find("receipts").orElseThrow().messages()).isEqualTo(receipts + 1);
-        await().atMost(LIMIT).untilAsserted(() -> assertThat(told(warehouse)).containsExactly("committed apple 0"));
+        await().untilAsserted(() -> assertThat(told(warehouse)).containsExactly("committed apple 0"));
     }
 
     @Test
@@ -484,7 +483,7 @@ class TransactionsIT extends SharedCluster {
 
         assertThat(shop.getBean(ThreadedCircuitBreakers.class).calls()).isEqualTo(breakerCalls + 1);
         assertThat(told(shop)).containsExactly("rolled back fig");
-        await().atMost(LIMIT).untilAsserted(() -> assertThat(told(warehouse)).containsExactly("rolled back fig"));
+        await().untilAsserted(() -> assertThat(told(warehouse)).containsExactly("rolled back fig"));
         await().untilAsserted(() -> assertThat(prepared()).isZero());
         assertThat(left("fig")).isEqualTo(1);
         assertThat(orders.count()).isEqualTo(before);
@@ -500,7 +499,7 @@ class TransactionsIT extends SharedCluster {
                 .isInstanceOf(TimeoutException.class);
 
         assertThat(orders.count()).isEqualTo(before + 1);
-        await().atMost(LIMIT).untilAsserted(() -> assertThat(told(warehouse)).hasSize(1));
+        await().untilAsserted(() -> assertThat(told(warehouse)).hasSize(1));
     }
 
     @Test
@@ -578,9 +577,9 @@ class TransactionsIT extends SharedCluster {
         long before = orders.count();
 
         assertThat(checkout.addInBackground("kept", CompletableFuture.completedFuture("done")))
-                .succeedsWithin(LIMIT);
+                .succeedsWithin(TIMEOUT);
         assertThat(checkout.addInBackground("lost", CompletableFuture.failedFuture(new IOException())))
-                .failsWithin(LIMIT)
+                .failsWithin(TIMEOUT)
                 .withThrowableOfType(ExecutionException.class);
 
         assertThat(orders.count()).isEqualTo(before + 1);
@@ -624,11 +623,11 @@ class TransactionsIT extends SharedCluster {
         HikariDataSource pool = warehouse.getBean(DataSource.class).unwrap(HikariDataSource.class);
 
         db.put("warehouse/spring.datasource.hikari.maximum-pool-size", "17");
-        await().atMost(LIMIT).until(() -> pool.getMaximumPoolSize() == 17);
+        await().until(() -> pool.getMaximumPoolSize() == 17);
         warehouse.getBean(ContextRefresher.class).refresh();
 
         buy("apple");
-        await().atMost(LIMIT).untilAsserted(() -> assertThat(left("apple")).isZero());
+        await().untilAsserted(() -> assertThat(left("apple")).isZero());
     }
 
     @Test
@@ -832,7 +831,7 @@ class TransactionsIT extends SharedCluster {
         @SuppressWarnings("unchecked") // as it is defined above
         SagaStatus end = shop.getBean(Sagas.class)
                 .start((Saga<String>) greeting, "1", "Ann")
-                .await(Duration.ofSeconds(20));
+                .await(TIMEOUT);
 
         assertThat(end.phase()).isEqualTo(SagaStatus.Phase.DONE);
         assertThat(end.answer("greet")).contains("hello Ann");

@@ -531,6 +531,6 @@ class TypedMessagesIT extends SharedCluster {
     }
 
     private static ConditionFactory await() {
-        return Awaitility.await().pollInterval(Duration.ofMillis(20)).atMost(Duration.ofMinutes(1));
+        return Awaitility.await().pollInterval(Duration.ofMillis(20));
     }
 }

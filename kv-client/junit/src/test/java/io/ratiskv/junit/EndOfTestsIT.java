@@ -1,5 +1,6 @@
 package io.ratiskv.junit;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -44,7 +45,7 @@ class EndOfTestsIT {
 
         try {
             assertThat(members).hasSize(2);
-            await().atMost(Duration.ofSeconds(20)).until(() -> members.stream().noneMatch(ProcessHandle::isAlive));
+            await().atMost(TIMEOUT).until(() -> members.stream().noneMatch(ProcessHandle::isAlive));
         } finally {
             members.forEach(ProcessHandle::destroyForcibly);
         }

@@ -1,5 +1,6 @@
 package io.ratiskv.rabbitmq;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -47,7 +48,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests the bridge between a real member and a real RabbitMQ. Skipped if RabbitMQ is not installed. */
 @EnabledIf(value = "isInstalled", disabledReason = RabbitInstallation.MISSING)
 class RabbitBridgeIT {
-    private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     @TempDir
     static Path directory;
@@ -93,8 +93,7 @@ class RabbitBridgeIT {
     }
 
     private static Optional<GetResponse> next(Channel channel, String queue) {
-        return await().atMost(TIMEOUT)
-                .until(() -> Optional.ofNullable(channel.basicGet(queue, true)), Optional::isPresent);
+        return await().until(() -> Optional.ofNullable(channel.basicGet(queue, true)), Optional::isPresent);
     }
 
     private static RouteStatus status(RabbitBridge bridge) {
@@ -171,7 +170,7 @@ class RabbitBridgeIT {
         try (RabbitBridge last = bridge;
                 Connection connection = broker().newConnection()) {
             Channel channel = connection.createChannel();
-            await().atMost(TIMEOUT).until(() -> {
+            await().until(() -> {
                 for (GetResponse next = channel.basicGet(name, true);
                         next != null;
                         next = channel.basicGet(name, true)) {
@@ -198,17 +197,16 @@ class RabbitBridgeIT {
         for (int restarts = 0; restarts < 3; restarts++) {
             try (RabbitBridge bridge = bridge(InboundRoute.from("in"))) {
                 int before = restarts;
-                await().atMost(TIMEOUT).until(() -> status(bridge).carried() > before);
+                await().until(() -> status(bridge).carried() > before);
             }
         }
         try (RabbitBridge bridge = bridge(InboundRoute.from("in"))) {
-            await().atMost(TIMEOUT)
-                    .until(() -> db.queues().find("in").orElseThrow().ready() == messages);
+            await().until(() -> db.queues().find("in").orElseThrow().ready() == messages);
             assertThat(status(bridge).withoutId()).isZero();
         }
         try (Connection connection = broker().newConnection()) {
             // RabbitMQ has no message left that it could redeliver.
-            await().atMost(TIMEOUT).until(() -> connection.createChannel().messageCount("in") == 0);
+            await().until(() -> connection.createChannel().messageCount("in") == 0);
         }
         assertThat(db.queues().find("in").orElseThrow().ready()).isEqualTo(messages);
     }
@@ -224,14 +222,14 @@ class RabbitBridgeIT {
     }
 
     private static void awaitCarried(RabbitBridge bridge, long messages) {
-        await().atMost(TIMEOUT).until(() -> status(bridge).carried(), carried -> carried == messages);
+        await().until(() -> status(bridge).carried(), carried -> carried == messages);
     }
 
     /** Makes RabbitMQ mark the queue's messages as redelivered, as if a bridge had died with them. */
     private static void deliverAndRequeue(Connection connection, String queue, int messages) throws Exception {
         try (Channel channel = connection.createChannel()) {
             for (int i = 0; i < messages; i++) {
-                await().atMost(TIMEOUT).until(() -> channel.basicGet(queue, false) != null);
+                await().until(() -> channel.basicGet(queue, false) != null);
             }
         }
     }
@@ -278,8 +276,7 @@ class RabbitBridgeIT {
             deliverAndRequeue(connection, "upgraded", 2);
         }
         try (RabbitBridge bridge = bridge(InboundRoute.from("upgraded"))) {
-            await().atMost(TIMEOUT)
-                    .until(() -> status(bridge).carried() + status(bridge).duplicates() == 2);
+            await().until(() -> status(bridge).carried() + status(bridge).duplicates() == 2);
         }
         assertThat(messages("upgraded")).extracting(Message::bodyText).containsExactly("committed", "other");
     }
@@ -339,7 +336,7 @@ class RabbitBridgeIT {
         db.queues().define(QueueSpec.of("mails").failuresMax(1));
         db.txn(Txn.of(Message.to("mails"), Message.to("mails").header("BCC", "not a list"), Message.to("mails")));
         try (RabbitBridge bridge = bridge(OutboundRoute.from("mails"))) {
-            await().atMost(TIMEOUT).until(() -> messages("mails").isEmpty());
+            await().until(() -> messages("mails").isEmpty());
             assertThat(status(bridge).carried()).isEqualTo(2);
         }
         assertThat(db.queues().peek("mails.dead", 0, 10))
@@ -372,7 +369,7 @@ class RabbitBridgeIT {
                 assertThat(status(bridge).rejected()).isEqualTo(1);
             }
             try (RabbitBridge bridge = bridge(InboundRoute.from("large"))) {
-                await().atMost(TIMEOUT).until(() -> messages("large").size() == 3);
+                await().until(() -> messages("large").size() == 3);
                 assertThat(bridge.trouble()).isEmpty();
             }
         }
@@ -393,10 +390,10 @@ class RabbitBridgeIT {
                 MeterRegistry registry = new SimpleMeterRegistry();
                 new BridgeMeters(bridge).bindTo(registry);
                 Gauge stalled = registry.get("ratiskv.bridge.stalled.seconds").gauge();
-                await().atMost(TIMEOUT).until(() -> status(bridge).state() == RouteStatus.State.BLOCKED);
-                await().atMost(TIMEOUT).until(() -> stalled.value() > 2.5 && channel.messageCount("limited") == 2);
+                await().until(() -> status(bridge).state() == RouteStatus.State.BLOCKED);
+                await().until(() -> stalled.value() > 2.5 && channel.messageCount("limited") == 2);
                 db.queues().define(QueueSpec.of("limited"));
-                await().atMost(TIMEOUT).until(() -> messages("limited").size() >= 3);
+                await().until(() -> messages("limited").size() >= 3);
             }
         }
         assertThat(messages("limited"))
@@ -409,10 +406,10 @@ class RabbitBridgeIT {
         queue("deleted", Map.of());
         try (Connection connection = broker().newConnection();
                 RabbitBridge bridge = bridge(InboundRoute.from("deleted"))) {
-            await().atMost(TIMEOUT).until(() -> status(bridge).state() == RouteStatus.State.RUNNING);
+            await().until(() -> status(bridge).state() == RouteStatus.State.RUNNING);
             Channel channel = connection.createChannel();
             channel.queueDelete("deleted");
-            await().atMost(TIMEOUT).until(() -> bridge.trouble().isPresent());
+            await().until(() -> bridge.trouble().isPresent());
             queue("deleted", Map.of());
             channel.basicPublish("", "deleted", null, new byte[1]);
             awaitCarried(bridge, 1);
@@ -429,7 +426,7 @@ class RabbitBridgeIT {
             for (int i = 0; i < 30; i++) {
                 channel.basicPublish("", "narrow", withId("m" + i), new byte[1]);
             }
-            await().atMost(TIMEOUT).until(() -> status(bridge).state() == RouteStatus.State.BLOCKED);
+            await().until(() -> status(bridge).state() == RouteStatus.State.BLOCKED);
             assertThat(status(bridge).problem().orElseThrow())
                     .contains("narrow")
                     .contains("10");
@@ -440,7 +437,7 @@ class RabbitBridgeIT {
                     next.done();
                 }
             }
-            await().atMost(TIMEOUT).until(() -> status(bridge).state() == RouteStatus.State.RUNNING);
+            await().until(() -> status(bridge).state() == RouteStatus.State.RUNNING);
         }
     }
 
@@ -448,17 +445,17 @@ class RabbitBridgeIT {
     void a_broker_memory_alarm_blocks_the_outbound_route_until_the_alarm_clears() throws Exception {
         queue("blocked", Map.of());
         try (RabbitBridge bridge = bridge(OutboundRoute.from("blocked"))) {
-            await().atMost(TIMEOUT).until(() -> status(bridge).state() == RouteStatus.State.RUNNING);
+            await().until(() -> status(bridge).state() == RouteStatus.State.RUNNING);
             rabbit.control("set_vm_memory_high_watermark", "0.00001");
             try {
                 for (int i = 0; i < 5; i++) {
                     db.queues().send(Message.to("blocked").body("m" + i));
                 }
-                await().atMost(TIMEOUT).until(() -> status(bridge).state() == RouteStatus.State.BLOCKED);
+                await().until(() -> status(bridge).state() == RouteStatus.State.BLOCKED);
             } finally {
                 rabbit.control("set_vm_memory_high_watermark", "0.4");
             }
-            await().atMost(TIMEOUT).until(() -> status(bridge).carried() == 5);
+            await().until(() -> status(bridge).carried() == 5);
             assertThat(status(bridge).state()).isEqualTo(RouteStatus.State.RUNNING);
         }
     }
@@ -471,8 +468,7 @@ class RabbitBridgeIT {
         }
         try (RabbitBridge bridge = bridge(OutboundRoute.from("unbound").toExchange("nobody", "here"))) {
             db.queues().send(Message.to("unbound").body("x"));
-            await().atMost(TIMEOUT)
-                    .until(() -> db.queues().find("unbound.dead").orElseThrow().ready() == 1);
+            await().until(() -> db.queues().find("unbound.dead").orElseThrow().ready() == 1);
             assertThat(status(bridge).returned()).isEqualTo(1);
             assertThat(status(bridge).problem().orElseThrow()).contains("NO_ROUTE");
         }
@@ -485,14 +481,14 @@ class RabbitBridgeIT {
         OutboundRoute route = OutboundRoute.from("late");
         try (RabbitBridge bridge = bridge(route)) {
             db.queues().send(Message.to("late").body("x"));
-            await().atMost(TIMEOUT).until(() -> status(bridge).problem().isPresent());
+            await().until(() -> status(bridge).problem().isPresent());
             assertThat(status(bridge).problem().orElseThrow()).contains("NOT_FOUND - no queue 'late'");
             assertThat(RabbitBridge.check(db, broker(), List.of(route))
                             .get(route)
                             .orElseThrow())
                     .contains("no queue 'late'");
             queue("late", Map.of());
-            await().atMost(TIMEOUT).until(() -> status(bridge).carried() == 1);
+            await().until(() -> status(bridge).carried() == 1);
         }
         assertThat(RabbitBridge.check(db, broker(), List.of(route)).get(route)).isEmpty();
 

@@ -14,7 +14,6 @@ import io.ratiskv.sync.internal.sql.Database;
 import io.ratiskv.sync.internal.state.JobKeys;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -178,7 +177,7 @@ final class LogicalRestoreIT {
                 .isZero();
         create("kv_");
         load("kv_bookmarks", "TRUE");
-        Awaitility.await().atMost(Duration.ofMinutes(1)).ignoreExceptions().untilAsserted(() -> {
+        Awaitility.await().ignoreExceptions().untilAsserted(() -> {
             try (Connection sql = shop.begin()) {
                 service.send(sql, Message.to(shop.name()).body("new"));
                 sql.commit();

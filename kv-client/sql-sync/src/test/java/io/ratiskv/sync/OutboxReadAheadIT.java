@@ -2,6 +2,7 @@ package io.ratiskv.sync;
 
 import static io.ratiskv.sync.Proxies.invoke;
 import static io.ratiskv.sync.Proxies.proxy;
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -60,7 +61,7 @@ final class OutboxReadAheadIT {
                     && method.getName().equals("txn")
                     && ((Txn) arguments[0]).success().stream().anyMatch(Put.class::isInstance)) {
                 commitAwaitsReadAhead = false;
-                assertThat(readsAhead.tryAcquire(30, TimeUnit.SECONDS))
+                assertThat(readsAhead.tryAcquire(TIMEOUT.toSeconds(), TimeUnit.SECONDS))
                         .as("the relay reads ahead")
                         .isTrue();
             }

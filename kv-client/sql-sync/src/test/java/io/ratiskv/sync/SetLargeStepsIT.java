@@ -3,6 +3,7 @@ package io.ratiskv.sync;
 import static io.ratiskv.sync.Proxies.observed;
 import static io.ratiskv.sync.SyncFixture.eventually;
 import static io.ratiskv.sync.SyncedSet.SHOP_TABLES;
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -47,7 +48,7 @@ final class SetLargeStepsIT {
 
         set.commit(ITEM);
         set.relay();
-        follower.get(1, TimeUnit.MINUTES);
+        follower.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         set.assertEqual(SHOP_TABLES);
     }
 
@@ -95,12 +96,10 @@ final class SetLargeStepsIT {
                 () -> set.follower().until(() -> assertThat(insertedOrders(set)).isEqualTo(1)));
         new Thread(follower).start();
 
-        await().pollInterval(Duration.ofMillis(200))
-                .atMost(Duration.ofSeconds(20))
-                .until(() -> {
-                    fixture.db().put(key(set, "orders/11"), ORDER_VALUE);
-                    return follower.isDone();
-                });
+        await().pollInterval(Duration.ofMillis(200)).until(() -> {
+            fixture.db().put(key(set, "orders/11"), ORDER_VALUE);
+            return follower.isDone();
+        });
 
         follower.get();
         set.copy().assertEqual(SHOP_TABLES);

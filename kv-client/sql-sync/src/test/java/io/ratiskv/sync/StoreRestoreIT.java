@@ -1,6 +1,7 @@
 package io.ratiskv.sync;
 
 import static io.ratiskv.sync.SyncFixture.eventually;
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -117,7 +118,7 @@ final class StoreRestoreIT {
 
     private ReceivedMessage take(String queue, boolean fails) throws InterruptedException {
         try (Deliveries deliveries = db().queues().take(Consume.from(queue).prefetch(1))) {
-            Delivery delivery = deliveries.poll(Duration.ofMinutes(1)).orElseThrow();
+            Delivery delivery = deliveries.poll(TIMEOUT).orElseThrow();
             if (fails) {
                 delivery.dead("for the test");
             } else {

@@ -1,5 +1,6 @@
 package io.ratiskv.sync;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.awaitility.Awaitility.await;
 
 import io.ratiskv.client.KvClient;
@@ -30,7 +31,6 @@ import org.junit.jupiter.api.extension.ExtensionContext;
  */
 final class SyncFixture implements BeforeEachCallback, AfterEachCallback {
     private static final AtomicInteger NAMES = new AtomicInteger();
-    private static final Duration WAIT_MAX = Duration.ofSeconds(60);
 
     private static final class Servers implements AutoCloseable {
         private final Map<MysqlServer.Product, MysqlServer> mysql = new EnumMap<>(MysqlServer.Product.class);
@@ -169,7 +169,7 @@ final class SyncFixture implements BeforeEachCallback, AfterEachCallback {
 
     /** Retries an assertion until it holds. */
     static void eventually(ThrowingRunnable assertion) {
-        await().atMost(WAIT_MAX)
+        await().atMost(TIMEOUT)
                 .pollDelay(Duration.ZERO)
                 .pollInterval(Duration.ofMillis(25))
                 .pollInSameThread()

@@ -3,6 +3,7 @@ package io.ratiskv.sync;
 import static io.ratiskv.sync.SyncFixture.eventually;
 import static io.ratiskv.sync.SyncedTables.assertEqual;
 import static io.ratiskv.sync.SyncedTables.exactText;
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.entry;
@@ -63,7 +64,7 @@ final class VerificationIT {
         public void close() throws Exception {
             isStopped.set(true);
             thread.shutdown();
-            result.get(1, TimeUnit.MINUTES);
+            result.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         }
     }
 
@@ -222,7 +223,7 @@ final class VerificationIT {
         for (Future<Differences> result : List.of(
                 threads.submit(() -> tables.verify(tables.capture())),
                 threads.submit(() -> tables.verify(tables.follow())))) {
-            Differences found = result.get(1, TimeUnit.MINUTES);
+            Differences found = result.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
             assertThat(found.inFlight()).isEqualTo(1);
             assertThat(found.different()).isZero();
             assertThat(found.incomplete().orElse("")).contains("is not running");

@@ -1,5 +1,7 @@
 package io.ratiskv.client.cache;
 
+import static io.ratiskv.testing.Timeouts.BEYOND_TIMEOUT;
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -59,7 +61,7 @@ class NearCacheTest {
     private static KvClient client(FakeMember... members) {
         return KvClient.builder()
                 .endpoints(List.of(members).stream().map(FakeMember::address).toList())
-                .deadline(Duration.ofSeconds(20))
+                .deadline(TIMEOUT)
                 .build();
     }
 
@@ -146,8 +148,8 @@ class NearCacheTest {
         CountDownLatch overtaken = new CountDownLatch(1);
         try (KvClient longDeadline = KvClient.builder()
                         .endpoints(member.address())
-                        .deadline(Duration.ofSeconds(20))
-                        .attemptTimeout(Duration.ofSeconds(20))
+                        .deadline(TIMEOUT)
+                        .attemptTimeout(BEYOND_TIMEOUT)
                         .build();
                 NearCache cache = NearCache.of(longDeadline, KeyRange.prefix("k"))
                         .maxAge(LONG)

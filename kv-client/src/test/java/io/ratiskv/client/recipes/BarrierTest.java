@@ -1,5 +1,6 @@
 package io.ratiskv.client.recipes;
 
+import static io.ratiskv.testing.Timeouts.BEYOND_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -65,7 +66,7 @@ class BarrierTest {
     void no_participant_enters_before_all_have_arrived_or_exits_before_all_have_left() throws Exception {
         DoubleBarrier alices = barrier(alice);
         DoubleBarrier bobs = barrier(bob);
-        CompletableFuture<Boolean> first = Elsewhere.run(() -> alices.enter(Duration.ofMinutes(1)));
+        CompletableFuture<Boolean> first = Elsewhere.run(() -> alices.enter(BEYOND_TIMEOUT));
         await().until(() -> db.openWatches().size() == 1);
         assertThat(first).isNotDone();
         bobs.enter();
@@ -73,7 +74,7 @@ class BarrierTest {
         assertThat(alices.isInside()).isTrue();
         assertThatThrownBy(alices::enter).isInstanceOf(IllegalStateException.class);
 
-        CompletableFuture<Boolean> leaving = Elsewhere.run(() -> alices.leave(Duration.ofMinutes(1)));
+        CompletableFuture<Boolean> leaving = Elsewhere.run(() -> alices.leave(BEYOND_TIMEOUT));
         await().until(() -> db.openWatches().size() == 1);
         assertThat(leaving).isNotDone();
         bobs.leave();
@@ -88,7 +89,7 @@ class BarrierTest {
     @Test
     void one_participant_does_not_count_as_two() throws Exception {
         DoubleBarrier alices = barrier(alice);
-        CompletableFuture<Boolean> first = Elsewhere.run(() -> alices.enter(Duration.ofMinutes(1)));
+        CompletableFuture<Boolean> first = Elsewhere.run(() -> alices.enter(BEYOND_TIMEOUT));
         await().until(() -> db.openWatches().size() == 1);
         assertThatThrownBy(() -> alices.enter(SOON)).isInstanceOf(IllegalStateException.class);
         assertThat(first).isNotDone();
@@ -99,12 +100,12 @@ class BarrierTest {
     @Test
     void a_participant_that_crashes_inside_does_not_keep_others_from_leaving() throws Exception {
         DoubleBarrier alices = barrier(alice);
-        CompletableFuture<Boolean> first = Elsewhere.run(() -> alices.enter(Duration.ofMinutes(1)));
+        CompletableFuture<Boolean> first = Elsewhere.run(() -> alices.enter(BEYOND_TIMEOUT));
         DoubleBarrier bobs = barrier(bob);
         bobs.enter();
         first.join();
         bob.pause();
-        CompletableFuture<Boolean> leaving = Elsewhere.run(() -> alices.leave(Duration.ofMinutes(1)));
+        CompletableFuture<Boolean> leaving = Elsewhere.run(() -> alices.leave(BEYOND_TIMEOUT));
         await().until(() -> db.openWatches().size() == 1);
         db.pass(TTL);
         assertThat(leaving.join()).isTrue();
@@ -114,7 +115,7 @@ class BarrierTest {
     @Test
     void a_participant_whose_lease_expired_during_a_pause_enters_the_barrier_again() throws Exception {
         DoubleBarrier alices = barrier(alice);
-        CompletableFuture<Boolean> first = Elsewhere.run(() -> alices.enter(Duration.ofMinutes(1)));
+        CompletableFuture<Boolean> first = Elsewhere.run(() -> alices.enter(BEYOND_TIMEOUT));
         await().until(() -> db.openWatches().size() == 1);
         alice.pause();
         db.pass(TTL);
@@ -153,7 +154,7 @@ class BarrierTest {
         assertThat(alice.reads()).isEmpty();
         assertThat(alice.get("counters/a").orElseThrow().valueText()).isEqualTo("-3");
 
-        alice.put(Put.of("counters/a", "7").withLease(alice.leases().grantOnce(Duration.ofMinutes(1))));
+        alice.put(Put.of("counters/a", "7").withLease(alice.leases().grantOnce(BEYOND_TIMEOUT)));
         assertThat(counter.incrementAndGet()).isEqualTo(8);
         assertThat(alice.get("counters/a").orElseThrow().lease()).isZero();
     }

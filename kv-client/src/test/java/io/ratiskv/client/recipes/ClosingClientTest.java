@@ -1,5 +1,6 @@
 package io.ratiskv.client.recipes;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -24,7 +25,6 @@ import org.junit.jupiter.api.Test;
 /** Closing a client releases what is not in use, and nothing under which a thread may still work. */
 class ClosingClientTest {
     private static final Duration LONG = Duration.ofMinutes(5);
-    private static final Duration SOON = Duration.ofSeconds(20);
 
     private final FakeStore store = new FakeStore();
     private final FakeMember member = FakeMember.start(store);
@@ -55,19 +55,19 @@ class ClosingClientTest {
 
     private void assertHeldUntilTheWorkEnds(Callable<?> holder) {
         CompletableFuture<?> held = Elsewhere.run(holder);
-        assertThat(working).succeedsWithin(SOON);
+        assertThat(working).succeedsWithin(TIMEOUT);
         List<Long> inUse = List.copyOf(store.leases().ids());
         db.leases().grant(LONG);
 
         CompletableFuture<Boolean> closing = closeElsewhere();
 
-        await().atMost(SOON).until(() -> inUse.containsAll(store.leases().ids()));
+        await().until(() -> inUse.containsAll(store.leases().ids()));
         assertThat(store.leases().ids()).hasSize(1);
         assertThat(closing).isNotDone();
         finish.complete(true);
-        assertThat(closing).succeedsWithin(SOON);
+        assertThat(closing).succeedsWithin(TIMEOUT);
         assertThat(store.leases().ids()).isEmpty();
-        await().atMost(SOON).until(held::isDone);
+        await().until(held::isDone);
     }
 
     @Test
@@ -123,7 +123,7 @@ class ClosingClientTest {
     @Test
     void a_lock_expires_if_its_task_outlasts_the_drain_time() {
         CompletableFuture<Boolean> task = Elsewhere.run(() -> lock.whileHeld(fence -> work()));
-        assertThat(working).succeedsWithin(SOON);
+        assertThat(working).succeedsWithin(TIMEOUT);
         db.close(Duration.ofMillis(100));
         finish.complete(true);
         assertThatThrownBy(task::join).hasCauseInstanceOf(LockLostException.class);
@@ -142,7 +142,7 @@ class ClosingClientTest {
                     .isInstanceOf(LockLostException.class);
             return true;
         });
-        assertThat(closing).succeedsWithin(SOON);
+        assertThat(closing).succeedsWithin(TIMEOUT);
         assertThat(store.leases().ids()).hasSize(2);
     }
 
@@ -156,11 +156,11 @@ class ClosingClientTest {
 
         CompletableFuture<Boolean> closing = closeElsewhere();
 
-        await().atMost(SOON).until(() -> lease.state() == Lease.State.CLOSED);
+        await().until(() -> lease.state() == Lease.State.CLOSED);
         int renewals = member.seen(BodyCase.LEASE_KEEP_ALIVE).size();
-        await().atMost(SOON).until(() -> member.seen(BodyCase.LEASE_KEEP_ALIVE).size() > renewals);
+        await().until(() -> member.seen(BodyCase.LEASE_KEEP_ALIVE).size() > renewals);
         finish.complete(true);
-        assertThat(closing).succeedsWithin(SOON);
+        assertThat(closing).succeedsWithin(TIMEOUT);
         assertThat(states).endsWith(Lease.State.CLOSED).containsOnlyOnce(Lease.State.CLOSED);
     }
 }

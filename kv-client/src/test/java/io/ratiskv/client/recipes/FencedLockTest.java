@@ -1,5 +1,6 @@
 package io.ratiskv.client.recipes;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -159,8 +160,8 @@ class FencedLockTest {
         awaitWaiters(2);
         alices.unlock();
 
-        assertThat(second.get(1, TimeUnit.MINUTES)).isZero();
-        assertThat(third.get(1, TimeUnit.MINUTES)).isPositive();
+        assertThat(second.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isZero();
+        assertThat(third.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isPositive();
         assertThat(carol.reads()).isEmpty();
     }
 

@@ -1,12 +1,12 @@
 package io.ratiskv.client.recipes;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.awaitility.Awaitility.await;
 
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.time.Duration;
 
 /** Observes the other sessions of an H2 database. */
 final class H2Sessions {
@@ -21,7 +21,7 @@ final class H2Sessions {
                 "SELECT 1 FROM INFORMATION_SCHEMA.SESSIONS WHERE EXECUTING_STATEMENT LIKE ?")) {
             query.setString(1, prefix + "%");
             // H2 reads the state of other sessions without locking them.
-            await().atMost(Duration.ofSeconds(20))
+            await().atMost(TIMEOUT)
                     .ignoreExceptionsInstanceOf(SQLException.class)
                     .until(() -> {
                         try (ResultSet sessions = query.executeQuery()) {

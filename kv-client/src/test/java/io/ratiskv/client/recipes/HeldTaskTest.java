@@ -1,5 +1,7 @@
 package io.ratiskv.client.recipes;
 
+import static io.ratiskv.testing.Timeouts.BEYOND_TIMEOUT;
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -51,7 +53,7 @@ class HeldTaskTest {
             try {
                 return alices.whileHeld(fence -> {
                     started.complete(true);
-                    Thread.sleep(Duration.ofMinutes(1).toMillis());
+                    Thread.sleep(BEYOND_TIMEOUT.toMillis());
                     return "not cancelled";
                 });
             } finally {
@@ -79,19 +81,19 @@ class HeldTaskTest {
             try {
                 alices.whileHeld(other -> {
                     started.complete(true);
-                    Thread.sleep(Duration.ofMinutes(1).toMillis());
+                    Thread.sleep(BEYOND_TIMEOUT.toMillis());
                     return "not cancelled";
                 });
             } catch (LockLostException innerIsLost) {
                 // Cleans up, and would continue for a long time.
-                Thread.sleep(Duration.ofMinutes(1).toMillis());
+                Thread.sleep(BEYOND_TIMEOUT.toMillis());
             }
             return "not cancelled";
         }));
         started.join();
         alice.cut(true);
         db.pass(TTL.multipliedBy(9).dividedBy(10));
-        assertThatThrownBy(() -> task.get(20, TimeUnit.SECONDS))
+        assertThatThrownBy(() -> task.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS))
                 .hasCauseInstanceOf(LockLostException.class)
                 .rootCause()
                 .isInstanceOf(InterruptedException.class);
@@ -114,7 +116,7 @@ class HeldTaskTest {
             return alices.whileHeld(fence -> {
                 started.complete(true);
                 try {
-                    Thread.sleep(Duration.ofMinutes(1).toMillis());
+                    Thread.sleep(BEYOND_TIMEOUT.toMillis());
                 } catch (InterruptedException e) {
                     interrupted.complete(true);
                     throw e;

@@ -1,5 +1,6 @@
 package io.ratiskv.client.recipes;
 
+import static io.ratiskv.testing.Timeouts.BEYOND_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -62,7 +63,7 @@ class LeaderElectionTest {
         alice.cut(true);
         assertThatThrownBy(() -> leadership.whileLeading(fence -> {
                     db.pass(TTL.multipliedBy(9).dividedBy(10));
-                    Thread.sleep(60_000);
+                    Thread.sleep(BEYOND_TIMEOUT.toMillis());
                     return true;
                 }))
                 .isInstanceOf(LockLostException.class);

@@ -1,5 +1,6 @@
 package io.ratiskv.client.recipes;
 
+import static io.ratiskv.testing.Timeouts.BEYOND_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -35,7 +36,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Timeout(60)
 class QueueRecipesTest {
     private static final Duration TTL = Duration.ofSeconds(10);
-    private static final Duration LONG = Duration.ofMinutes(1);
 
     private final ScriptedKv db = new ScriptedKv();
     private final MemoryStore store = db.store();
@@ -108,7 +108,7 @@ class QueueRecipesTest {
             case READER, WRITER -> "a/rw/w/";
             case ELECTION -> "a/c/";
         };
-        long lease = operator.leases().grantOnce(LONG);
+        long lease = operator.leases().grantOnce(BEYOND_TIMEOUT);
         operator.put(Put.of(prefix + Participants.id(lease), "1").withLease(lease));
         return lease;
     }
@@ -129,7 +129,7 @@ class QueueRecipesTest {
     void a_waiter_whose_key_is_deleted_acquires_only_with_a_new_key(Recipe recipe, boolean narrow) {
         db.narrow = narrow;
         long holder = block(recipe);
-        CompletableFuture<Optional<Hold>> waiting = Elsewhere.run(() -> acquire(recipe, db, LONG));
+        CompletableFuture<Optional<Hold>> waiting = Elsewhere.run(() -> acquire(recipe, db, BEYOND_TIMEOUT));
         await().pollDelay(Duration.ZERO).until(() -> store.openWatches().size() == 1);
 
         long deleted;
@@ -146,7 +146,7 @@ class QueueRecipesTest {
     @EnumSource
     void a_holder_whose_key_is_deleted_loses_its_lease_within_the_time_to_live(Recipe recipe) throws Exception {
         List<Lease.State> states = new ArrayList<>();
-        acquire(recipe, db, LONG).orElseThrow().onState().accept(states::add);
+        acquire(recipe, db, BEYOND_TIMEOUT).orElseThrow().onState().accept(states::add);
         store.pass(TTL);
         assertThat(states).containsExactly(Lease.State.ALIVE);
 
@@ -162,7 +162,7 @@ class QueueRecipesTest {
         FencedLock deleted = FencedLock.of(db, "deleted", TTL);
         kept.lockAndGetFence();
         for (int i = 0; i < 200; i++) {
-            operator.leases().grantOnce(LONG);
+            operator.leases().grantOnce(BEYOND_TIMEOUT);
         }
         Lease withoutKeys = db.leases().grant(TTL);
         deleted.lockAndGetFence();
@@ -232,11 +232,12 @@ class QueueRecipesTest {
     @Test
     void a_deleted_participant_of_a_barrier_joins_again_if_it_waits_and_has_left_if_it_was_inside() throws Exception {
         DoubleBarrier first = DoubleBarrier.of(db, "a", 2, TTL);
-        CompletableFuture<Boolean> waiting = Elsewhere.run(() -> first.enter(LONG));
+        CompletableFuture<Boolean> waiting = Elsewhere.run(() -> first.enter(BEYOND_TIMEOUT));
         await().until(() -> store.openWatches().size() == 1);
         operator.delete(newest().key());
 
-        assertThat(DoubleBarrier.of(operator, "a", 2, TTL).enter(LONG)).isTrue();
+        assertThat(DoubleBarrier.of(operator, "a", 2, TTL).enter(BEYOND_TIMEOUT))
+                .isTrue();
         assertThat(waiting.join()).isTrue();
 
         operator.delete(Delete.prefix("a/m/"));

@@ -1,5 +1,7 @@
 package io.ratiskv.client.recipes;
 
+import static io.ratiskv.testing.Timeouts.BEYOND_TIMEOUT;
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -50,7 +52,6 @@ import org.jspecify.annotations.Nullable;
 @Tag("extended")
 class RecipesPropertyTest {
     private static final Duration TTL = Duration.ofSeconds(10);
-    private static final Duration LONG = Duration.ofMinutes(1);
     private static final int CLIENTS = 3;
     private static final int PERMITS = 3;
 
@@ -152,7 +153,8 @@ class RecipesPropertyTest {
             List<Caller> active =
                     callers.stream().filter(caller -> !caller.task.isDone()).toList();
             switch (step.action()) {
-                case WAIT -> callers.add(new Caller(() -> acquire(recipe, client, choice, LONG.multipliedBy(2))));
+                case WAIT ->
+                    callers.add(new Caller(() -> acquire(recipe, client, choice, BEYOND_TIMEOUT.multipliedBy(2))));
                 case TRY ->
                     callers.add(new Caller(() -> acquire(recipe, client, choice, Duration.ofMillis(choice % 5))));
                 case RELEASE ->
@@ -190,7 +192,7 @@ class RecipesPropertyTest {
         // Ends the entries whose revocation has failed.
         store.pass(TTL);
         for (Caller caller : callers) {
-            assertThat(caller.task).succeedsWithin(LONG);
+            assertThat(caller.task).succeedsWithin(TIMEOUT);
         }
         store.pass(TTL);
         assertThat(store.leases()).isEmpty();
@@ -201,7 +203,7 @@ class RecipesPropertyTest {
     }
 
     private static ConditionFactory soon() {
-        return await().pollInSameThread().pollInterval(Duration.ofMillis(1)).atMost(LONG);
+        return await().pollInSameThread().pollInterval(Duration.ofMillis(1)).atMost(BEYOND_TIMEOUT);
     }
 
     private static <T> Optional<T> pick(List<T> all, int choice) {

@@ -1,5 +1,6 @@
 package io.ratiskv.client.recipes;
 
+import static io.ratiskv.testing.Timeouts.BEYOND_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -28,7 +29,6 @@ import org.junit.jupiter.api.Test;
 /** Waiters that are interrupted, or whose store is unreachable. */
 class WaitingTest {
     private static final Duration TTL = Duration.ofSeconds(10);
-    private static final Duration LONG = Duration.ofMinutes(1);
 
     private final UnreachableKv bob = new UnreachableKv();
     private final MemoryStore db = bob.store();
@@ -109,8 +109,8 @@ class WaitingTest {
                 "try", alices::tryLock,
                 "election", () -> LeaderElection.of(alice, "elections/a", TTL).campaign("me"),
                 "semaphore", () -> Semaphore.of(alice, "limits/a", TTL).acquire(),
-                "barrier", () -> DoubleBarrier.of(alice, "barriers/a", 2, TTL).enter(LONG),
-                "latch", () -> CountDownLatch.of(alice, "latches/a").await(LONG));
+                "barrier", () -> DoubleBarrier.of(alice, "barriers/a", 2, TTL).enter(BEYOND_TIMEOUT),
+                "latch", () -> CountDownLatch.of(alice, "latches/a").await(BEYOND_TIMEOUT));
         waits.forEach((name, waiting) -> {
             CompletableFuture<?> done = Elsewhere.run(() -> {
                 Thread.currentThread().interrupt();
@@ -163,7 +163,7 @@ class WaitingTest {
         bob.cutAfterTxn = true;
         CompletableFuture<OptionalLong> waiting = Elsewhere.run(() -> bobs.tryLock(Duration.ofMillis(700)));
         assertThat(waiting)
-                .failsWithin(LONG)
+                .failsWithin(BEYOND_TIMEOUT)
                 .withThrowableOfType(ExecutionException.class)
                 .withCauseInstanceOf(UnavailableException.class);
     }

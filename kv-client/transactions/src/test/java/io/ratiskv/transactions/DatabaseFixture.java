@@ -1,11 +1,12 @@
 package io.ratiskv.transactions;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
+
 import com.zaxxer.hikari.HikariDataSource;
 import io.ratiskv.client.KeyRange;
 import io.ratiskv.client.KvClient;
 import io.ratiskv.server.testing.EmbeddedMember;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import javax.sql.DataSource;
@@ -80,6 +81,6 @@ abstract class DatabaseFixture {
     }
 
     static ConditionFactory await() {
-        return Awaitility.await().atMost(Duration.ofMinutes(1));
+        return Awaitility.await().atMost(TIMEOUT);
     }
 }

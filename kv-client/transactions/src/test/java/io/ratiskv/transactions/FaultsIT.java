@@ -1,5 +1,6 @@
 package io.ratiskv.transactions;
 
+import static io.ratiskv.testing.Timeouts.BEYOND_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
@@ -8,6 +9,7 @@ import io.ratiskv.client.KeyRange;
 import io.ratiskv.client.KvClient;
 import io.ratiskv.client.OutcomeUnknownException;
 import io.ratiskv.client.RequestId;
+import io.ratiskv.testing.Timeouts;
 import java.io.IOException;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -33,9 +35,6 @@ import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
 class FaultsIT extends DatabaseFixture {
     /** Long enough for a transfer on a busy machine; the time until other instances may abort. */
     private static final Duration TIMEOUT = Duration.ofMillis(1500);
-
-    /** For transfers that must commit, however busy the machine is. */
-    private static final Duration AMPLE_TIMEOUT = Duration.ofMinutes(1);
 
     private static final Transactions.Timing FAST =
             new Transactions.Timing(Duration.ofMillis(100), Duration.ofMinutes(1));
@@ -128,7 +127,7 @@ class FaultsIT extends DatabaseFixture {
 
     private void awaitNothingPrepared() {
         // Threads of a dead process end with what killed it.
-        await().dontCatchUncaughtExceptions().atMost(Duration.ofSeconds(20)).until(() -> databases.prepared() == 0);
+        await().dontCatchUncaughtExceptions().until(() -> databases.prepared() == 0);
     }
 
     @Test
@@ -163,7 +162,7 @@ class FaultsIT extends DatabaseFixture {
 
     @Test
     void a_transaction_commits_although_its_sessions_are_terminated_between_prepare_and_commit() throws Exception {
-        transfer(AMPLE_TIMEOUT, process -> process.before(AFTER_DECISION, admin::endSessions));
+        transfer(Timeouts.TIMEOUT, process -> process.before(AFTER_DECISION, admin::endSessions));
         assertThat(databases.amounts()).isEqualTo("90 110");
         assertThat(databases.prepared()).isZero();
     }
@@ -171,7 +170,7 @@ class FaultsIT extends DatabaseFixture {
     @Test
     void a_prepare_that_the_driver_reports_as_failed_counts_if_the_database_lists_the_branch() throws Exception {
         transfer(
-                AMPLE_TIMEOUT,
+                Timeouts.TIMEOUT,
                 process -> process.before(BEFORE_DECISION - 1, () -> {
                     throw new SQLException("the connection was lost");
                 }));
@@ -185,7 +184,7 @@ class FaultsIT extends DatabaseFixture {
         MortalProcess.Event lost = () -> {
             throw new OutcomeUnknownException("no answer", new RequestId("test", 1, 1, 1), List.of(), null);
         };
-        transfer(AMPLE_TIMEOUT, process -> process.before(AFTER_DECISION, lost));
+        transfer(Timeouts.TIMEOUT, process -> process.before(AFTER_DECISION, lost));
         assertThat(databases.amounts()).isEqualTo("90 110");
 
         assertThatThrownBy(() -> transfer(process -> process.before(BEFORE_DECISION, lost)))
@@ -250,7 +249,7 @@ class FaultsIT extends DatabaseFixture {
     @Test
     void a_manually_rolled_back_branch_of_a_committed_transaction_is_reported_as_damaged() throws Exception {
         assertThatThrownBy(() -> transfer(
-                        AMPLE_TIMEOUT,
+                        Timeouts.TIMEOUT,
                         process -> process.before(
                                 BEFORE_DECISION,
                                 () -> admin.finish(
@@ -278,7 +277,7 @@ class FaultsIT extends DatabaseFixture {
             for (int i = 0; i < 10; i++) {
                 int first = 10 * i + 2;
                 transactions.add(threads.submit(() -> {
-                    root.run(Duration.ofMinutes(2), t -> {
+                    root.run(BEYOND_TIMEOUT, t -> {
                         for (int id = first; id < first + 10; id++) {
                             String header = t.header();
                             String row = "INSERT INTO account VALUES (" + id + ", 1)";

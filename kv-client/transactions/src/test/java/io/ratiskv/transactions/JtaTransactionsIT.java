@@ -1,5 +1,6 @@
 package io.ratiskv.transactions;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static io.ratiskv.transactions.Databases.add;
 import static io.ratiskv.transactions.Databases.execute;
 import static io.ratiskv.transactions.Databases.one;
@@ -237,7 +238,7 @@ class JtaTransactionsIT extends DatabaseFixture {
             return true;
         });
         new Thread(commit).start();
-        commit.get(1, TimeUnit.MINUTES);
+        commit.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
 
         assertThat(tx.current()).isEmpty();
         assertThat(outer.getStatus()).isEqualTo(Status.STATUS_COMMITTED);
@@ -256,7 +257,7 @@ class JtaTransactionsIT extends DatabaseFixture {
             return true;
         });
         new Thread(rollback).start();
-        rollback.get(1, TimeUnit.MINUTES);
+        rollback.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
 
         assertThatThrownBy(() -> add(stock, 10)).hasMessageContaining("another thread has ended");
         assertThatThrownBy(jta::commit).isInstanceOf(RollbackException.class);

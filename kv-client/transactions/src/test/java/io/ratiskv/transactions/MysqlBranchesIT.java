@@ -1,5 +1,6 @@
 package io.ratiskv.transactions;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static io.ratiskv.transactions.Databases.add;
 import static io.ratiskv.transactions.Databases.execute;
 import static io.ratiskv.transactions.Databases.one;
@@ -229,7 +230,7 @@ final class MysqlBranchesIT extends DatabaseFixture {
             new Thread(waiting).start();
             await().until(admin::isAnySessionWaitingForLock);
             lockItem.run();
-            waiting.get(1, TimeUnit.MINUTES);
+            waiting.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
             other.rollback();
         }
     }

@@ -1,5 +1,6 @@
 package io.ratiskv.transactions;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -14,7 +15,7 @@ import org.junit.jupiter.api.Test;
 final class ParallelTest {
     private static String meet(CyclicBarrier all, String name) {
         try {
-            all.await(10, TimeUnit.SECONDS);
+            all.await(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
             return name;
         } catch (InterruptedException | BrokenBarrierException | TimeoutException e) {
             throw new IllegalStateException(name + " was alone", e);

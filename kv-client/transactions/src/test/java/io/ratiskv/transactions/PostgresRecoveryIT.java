@@ -1,5 +1,6 @@
 package io.ratiskv.transactions;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static io.ratiskv.transactions.Databases.execute;
 import static io.ratiskv.transactions.Databases.one;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -272,7 +273,7 @@ final class PostgresRecoveryIT extends RecoveryFixture {
                     }))
                     .isInstanceOf(RolledBackException.class);
 
-            lost.get(1, TimeUnit.MINUTES);
+            lost.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
             await().until(() -> prepared(pool) == 0);
             assertThat(amount(pool)).isEqualTo(100);
         }

@@ -1,5 +1,6 @@
 package io.ratiskv.transactions;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static io.ratiskv.transactions.Databases.column;
 import static io.ratiskv.transactions.Databases.execute;
 import static io.ratiskv.transactions.Databases.one;
@@ -243,7 +244,7 @@ class RecoveryIT extends RecoveryFixture {
 
         jta(instance(SHORT)).database("locked", pool);
 
-        rebuild.get(2, TimeUnit.MINUTES);
+        rebuild.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         await().until(() -> unfinished("locked").isEmpty());
         assertThat(amount(pool)).isEqualTo(120);
     }
@@ -324,7 +325,7 @@ class RecoveryIT extends RecoveryFixture {
                     resumed.await();
                 });
             });
-            assertThat(stalled.await(1, TimeUnit.MINUTES)).isTrue();
+            assertThat(stalled.await(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
 
             await().pollInterval(Duration.ofMillis(200)).until(() -> {
                 root.run(LONG, insert);
@@ -361,7 +362,7 @@ class RecoveryIT extends RecoveryFixture {
     private static void depositInCommonPool(DataSource source) throws Exception {
         FutureTask<Boolean> deposit = new FutureTask<>(() -> update(source, DEPOSIT));
         ForkJoinPool.commonPool().execute(deposit);
-        deposit.get(1, TimeUnit.MINUTES);
+        deposit.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     }
 
     @Test

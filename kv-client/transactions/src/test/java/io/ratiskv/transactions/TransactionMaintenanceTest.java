@@ -116,18 +116,15 @@ final class TransactionMaintenanceTest {
                         .build();
                 TransactionMaintenance maintenance =
                         new TransactionMaintenance(hasty, KEYS, names, new PendingRecordDeleter(db), Duration.ZERO)) {
-            RequestId request = await().atMost(Duration.ofSeconds(60))
-                    .until(() -> refusedRequest(hasty), Optional::isPresent)
+            RequestId request = await().until(() -> refusedRequest(hasty), Optional::isPresent)
                     .orElseThrow();
             maintenance.unresolved(lost, new OutcomeUnknownException("no response", request, List.of(), null));
             names.next();
-            await().atMost(Duration.ofSeconds(60))
-                    .ignoreExceptionsInstanceOf(KvException.class)
-                    .until(() -> {
-                        maintenance.resolve();
-                        maintenance.deleteOldDecisions();
-                        return !isDecided(old);
-                    });
+            await().ignoreExceptionsInstanceOf(KvException.class).until(() -> {
+                maintenance.resolve();
+                maintenance.deleteOldDecisions();
+                return !isDecided(old);
+            });
         }
     }
 
@@ -160,7 +157,7 @@ final class TransactionMaintenanceTest {
             assertThat(warnings).singleElement().asString().contains("cannot decide transactions now");
 
             member.restart();
-            await().atMost(Duration.ofSeconds(30)).until(() -> {
+            await().until(() -> {
                 names.renewIfLost();
                 return names.isCurrent(names.next());
             });

@@ -1,5 +1,6 @@
 package io.ratiskv.transactions;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -397,7 +398,7 @@ class TransactionsIT extends DatabaseFixture {
                     .vote());
         });
         assertThat(inCaller).isCompletedWithValue("90");
-        assertThat(inCalled).succeedsWithin(Duration.ofMinutes(1)).isEqualTo("110");
+        assertThat(inCalled).succeedsWithin(TIMEOUT).isEqualTo("110");
     }
 
     private static void readAmount(DataSource source, CompletableFuture<String> result) {
@@ -443,7 +444,7 @@ class TransactionsIT extends DatabaseFixture {
     private static <T> T onOtherThread(Callable<T> work) throws Exception {
         FutureTask<T> task = new FutureTask<>(work);
         new Thread(task).start();
-        return task.get(1, TimeUnit.MINUTES);
+        return task.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.ratiskv.transactions;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -143,7 +144,7 @@ final class TransactionsTest {
             boolean isWaiting;
             do {
                 isWaiting = isAsked.await(10, TimeUnit.MILLISECONDS);
-                CompletableFuture.runAsync(() -> tx.run(t -> {})).get(5, TimeUnit.SECONDS);
+                CompletableFuture.runAsync(() -> tx.run(t -> {})).get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
             } while (!isWaiting);
             isBack.countDown();
             await().ignoreException(RolledBackException.class).untilAsserted(() -> tx.run(t -> t.put("later", "7")));

@@ -1,5 +1,6 @@
 package io.ratiskv.transactions;
 
+import static io.ratiskv.testing.Timeouts.BEYOND_TIMEOUT;
 import static io.ratiskv.transactions.Databases.add;
 import static io.ratiskv.transactions.Databases.one;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -150,7 +151,7 @@ class WholeOutcomeIT extends DatabaseFixture {
     /** Several processes have a branch in the same database, and whichever commits last must report that. */
     private void insertInThreeBranches(int id, boolean isLocalToo) throws SQLException {
         String insert = "INSERT INTO account VALUES (%d, 1)";
-        String transaction = tx.call(Duration.ofMinutes(1), t -> {
+        String transaction = tx.call(BEYOND_TIMEOUT, t -> {
             t.vote(first.execute(t.header(), insert.formatted(id)));
             t.vote(second.execute(t.header(), insert.formatted(id + 1)));
             if (isLocalToo) {

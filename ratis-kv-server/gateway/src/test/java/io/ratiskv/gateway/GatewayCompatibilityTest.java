@@ -1,5 +1,7 @@
 package io.ratiskv.gateway;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
+
 import io.ratiskv.protocol.settings.Setting;
 import io.ratiskv.testing.compat.Surface;
 import java.io.IOException;
@@ -9,7 +11,6 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
@@ -109,7 +110,7 @@ class GatewayCompatibilityTest {
     private HttpResponse<String> send(String method, String path) throws IOException, InterruptedException {
         HttpRequest request = HttpRequest.newBuilder(URI.create("http://" + address + path))
                 .method(method, HttpRequest.BodyPublishers.noBody())
-                .timeout(Duration.ofMinutes(1))
+                .timeout(TIMEOUT)
                 .build();
         return http.send(request, HttpResponse.BodyHandlers.ofString());
     }

@@ -1,5 +1,6 @@
 package io.ratiskv.gateway;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -14,7 +15,6 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class HostHeaderTest {
-    private static final int TIMEOUT_MILLIS = 60_000;
     private static final List<String> NAMES = List.of("localhost", "10.0.0.1", "KV-0", "page.example");
 
     @Test
@@ -61,7 +61,7 @@ class HostHeaderTest {
 
     private static String get(InetAddress address, int port, String name) throws IOException {
         try (Socket socket = new Socket(address, port)) {
-            socket.setSoTimeout(TIMEOUT_MILLIS);
+            socket.setSoTimeout((int) TIMEOUT.toMillis());
             String request = "GET /livez HTTP/1.1\r\nHost: " + name + ":" + port + "\r\nConnection: close\r\n\r\n";
             socket.getOutputStream().write(request.getBytes(UTF_8));
             return new String(socket.getInputStream().readAllBytes(), UTF_8);

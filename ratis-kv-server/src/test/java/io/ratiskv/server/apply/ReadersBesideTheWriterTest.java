@@ -3,6 +3,7 @@ package io.ratiskv.server.apply;
 import static io.ratiskv.server.apply.Requests.bytes;
 import static io.ratiskv.server.apply.Requests.entry;
 import static io.ratiskv.server.apply.Requests.put;
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ratiskv.protocol.DeleteRangeRequest;
@@ -69,22 +70,22 @@ class ReadersBesideTheWriterTest {
             });
             CompletableFuture<List<byte[]>> slow =
                     CompletableFuture.supplyAsync(() -> state.apply(1, 2, entry(put("l", "v"))));
-            assertThat(applying.await(20, TimeUnit.SECONDS)).isTrue();
+            assertThat(applying.await(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
             try {
-                assertThat(CompletableFuture.supplyAsync(state::figures).get(20, TimeUnit.SECONDS))
+                assertThat(CompletableFuture.supplyAsync(state::figures).get(TIMEOUT.toSeconds(), TimeUnit.SECONDS))
                         .extracting(StateStatistics::keysEstimate)
                         .isEqualTo(2L);
             } finally {
                 over.countDown();
             }
-            slow.get(20, TimeUnit.SECONDS);
+            slow.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
             assertThat(state.figures().keysEstimate()).isEqualTo(2);
         }
     }
 
     private static void awaitQuietly(CountDownLatch latch) {
         try {
-            assertThat(latch.await(60, TimeUnit.SECONDS)).isTrue();
+            assertThat(latch.await(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
         } catch (InterruptedException e) {
             throw new AssertionError(e);
         }

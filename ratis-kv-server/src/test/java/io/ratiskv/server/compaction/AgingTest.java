@@ -177,9 +177,7 @@ class AgingTest {
 
     /** In real time, RocksDB would have had an hour for its background work. */
     private static void awaitRest(SimulatedMember member) {
-        await().atMost(Duration.ofMinutes(1))
-                .pollInterval(Duration.ofMillis(2))
-                .until(() -> StateCensus.isAtRest(member.state()));
+        await().pollInterval(Duration.ofMillis(2)).until(() -> StateCensus.isAtRest(member.state()));
     }
 
     private static void measure(

@@ -44,7 +44,7 @@ class IdleRewriteTest {
         int rewrites = 0;
         for (int check = 0; check < 4; check++) {
             send(member, mebibytesPerCheck);
-            await().atMost(Duration.ofMinutes(1)).until(() -> StateCensus.isAtRest(member.state()));
+            await().until(() -> StateCensus.isAtRest(member.state()));
             nowNanos += IdleRewrite.IDLE_NANOS;
             rewrites += idle.runIfDue(member.state(), 1 << 30, nowNanos) ? 1 : 0;
         }

@@ -1,5 +1,6 @@
 package io.ratiskv.server.compaction;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -37,7 +38,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A member whose disk others have filled, over real Ratis. */
 class SpaceReclaimerIT {
-    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     /** More than two of the shortest pauses between rounds. */
     private static final Duration WATCHED = Duration.ofSeconds(5);
@@ -56,17 +56,17 @@ class SpaceReclaimerIT {
                 RatisMember member = start(directory);
                 SpaceReclaimer reclaimer = new SpaceReclaimer(
                         member.state(), member.snapshots(), () -> FULL, (sentence, cause) -> faults.add(sentence))) {
-            await().atMost(TIMEOUT).until(() -> member.log().status().leaderReady());
+            await().until(() -> member.log().status().leaderReady());
             for (int i = 0; i < 100; i++) {
                 put(member, "key " + i, 10_000);
             }
             member.snapshots().takeNow().get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
             reclaimer.start();
-            await().atMost(TIMEOUT).until(() -> reclaimer.rounds() > 0);
+            await().until(() -> reclaimer.rounds() > 0);
 
             // Leases end, and history goes: a little is always freed, also on a full disk.
             long until = System.nanoTime() + WATCHED.toNanos();
-            await().atMost(TIMEOUT).pollInterval(Duration.ofMillis(50)).until(() -> {
+            await().pollInterval(Duration.ofMillis(50)).until(() -> {
                 put(member, "small", 1);
                 propose(
                         member,
@@ -88,7 +88,7 @@ class SpaceReclaimerIT {
         SpacePolicy policy = new SpacePolicy(new SpaceLimits(32 << 20, 0, 0), 0);
         try (DataDirectory directory = DataDirectory.open(root, "test", "n1");
                 RatisMember member = start(directory)) {
-            await().atMost(TIMEOUT).until(() -> member.log().status().leaderReady());
+            await().until(() -> member.log().status().leaderReady());
             SpaceMeasurement unlimitedDisk = new SpaceMeasurement(0, 0, 0, Long.MAX_VALUE, 0);
             Supplier<SpaceReport> space = () -> {
                 synchronized (policy) {
@@ -110,12 +110,12 @@ class SpaceReclaimerIT {
             try (SpaceReclaimer reclaimer = new SpaceReclaimer(
                     member.state(), member.snapshots(), space, (sentence, cause) -> faults.add(sentence))) {
                 reclaimer.start();
-                await().atMost(TIMEOUT).until(() -> reclaimer.rounds() > 0);
+                await().until(() -> reclaimer.rounds() > 0);
                 assertThat(space.get().level()).isEqualTo(SpaceLevel.ROOMY);
                 assertThat(reclaimer.compactRevisionNeeded()).isZero();
 
                 fill(member, "kept", 14);
-                await().atMost(TIMEOUT).until(() -> reclaimer.compactRevisionNeeded() == deletion);
+                await().until(() -> reclaimer.compactRevisionNeeded() == deletion);
             }
             assertThat(faults).isEmpty();
         }
@@ -128,7 +128,7 @@ class SpaceReclaimerIT {
                 RatisMember member = start(directory);
                 SpaceReclaimer reclaimer = new SpaceReclaimer(
                         member.state(), member.snapshots(), () -> FULL, (sentence, cause) -> faults.add(sentence))) {
-            await().atMost(TIMEOUT).until(() -> member.log().status().leaderReady());
+            await().until(() -> member.log().status().leaderReady());
             propose(member, parsed("queue { define { name: 'jobs' } }"));
             byte[] body = new byte[1 << 19];
             new Random(1).nextBytes(body);
@@ -139,7 +139,7 @@ class SpaceReclaimerIT {
             }
             member.state().get().flush();
             reclaimer.start();
-            await().atMost(TIMEOUT).until(() -> reclaimer.rounds() > 0);
+            await().until(() -> reclaimer.rounds() > 0);
 
             // Beside these rows, the deletions are too few for RocksDB to compact their table by itself.
             for (int i = 0; i < 50; i++) {
@@ -166,14 +166,14 @@ class SpaceReclaimerIT {
                 RatisMember member = start(directory);
                 SpaceReclaimer reclaimer = new SpaceReclaimer(
                         member.state(), member.snapshots(), space, (sentence, cause) -> faults.add(sentence))) {
-            await().atMost(TIMEOUT).until(() -> member.log().status().leaderReady());
+            await().until(() -> member.log().status().leaderReady());
             put(member, "key", 10_000);
             reclaimer.start();
-            await().atMost(TIMEOUT).until(() -> checks.get() > 16);
+            await().until(() -> checks.get() > 16);
             assertThat(reclaimer.rounds()).isZero();
 
             report.set(FULL);
-            await().atMost(TIMEOUT).until(() -> reclaimer.rounds() > 0);
+            await().until(() -> reclaimer.rounds() > 0);
             assertThat(faults).isEmpty();
         }
     }
@@ -191,7 +191,7 @@ class SpaceReclaimerIT {
                 RatisMember member = start(directory);
                 SpaceReclaimer reclaimer = new SpaceReclaimer(
                         member.state(), member.snapshots(), () -> roomy, (sentence, cause) -> faults.add(sentence))) {
-            await().atMost(TIMEOUT).until(() -> member.log().status().leaderReady());
+            await().until(() -> member.log().status().leaderReady());
             fill(member, "deleted", 40);
             propose(member, parsed("delete_range { key: 'd' range_end: 'e' }"));
             member.snapshots().takeNow().get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
@@ -204,7 +204,7 @@ class SpaceReclaimerIT {
             // As an idle leader does once a minute.
             CommandBatch empty =
                     CommandBatch.newBuilder().setFormat(LogFormat.VERSION).build();
-            await().atMost(TIMEOUT).until(() -> {
+            await().until(() -> {
                 member.log().propose(empty).get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
                 return bytesOfAllTables(root.toFile()) < 1 << 20;
             });

@@ -1,12 +1,13 @@
 package io.ratiskv.server.explorer;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
+
 import io.ratiskv.server.consensus.MemberId;
 import io.ratiskv.server.membership.GroupMember;
 import io.ratiskv.server.raft.disk.MemberAddresses;
 import io.ratiskv.testing.FreePorts;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -38,7 +39,6 @@ import org.slf4j.LoggerFactory;
  */
 final class Cluster implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Cluster.class);
-    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(90);
     private static final int POLL_MILLIS = 10;
     private static final int SAMPLE_TERM_MILLIS = 20;
     private static final int SAMPLE_DIVISION_MILLIS = 50;
@@ -268,7 +268,7 @@ final class Cluster implements AutoCloseable {
         List<Member> stopped = new ArrayList<>();
         for (Map.Entry<String, Future<Member>> stop : stopping.entrySet()) {
             try {
-                stopped.add(stop.getValue().get(STOP_TIMEOUT.toSeconds(), TimeUnit.SECONDS));
+                stopped.add(stop.getValue().get(TIMEOUT.toSeconds(), TimeUnit.SECONDS));
             } catch (ExecutionException | TimeoutException e) {
                 throw (Violation) new Violation(Invariant.MEMBERS_KEEP_RUNNING, stop.getKey() + " does not stop: " + e)
                         .initCause(e);
@@ -279,7 +279,7 @@ final class Cluster implements AutoCloseable {
 
     private static Member stop(Running target) throws IOException, InterruptedException, TimeoutException {
         target.tasks().shutdown(); // An interrupt would close the files of the log.
-        long deadline = System.nanoTime() + STOP_TIMEOUT.toNanos();
+        long deadline = System.nanoTime() + TIMEOUT.toNanos();
         while (!target.tasks().awaitTermination(100, TimeUnit.MILLISECONDS)) {
             if (System.nanoTime() - deadline > 0) {
                 throw new TimeoutException("its locks are never released");

@@ -1,5 +1,7 @@
 package io.ratiskv.server.explorer;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
+
 import io.ratiskv.server.explorer.Episodes.Episode;
 import io.ratiskv.server.explorer.Invariants.Replica;
 import java.io.IOException;
@@ -7,7 +9,6 @@ import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadInfo;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.Optional;
@@ -23,7 +24,6 @@ final class Round {
 
     private static final int EPISODES = 6;
     private static final int PAUSE_MILLIS_MAX = 700;
-    private static final Duration CONVERGENCE_TIMEOUT = Duration.ofSeconds(90);
 
     /** The voters have this long to apply the first write, and a multiple for each further one. */
     private static final int CATCH_UP_MILLIS = 1_000;
@@ -97,7 +97,7 @@ final class Round {
         cluster.writeContinuously(false);
         long start = System.nanoTime();
         for (long tries = 1; !writeReachesAllVoters(cluster, tries * CATCH_UP_MILLIS); tries++) {
-            if (System.nanoTime() - start > CONVERGENCE_TIMEOUT.toNanos()) {
+            if (System.nanoTime() - start > TIMEOUT.toNanos()) {
                 environment.invariants().notConverged(replicas(cluster));
                 environment.invariants().check();
             }

@@ -1,5 +1,7 @@
 package io.ratiskv.server.explorer;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
+
 import io.ratiskv.server.explorer.Network.Message;
 import io.ratiskv.server.membership.GroupMember;
 import io.ratiskv.server.raft.workaround.RoleReset;
@@ -178,7 +180,7 @@ final class Steps {
                 leader,
                 "change the voters to " + to.stream().map(GroupMember::name).toList(),
                 member -> {
-                    member.ratis().group().change(from, to).get(1, TimeUnit.MINUTES);
+                    member.ratis().group().change(from, to).get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
                     environment.counts().add("membership changes completed");
                 });
     }

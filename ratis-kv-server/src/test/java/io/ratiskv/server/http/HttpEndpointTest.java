@@ -1,5 +1,6 @@
 package io.ratiskv.server.http;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -163,9 +164,9 @@ class HttpEndpointTest {
                     .thenApply(HttpResponse::statusCode));
         }
         // Those that do not fit into the queue are refused while the others wait.
-        CompletableFuture.anyOf(answers.toArray(CompletableFuture[]::new)).get(30, TimeUnit.SECONDS);
+        CompletableFuture.anyOf(answers.toArray(CompletableFuture[]::new)).get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         goOn.countDown();
-        CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new)).get(30, TimeUnit.SECONDS);
+        CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new)).get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         assertThat(answers.stream().map(CompletableFuture::join)).contains(503).contains(200);
         assertThat(get("/metrics").statusCode()).isEqualTo(200);
     }
@@ -366,7 +367,7 @@ class HttpEndpointTest {
         CountDownLatch goOn = new CountDownLatch(1);
         scrape = () -> {
             try {
-                assertThat(goOn.await(30, TimeUnit.SECONDS)).isTrue();
+                assertThat(goOn.await(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
             }
@@ -383,7 +384,7 @@ class HttpEndpointTest {
             Socket socket = new Socket(
                     endpoint.address().getAddress(), endpoint.address().getPort());
             sockets.add(socket);
-            socket.setSoTimeout(30_000);
+            socket.setSoTimeout((int) TIMEOUT.toMillis());
             socket.getOutputStream().write(words.getBytes(StandardCharsets.ISO_8859_1));
             return socket;
         }
@@ -426,7 +427,7 @@ class HttpEndpointTest {
     }
 
     private HttpRequest request(String path) {
-        return HttpRequest.newBuilder(uri(path)).timeout(Duration.ofSeconds(60)).build();
+        return HttpRequest.newBuilder(uri(path)).timeout(TIMEOUT).build();
     }
 
     private URI uri(String path) {

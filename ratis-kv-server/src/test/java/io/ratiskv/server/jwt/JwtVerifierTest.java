@@ -1,5 +1,6 @@
 package io.ratiskv.server.jwt;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -34,7 +35,6 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -54,7 +54,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tokens and keys of an issuer on loopback. A manual clock controls when the verifier may fetch again. */
 @Tag("extended")
 class JwtVerifierTest {
-    private static final Duration SOON = Duration.ofMinutes(1);
     private static final String DISCOVERY = "/.well-known/openid-configuration";
 
     @TempDir
@@ -209,7 +208,9 @@ class JwtVerifierTest {
         requests.clear();
 
         for (int i = 0; i < 20; i++) {
-            assertThat(verifier.verify(token).get(1, TimeUnit.MINUTES).outcome())
+            assertThat(verifier.verify(token)
+                            .get(TIMEOUT.toSeconds(), TimeUnit.SECONDS)
+                            .outcome())
                     .isEqualTo(JwtOutcome.NO_KEY);
         }
         assertThat(requests).isEmpty();
@@ -235,7 +236,7 @@ class JwtVerifierTest {
         pages.clear();
         requests.clear();
         String unknown = token(key("3"));
-        await().atMost(SOON).until(() -> {
+        await().until(() -> {
             allowFetch();
             return verdict(verifier, unknown).outcome() == JwtOutcome.NO_KEY && requests.size() > 1;
         });
@@ -318,7 +319,7 @@ class JwtVerifierTest {
 
     private static JwtVerdict verdict(JwtVerifier verifier, String token) {
         return verifier.verifyWithKnownKeys(token)
-                .orTimeout(1, TimeUnit.MINUTES)
+                .orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS)
                 .join();
     }
 
@@ -327,7 +328,7 @@ class JwtVerifierTest {
     }
 
     private static void awaitOutcome(JwtVerifier verifier, String token, JwtOutcome expected) {
-        await().atMost(SOON).until(() -> verifier.verify(token).join().outcome(), expected::equals);
+        await().until(() -> verifier.verify(token).join().outcome(), expected::equals);
     }
 
     private void discovery(String issuer, String keys) {

@@ -1,5 +1,6 @@
 package io.ratiskv.server.mvcc;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ratiskv.server.apply.StateLimits;
@@ -183,7 +184,7 @@ class HistoryTest {
         writer.lock();
         try {
             CompletableFuture<Boolean> more = CompletableFuture.supplyAsync(() -> mvcc.scrub(100, writer));
-            assertThat(more.get(30, TimeUnit.SECONDS)).isFalse();
+            assertThat(more.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isFalse();
         } finally {
             writer.unlock();
         }
@@ -208,7 +209,7 @@ class HistoryTest {
         } finally {
             writer.unlock();
         }
-        assertThat(more.get(30, TimeUnit.SECONDS)).isFalse();
+        assertThat(more.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isFalse();
         assertThat(valueAt("a", mvcc.revision())).isEqualTo("" + mvcc.revision());
     }
 

@@ -1,5 +1,6 @@
 package io.ratiskv.server.mvcc;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -69,7 +70,7 @@ class NewestStatesTest {
                         writeToStore();
                     }
                 })
-                .orTimeout(30, TimeUnit.SECONDS)
+                .orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS)
                 .join();
 
         newest.load(key("a"));

@@ -1,5 +1,6 @@
 package io.ratiskv.server.peer;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -31,12 +32,11 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 class MemberConnectionsTest {
-    private static final long TIMEOUT_SECONDS = 60;
 
     private final NetLoops loops = new NetLoops(1);
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
     private final LogTimeBound logTime = new LogTimeBound(OptionalLong::empty, System::nanoTime);
-    private final MemberConnections connections = connections(Duration.ofSeconds(TIMEOUT_SECONDS / 2));
+    private final MemberConnections connections = connections(Duration.ofSeconds(TIMEOUT.toSeconds() / 2));
 
     MemberConnectionsTest() {
         timer.scheduleAtFixedRate(connections::tick, 10, 10, TimeUnit.MILLISECONDS);
@@ -55,7 +55,9 @@ class MemberConnectionsTest {
             member.term = OptionalLong.of(7);
 
             assertThat(term(peer("n1", member))).isEqualTo(7);
-            assertThat(connections.readIndexFrom(peer("n1", member), "n2", 1).get(TIMEOUT_SECONDS, TimeUnit.SECONDS))
+            assertThat(connections
+                            .readIndexFrom(peer("n1", member), "n2", 1)
+                            .get(TIMEOUT.toSeconds(), TimeUnit.SECONDS))
                     .isEqualTo(10);
         }
     }
@@ -76,7 +78,9 @@ class MemberConnectionsTest {
         try (TestMember member = member("n1", 0)) {
             member.hash = large.build();
 
-            assertThat(connections.compare(peer("n1", member), request.build()).get(TIMEOUT_SECONDS, TimeUnit.SECONDS))
+            assertThat(connections
+                            .compare(peer("n1", member), request.build())
+                            .get(TIMEOUT.toSeconds(), TimeUnit.SECONDS))
                     .isEqualTo(member.hash);
         }
     }
@@ -102,7 +106,7 @@ class MemberConnectionsTest {
             term(peer);
             assertThat(losses).hasValue(0);
         }
-        await().atMost(TestMember.soon()).until(() -> losses.get() == 1);
+        await().until(() -> losses.get() == 1);
         assertThat(connections.connected(peer)).isFalse();
 
         assertThatThrownBy(() -> term(peer)).hasMessageContaining("n1");
@@ -121,7 +125,7 @@ class MemberConnectionsTest {
 
         try (TestMember back = member("n1", port)) {
             back.term = OptionalLong.of(9);
-            await().atMost(TestMember.soon()).ignoreExceptions().until(() -> term(peer) == 9);
+            await().ignoreExceptions().until(() -> term(peer) == 9);
         }
     }
 
@@ -146,7 +150,7 @@ class MemberConnectionsTest {
                 logTime,
                 null);
         try (TestMember member = member("n1", 0)) {
-            assertThatThrownBy(() -> others.termOf(peer("n1", member)).get(TIMEOUT_SECONDS, TimeUnit.SECONDS))
+            assertThatThrownBy(() -> others.termOf(peer("n1", member)).get(TIMEOUT.toSeconds(), TimeUnit.SECONDS))
                     .hasMessageContaining("WRONG_CLUSTER")
                     .hasRootCauseInstanceOf(AddressProbe.WrongCluster.class);
         } finally {
@@ -170,7 +174,7 @@ class MemberConnectionsTest {
 
             assertThatThrownBy(() -> connections
                             .readIndexFrom(peer("n1", member), "n2", 1)
-                            .get(TIMEOUT_SECONDS, TimeUnit.SECONDS))
+                            .get(TIMEOUT.toSeconds(), TimeUnit.SECONDS))
                     .hasMessageContaining("n1");
         }
     }
@@ -182,7 +186,7 @@ class MemberConnectionsTest {
 
             assertThatThrownBy(() -> connections
                             .readIndexFrom(peer("n1", member), "n2", 1)
-                            .get(TIMEOUT_SECONDS, TimeUnit.SECONDS))
+                            .get(TIMEOUT.toSeconds(), TimeUnit.SECONDS))
                     .hasMessageContaining("UNAVAILABLE");
         }
     }
@@ -206,9 +210,9 @@ class MemberConnectionsTest {
             }
             assertThat(hasty.termOf(peer)).isCompletedExceptionally();
 
-            assertThatThrownBy(() -> first.get(TIMEOUT_SECONDS, TimeUnit.SECONDS))
+            assertThatThrownBy(() -> first.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS))
                     .hasMessageContaining("does not respond");
-            await().atMost(TestMember.soon()).until(() -> !hasty.termOf(peer).isCompletedExceptionally());
+            await().until(() -> !hasty.termOf(peer).isCompletedExceptionally());
         } finally {
             hasty.close();
         }
@@ -227,7 +231,7 @@ class MemberConnectionsTest {
         alarmed.tickedBy(alarm);
         try (ServerSocket silent = new ServerSocket(0, 10, InetAddress.getLoopbackAddress())) {
             CompletableFuture<Long> question = alarmed.termOf(new Peer("n1", "127.0.0.1:" + silent.getLocalPort()));
-            assertThatThrownBy(() -> question.get(TIMEOUT_SECONDS, TimeUnit.SECONDS))
+            assertThatThrownBy(() -> question.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS))
                     .hasMessageContaining("does not respond");
             assertThat(checks).hasValueLessThan(10);
         } finally {
@@ -255,7 +259,7 @@ class MemberConnectionsTest {
     }
 
     private long term(Peer peer) throws Exception {
-        return connections.termOf(peer).get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+        return connections.termOf(peer).get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     }
 
     private static Peer peer(String id, TestMember member) {

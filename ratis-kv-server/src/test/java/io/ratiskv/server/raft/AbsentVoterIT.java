@@ -1,5 +1,6 @@
 package io.ratiskv.server.raft;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -34,13 +35,12 @@ class AbsentVoterIT {
         other = followers.get(0);
         absent = followers.get(1);
         lastEntryOfAbsent = group.member(absent).log().status().appliedIndex();
-        await().atMost(LocalGroup.TIMEOUT)
-                .until(() -> group.member(other).knownCommits().getOrDefault(absent, -1L) >= lastEntryOfAbsent);
+        await().until(() -> group.member(other).knownCommits().getOrDefault(absent, -1L) >= lastEntryOfAbsent);
         group.stop(absent);
         group.putIncompressible("missed ", 16);
         group.awaitAllApplied();
         for (String id : List.of(leader, other)) {
-            group.member(id).snapshots().takeNow().get(LocalGroup.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+            group.member(id).snapshots().takeNow().get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
             assertThat(logStart(id)).isPositive().isLessThanOrEqualTo(lastEntryOfAbsent);
         }
     }
@@ -59,14 +59,14 @@ class AbsentVoterIT {
         group.awaitAllApplied();
 
         assertThat(group.member(absent).snapshots().last().index()).isZero();
-        await().atMost(LocalGroup.TIMEOUT).until(() -> logStart(other) > lastEntryOfAbsent + 1);
+        await().until(() -> logStart(other) > lastEntryOfAbsent + 1);
     }
 
     @Test
     void low_disk_space_purges_the_retained_log_without_waiting_for_the_next_snapshot() throws Exception {
         group.member(leader).snapshots().diskIsShort(true);
 
-        await().atMost(LocalGroup.TIMEOUT).until(() -> logStart(leader) > lastEntryOfAbsent + 1);
+        await().until(() -> logStart(leader) > lastEntryOfAbsent + 1);
         assertThat(logStart(other)).isLessThanOrEqualTo(lastEntryOfAbsent);
     }
 

@@ -1,7 +1,7 @@
 package io.ratiskv.server.raft;
 
-import static io.ratiskv.server.raft.ScriptedGroup.TIMEOUT;
 import static io.ratiskv.server.raft.ScriptedGroup.entry;
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,5 +1,6 @@
 package io.ratiskv.server.raft;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -22,7 +23,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests a member whose log is far ahead of what it has applied, as while it catches up. */
 class CatchingUpIT {
-    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final int ENTRIES = 40;
     private static final int ENTRY_BYTES = 8 * 1024;
 
@@ -38,21 +38,20 @@ class CatchingUpIT {
         try (OneMember member =
                 new OneMember(root, self, List.of(self), new AppliesWhatItMay(), Duration.ofMillis(150))) {
             try {
-                await().atMost(TIMEOUT).until(member::leads);
+                await().until(member::leads);
                 long first = member.ratis.log().status().commitIndex() + 1;
                 for (int i = 0; i < ENTRIES; i++) {
                     member.put("key" + i, ENTRY_BYTES);
                 }
-                await().atMost(TIMEOUT).until(() -> member.ratis.log().status().commitIndex() >= first + ENTRIES - 1);
+                await().until(() -> member.ratis.log().status().commitIndex() >= first + ENTRIES - 1);
                 long logBytes = logBytes();
                 applicable.release(ENTRIES / 2);
-                await().atMost(TIMEOUT)
-                        .until(() -> member.ratis.log().status().appliedIndex() >= first + ENTRIES / 2 - 1);
+                await().until(() -> member.ratis.log().status().appliedIndex() >= first + ENTRIES / 2 - 1);
 
                 long snapshot = member.ratis.snapshots().takeNow().get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
 
                 assertThat(snapshot).isEqualTo(first + ENTRIES / 2 - 1);
-                await().atMost(TIMEOUT).until(() -> logBytes() < logBytes * 2 / 3);
+                await().until(() -> logBytes() < logBytes * 2 / 3);
                 assertThat(member.ratis.log().status().appliedIndex()).isEqualTo(snapshot);
             } finally {
                 // A member stops when it has applied everything.

@@ -2,6 +2,7 @@ package io.ratiskv.server.raft;
 
 import static io.ratiskv.server.raft.ScriptedGroup.entry;
 import static io.ratiskv.server.raft.ScriptedGroup.eventually;
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -110,7 +111,7 @@ class CommitGuardIT {
     void a_snapshot_with_other_commands_is_rejected_even_after_the_local_log_was_purged(@TempDir Path other)
             throws Exception {
         group.append(4, COMMITTED, 3, entry(4, 4));
-        group.member().snapshots().takeNow().get(ScriptedGroup.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+        group.member().snapshots().takeNow().get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         eventually().until(() -> group.division().getRaftLog().getStartIndex() > 3);
 
         assertThatThrownBy(() -> install(snapshotOfLog(other, 1))).hasMessageContaining("other commands");
@@ -139,7 +140,7 @@ class CommitGuardIT {
 
     @Test
     void a_snapshot_taken_here_records_the_terms_of_its_entries() throws Exception {
-        group.member().snapshots().takeNow().get(ScriptedGroup.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+        group.member().snapshots().takeNow().get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         group.restart();
 
         TermHistory terms = ((KvStateMachine) group.division().getStateMachine()).snapshotTerms();

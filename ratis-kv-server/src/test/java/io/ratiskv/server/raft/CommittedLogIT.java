@@ -1,5 +1,6 @@
 package io.ratiskv.server.raft;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -85,7 +86,7 @@ class CommittedLogIT {
         for (int i = first; i < first + ENTRIES; i++) {
             group.put("key" + i, VALUE_BYTES);
         }
-        member.snapshots().takeNow().get(LocalGroup.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+        member.snapshots().takeNow().get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         await().until(() -> member.division().getRaftLog().getStartIndex() > before + ENTRIES / 2);
     }
 

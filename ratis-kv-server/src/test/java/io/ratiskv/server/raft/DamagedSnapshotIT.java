@@ -1,5 +1,6 @@
 package io.ratiskv.server.raft;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -56,8 +57,7 @@ class DamagedSnapshotIT {
             group.stop(leader);
             RatisMember restarted = group.start(leader);
             // A leader that has not reconnected to it would step down without n3, and fail the write.
-            await().atMost(LocalGroup.TIMEOUT)
-                    .until(() -> restarted.log().status().leaderId() != null);
+            await().until(() -> restarted.log().status().leaderId() != null);
             group.stop("n3");
             group.put("with the vote of the damaged member", 1);
             assertThat(group.faults).isEmpty();
@@ -74,7 +74,7 @@ class DamagedSnapshotIT {
             String damaged = group.leader();
             GroupMember added = group.startOutside("n4");
 
-            await().atMost(LocalGroup.TIMEOUT).until(() -> {
+            await().until(() -> {
                 Group leader = group.member(group.leader()).group();
                 List<GroupMember> from = leader.configuration().members();
                 if (!from.contains(added)) {
@@ -129,7 +129,7 @@ class DamagedSnapshotIT {
             flipBit(largest(group.directoryOf("n1").resolve("store"), ".*\\.sst"));
 
             assertThatThrownBy(() -> snapshot(group)).hasMessageContaining("damaged");
-            await().atMost(LocalGroup.TIMEOUT).until(() -> !group.faults.isEmpty());
+            await().until(() -> !group.faults.isEmpty());
             assertThat(group.faults).singleElement().asString().contains("rebuilds the store");
             assertThat(member.division().getRaftLog().getStartIndex()).isEqualTo(logStart);
             assertThat(intact).exists();
@@ -156,9 +156,8 @@ class DamagedSnapshotIT {
             group.putIncompressible("z", 8);
             long logStart = member.division().getRaftLog().getStartIndex();
             assertThatThrownBy(() -> snapshot(group)).hasMessageContaining("damaged");
-            await().atMost(LocalGroup.TIMEOUT).ignoreExceptions().until(() -> snapshot(group) != null);
-            await().atMost(LocalGroup.TIMEOUT)
-                    .until(() -> member.division().getRaftLog().getStartIndex() > logStart);
+            await().ignoreExceptions().until(() -> snapshot(group) != null);
+            await().until(() -> member.division().getRaftLog().getStartIndex() > logStart);
 
             group.stop("n1");
             group.start("n1");
@@ -173,15 +172,13 @@ class DamagedSnapshotIT {
             group.put("key " + k, LocalGroup.ENTRY_BYTES_MAX * 3 / 4);
         }
         Path snapshot = snapshot(group);
-        await().atMost(LocalGroup.TIMEOUT)
-                .until(() ->
-                        group.member(group.leader()).division().getRaftLog().getStartIndex() > 0);
+        await().until(() -> group.member(group.leader()).division().getRaftLog().getStartIndex() > 0);
         return snapshot;
     }
 
     private static Path snapshot(LocalGroup group) throws Exception {
         RatisMember leader = group.member(group.leader());
-        leader.snapshots().takeNow().get(LocalGroup.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+        leader.snapshots().takeNow().get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         return ((SnapshotArchive) leader.division().getStateMachine().getStateMachineStorage())
                 .latest()
                 .directory();

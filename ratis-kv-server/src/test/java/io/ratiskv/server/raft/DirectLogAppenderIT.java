@@ -1,5 +1,6 @@
 package io.ratiskv.server.raft;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -66,7 +67,7 @@ class DirectLogAppenderIT {
         group.put("before", 1);
         RatisMember leader = group.member(group.leader());
         // A leader that began with the first entry again would have to send this one.
-        leader.snapshots().takeNow().get(LocalGroup.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+        leader.snapshots().takeNow().get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         received.awaitDirect(group, IDS.size() - 1);
         long term = leader.log().status().term();
         snapshots.set(0);
@@ -81,7 +82,7 @@ class DirectLogAppenderIT {
             writes.add(group.propose("key " + writes.size(), 1000));
         }
         for (CompletableFuture<?> write : writes) {
-            write.get(LocalGroup.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+            write.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         }
         received.awaitDirect(group, IDS.size() - 1);
 
@@ -112,7 +113,6 @@ class DirectLogAppenderIT {
         // A leader without responses from a majority steps down after the maximum election timeout, which is twice
         // this.
         await("the same leader, and no acknowledged write")
-                .atMost(LocalGroup.TIMEOUT)
                 .during(LocalGroup.ELECTION_TIMEOUT.multipliedBy(3))
                 .until(() -> group.member(leader).log().status().leaderReady()
                         && group.member(leader).log().status().term() == term
@@ -120,7 +120,7 @@ class DirectLogAppenderIT {
         followers.forEach(HangingDisk::goOn);
 
         for (CompletableFuture<?> write : writes) {
-            write.get(LocalGroup.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+            write.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         }
     }
 
@@ -129,7 +129,7 @@ class DirectLogAppenderIT {
         try (ForgetfulFollower n3 = new ForgetfulFollower(group.raftPort("n3"))) {
             group.start("n1");
             group.start("n2");
-            await("entries").atMost(LocalGroup.TIMEOUT).until(() -> {
+            await("entries").until(() -> {
                 group.put("again", 1);
                 return n3.next() > 3;
             });
@@ -138,7 +138,7 @@ class DirectLogAppenderIT {
             group.put("after that", 1);
 
             long last = group.member(group.leader()).log().status().commitIndex();
-            await("all of them again").atMost(LocalGroup.TIMEOUT).until(() -> n3.next() > last);
+            await("all of them again").until(() -> n3.next() > last);
             assertThat(n3.refusals).hasPositiveValue();
         }
     }
@@ -148,7 +148,6 @@ class DirectLogAppenderIT {
         group.useGrpcAlone();
         startAll();
         await("no entry over connections of our own")
-                .atMost(LocalGroup.TIMEOUT)
                 .during(LocalGroup.ELECTION_TIMEOUT)
                 .until(() -> {
                     group.put("again", 1);

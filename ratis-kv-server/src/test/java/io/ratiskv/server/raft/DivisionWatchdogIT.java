@@ -1,5 +1,6 @@
 package io.ratiskv.server.raft;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -37,7 +38,6 @@ import org.junit.jupiter.api.io.TempDir;
  * why it cannot.
  */
 class DivisionWatchdogIT {
-    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     @TempDir
     Path root;
@@ -187,7 +187,7 @@ class DivisionWatchdogIT {
 
     /** Threads end here by uncaught exceptions, which do not fail the test. */
     private static ConditionFactory eventually() {
-        return await().dontCatchUncaughtExceptions().atMost(TIMEOUT);
+        return await().dontCatchUncaughtExceptions();
     }
 
     private boolean isLed() {

@@ -1,5 +1,6 @@
 package io.ratiskv.server.raft;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -54,11 +55,11 @@ class FailingLeaderIT {
 
             group.stop(intact);
             beginAdding(group.member(leader), added);
-            await().during(Duration.ofSeconds(4)).atMost(LocalGroup.TIMEOUT).until(group.faults::isEmpty);
-            await().atMost(LocalGroup.TIMEOUT).until(group.member(leader)::starvedFollowers, List.of("n4")::equals);
+            await().during(Duration.ofSeconds(4)).until(group.faults::isEmpty);
+            await().until(group.member(leader)::starvedFollowers, List.of("n4")::equals);
             group.start(intact);
 
-            await().atMost(LocalGroup.TIMEOUT).until(() -> !group.faults.isEmpty());
+            await().until(() -> !group.faults.isEmpty());
             assertThat(group.faults.get(0)).startsWith(leader + ": The Raft log cannot be read");
         }
     }
@@ -79,14 +80,13 @@ class FailingLeaderIT {
             beginAdding(leader, absent);
 
             assertThat(leader.handOver().toAnother()).isTrue();
-            await().atMost(LocalGroup.TIMEOUT).until(group::leader, preferred::equals);
+            await().until(group::leader, preferred::equals);
 
             RatisMember successor = group.member(preferred);
             long term = successor.log().status().term();
             beginAdding(successor, absent);
             successor.handOver().stepDown();
-            await().atMost(LocalGroup.TIMEOUT)
-                    .until(successor.log()::status, status -> !status.isLeader() || status.term() > term);
+            await().until(successor.log()::status, status -> !status.isLeader() || status.term() > term);
             assertThat(group.faults).isEmpty();
         }
     }
@@ -103,9 +103,7 @@ class FailingLeaderIT {
             group.stop(other);
 
             // Only a leader reports silences. Ratis would step down within twice the longest election timeout.
-            await().atMost(LocalGroup.TIMEOUT)
-                    .until(() ->
-                            leader.silences().getOrDefault(other, 0L) > 5 * LocalGroup.ELECTION_TIMEOUT.toMillis());
+            await().until(() -> leader.silences().getOrDefault(other, 0L) > 5 * LocalGroup.ELECTION_TIMEOUT.toMillis());
         }
     }
 
@@ -120,21 +118,21 @@ class FailingLeaderIT {
             GroupMember added = group.startOutside("n4");
             String first = group.leader();
             RatisMember leader = group.member(first);
-            await().atMost(LocalGroup.TIMEOUT).until(() -> leader.ownWork(false).isEmpty());
+            await().until(() -> leader.ownWork(false).isEmpty());
             // Opening a named pipe blocks until it has a writer.
             Path segment = firstSegment(group.directoryOf(first));
             Path original = Files.move(segment, root.resolve("segment"));
             Process mkfifo = new ProcessBuilder("mkfifo", segment.toString()).start();
-            assertThat(mkfifo.onExit()).succeedsWithin(LocalGroup.TIMEOUT).returns(0, Process::exitValue);
+            assertThat(mkfifo.onExit()).succeedsWithin(TIMEOUT).returns(0, Process::exitValue);
             try {
                 beginAdding(leader, added);
-                await().atMost(LocalGroup.TIMEOUT).until(() -> {
+                await().until(() -> {
                     Set<Object> before = leader.ownWork(false);
                     group.put("other work", 1);
                     return !before.isEmpty() && before.equals(leader.ownWork(false));
                 });
 
-                await().atMost(LocalGroup.TIMEOUT).until(() -> {
+                await().until(() -> {
                     leader.handOver().toAnother();
                     return !group.leader().equals(first);
                 });
@@ -175,20 +173,16 @@ class FailingLeaderIT {
                 group.awaitAllApplied();
                 RatisMember leader = group.member(group.leader());
                 Long committed = leader.log().status().commitIndex();
-                await().atMost(LocalGroup.TIMEOUT)
-                        .until(() -> leader.ownWork(true).contains(committed));
+                await().until(() -> leader.ownWork(true).contains(committed));
 
                 slow.set(true);
                 var unused = group.propose("slow", 1);
                 await().pollDelay(Duration.ofMillis(300))
-                        .atMost(LocalGroup.TIMEOUT)
                         .until(() -> leader.ownWork(true).isEmpty());
 
                 stored.complete(null);
-                await().atMost(LocalGroup.TIMEOUT)
-                        .until(() -> leader.log().status().commitIndex() > committed);
+                await().until(() -> leader.log().status().commitIndex() > committed);
                 await().during(Duration.ofMillis(300))
-                        .atMost(LocalGroup.TIMEOUT)
                         .until(() -> leader.ownWork(true).isEmpty());
             } finally {
                 stored.complete(null);
@@ -214,12 +208,11 @@ class FailingLeaderIT {
                 loss.sender = first;
                 var unused = group.propose("lost", 1);
                 await().during(LocalGroup.ELECTION_TIMEOUT)
-                        .atMost(LocalGroup.TIMEOUT)
                         .until(() -> leader.ownWork(false).contains(committed));
 
-                await().atMost(LocalGroup.TIMEOUT).until(() -> leader.handOver().toAnother());
+                await().until(() -> leader.handOver().toAnother());
 
-                await().atMost(LocalGroup.TIMEOUT).until(() -> !group.leader().equals(first));
+                await().until(() -> !group.leader().equals(first));
                 group.put("at the successor", 1);
             } finally {
                 loss.ended.complete(null);
@@ -279,7 +272,6 @@ class FailingLeaderIT {
                 .change(
                         members,
                         Stream.concat(members.stream(), Stream.of(added)).toList());
-        await().atMost(LocalGroup.TIMEOUT)
-                .until(() -> leader.silences().containsKey(added.id().raftId()));
+        await().until(() -> leader.silences().containsKey(added.id().raftId()));
     }
 }

@@ -1,5 +1,6 @@
 package io.ratiskv.server.raft;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -42,17 +43,15 @@ class FillUnderWritesIT {
             writeAndTakeSnapshots(group, 3);
             holdTransfers();
             RatisMember late = group.start("n3");
-            assertThat(arriving.await(LocalGroup.TIMEOUT.toSeconds(), TimeUnit.SECONDS))
-                    .isTrue();
+            assertThat(arriving.await(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
             long begunWith = group.member(group.leader()).snapshots().last().index();
 
             writeAndTakeSnapshots(group, 3);
             goesOn.countDown();
 
             RatisMember leader = group.member(group.leader());
-            await().atMost(LocalGroup.TIMEOUT)
-                    .until(() -> late.log().status().appliedIndex()
-                            >= leader.log().status().commitIndex());
+            await().until(() ->
+                    late.log().status().appliedIndex() >= leader.log().status().commitIndex());
             assertThat(late.snapshots().last().index()).isEqualTo(begunWith);
             assertThat(group.faults).isEmpty();
         }
@@ -66,20 +65,18 @@ class FillUnderWritesIT {
             writeAndTakeSnapshots(group, 3);
             String first = group.leader();
             String second = first.equals("n1") ? "n2" : "n1";
-            group.member(second).snapshots().takeNow().get(LocalGroup.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+            group.member(second).snapshots().takeNow().get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
             holdTransfers();
             RatisMember late = group.start("n3");
-            assertThat(arriving.await(LocalGroup.TIMEOUT.toSeconds(), TimeUnit.SECONDS))
-                    .isTrue();
+            assertThat(arriving.await(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
             group.member(first)
                     .group()
-                    .transferLeadership(MemberId.parse(second), LocalGroup.TIMEOUT)
-                    .get(LocalGroup.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+                    .transferLeadership(MemberId.parse(second), TIMEOUT)
+                    .get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
             goesOn.countDown();
 
-            await().atMost(LocalGroup.TIMEOUT)
-                    .until(() -> late.log().status().appliedIndex()
-                            >= group.member(second).log().status().commitIndex());
+            await().until(() -> late.log().status().appliedIndex()
+                    >= group.member(second).log().status().commitIndex());
             assertThat(late.receivedBytes()).isZero();
             assertThat(group.faults).isEmpty();
         }
@@ -94,8 +91,7 @@ class FillUnderWritesIT {
             RatisMember leader = group.member(group.leader());
             holdTransfers();
             RatisMember late = group.start("n3");
-            assertThat(arriving.await(LocalGroup.TIMEOUT.toSeconds(), TimeUnit.SECONDS))
-                    .isTrue();
+            assertThat(arriving.await(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
             long firstRound = leader.snapshots().last().index();
 
             leader.snapshots().diskIsShort(true);
@@ -140,7 +136,7 @@ class FillUnderWritesIT {
             for (int k = 0; k < 8; k++) {
                 group.put("key " + k, LocalGroup.ENTRY_BYTES_MAX * 3 / 4);
             }
-            leader.snapshots().takeNow().get(LocalGroup.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+            leader.snapshots().takeNow().get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.ratiskv.server.raft;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.awaitility.Awaitility.await;
 
 import io.ratiskv.server.apply.ReplicatedState;
@@ -40,7 +41,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class FilledCluster {
     private static final Logger LOG = LoggerFactory.getLogger(FilledCluster.class);
-    private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final Duration ELECTION_TIMEOUT = Duration.ofMillis(800);
     private static final int ENTRY_BYTES = 5_000;
     private static final int ACKNOWLEDGED_EACH = 8;

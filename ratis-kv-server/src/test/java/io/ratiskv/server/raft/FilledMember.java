@@ -1,5 +1,6 @@
 package io.ratiskv.server.raft;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.awaitility.Awaitility.await;
 
 import io.ratiskv.server.apply.ReplicatedState;
@@ -16,7 +17,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -34,7 +34,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class FilledMember {
     private static final Logger LOG = LoggerFactory.getLogger(FilledMember.class);
-    private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final int ENTRY_BYTES = 5_000;
 
     private final Path disk;

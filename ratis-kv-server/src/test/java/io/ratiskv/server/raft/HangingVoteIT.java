@@ -10,7 +10,6 @@ import io.ratiskv.testing.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -20,7 +19,6 @@ import org.junit.jupiter.api.io.TempDir;
  * writers until there is a reader.
  */
 class HangingVoteIT {
-    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     @TempDir
     Path root;
@@ -32,7 +30,7 @@ class HangingVoteIT {
                 RatisMember member =
                         RatisSetup.alone(port).onFault((sentence, cause) -> {}).start(directory)) {
             LogWrites writes = member.logWrites(System::nanoTime);
-            await().atMost(TIMEOUT).until(() -> member.log().status().leaderReady());
+            await().until(() -> member.log().status().leaderReady());
             assertThat(writes.unfinished()).isZero();
 
             Path pipe = member.division()
@@ -44,7 +42,7 @@ class HangingVoteIT {
             assertThat(new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor())
                     .isZero();
             CompletableFuture<Void> nextTerm = CompletableFuture.runAsync(() -> becomeFollowerInNextTerm(member));
-            await().atMost(TIMEOUT).until(() -> writes.unfinished().toMillis() > 500);
+            await().until(() -> writes.unfinished().toMillis() > 500);
             assertThat(nextTerm).isNotDone();
 
             assertThat(new ProcessBuilder("cat", pipe.toString())
@@ -53,7 +51,7 @@ class HangingVoteIT {
                             .waitFor())
                     .isZero();
             Files.deleteIfExists(pipe);
-            await().atMost(TIMEOUT).until(() -> writes.unfinished().isZero());
+            await().until(() -> writes.unfinished().isZero());
         }
     }
 

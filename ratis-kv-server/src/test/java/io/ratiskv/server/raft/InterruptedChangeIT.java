@@ -1,6 +1,7 @@
 package io.ratiskv.server.raft;
 
 import static io.ratiskv.server.raft.ScriptedGroup.eventually;
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ratiskv.server.membership.GroupMember;
@@ -71,7 +72,7 @@ class InterruptedChangeIT {
         RatisMember n1 = group.start("n1");
         group.put("before", 1);
         List<GroupMember> both = List.of(n1.group().configuration().members().get(0), group.startOutside("n2"));
-        assertThat(n1.group().change(both.subList(0, 1), both)).succeedsWithin(LocalGroup.TIMEOUT);
+        assertThat(n1.group().change(both.subList(0, 1), both)).succeedsWithin(TIMEOUT);
         group.awaitAllApplied();
         return both;
     }

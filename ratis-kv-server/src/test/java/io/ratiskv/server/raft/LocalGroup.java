@@ -1,5 +1,6 @@
 package io.ratiskv.server.raft;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.awaitility.Awaitility.await;
 
 import io.ratiskv.server.membership.GroupMember;
@@ -27,7 +28,6 @@ import org.apache.ratis.util.ExitUtils;
  * The members n1, n2 … of one group over real Ratis, in this process; small entries, and snapshots only when asked for.
  */
 final class LocalGroup implements AutoCloseable {
-    static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     /** The shortest. */
     static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(1);

@@ -2,6 +2,7 @@ package io.ratiskv.server.raft;
 
 import static io.ratiskv.server.tls.CertificateDirectory.MEMBERS;
 import static io.ratiskv.server.tls.CertificateDirectory.USERS;
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -22,7 +23,6 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.file.Path;
 import java.security.cert.Certificate;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
@@ -54,7 +54,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Handshakes at the Raft port. */
 class PeerAuthenticatorTest {
     private static final List<String> KINDS = List.of("secp256r1", "RSA", "secp384r1", "secp521r1", "Ed25519");
-    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final int ANSWER = 1;
 
     @TempDir
@@ -120,7 +119,7 @@ class PeerAuthenticatorTest {
             assertThatThrownBy(() -> talk(untrusted)).isInstanceOf(IOException.class);
         }
 
-        await().atMost(TIMEOUT).until(() -> refusals.size() == untrustedPeers.size());
+        await().until(() -> refusals.size() == untrustedPeers.size());
         assertThat(refusals).containsOnly(HandshakeFailure.CERTIFICATE);
     }
 

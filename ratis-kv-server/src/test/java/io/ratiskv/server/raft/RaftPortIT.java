@@ -1,5 +1,6 @@
 package io.ratiskv.server.raft;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -43,7 +44,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Three members over real Ratis, and a program with Ratis' public client that reaches their Raft ports. */
 class RaftPortIT {
-    private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final Message FOREIGN = Message.valueOf("no entry of ours");
 
     @TempDir
@@ -166,7 +166,6 @@ class RaftPortIT {
 
     private RatisMember leader() {
         return await("a leader")
-                .atMost(TIMEOUT)
                 .until(
                         () -> members.stream()
                                 .filter(member -> member.log().status().leaderReady())

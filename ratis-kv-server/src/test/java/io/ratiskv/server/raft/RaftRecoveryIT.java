@@ -1,8 +1,8 @@
 package io.ratiskv.server.raft;
 
-import static io.ratiskv.server.raft.ScriptedGroup.TIMEOUT;
 import static io.ratiskv.server.raft.ScriptedGroup.entry;
 import static io.ratiskv.server.raft.ScriptedGroup.eventually;
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 

@@ -1,5 +1,6 @@
 package io.ratiskv.server.raft;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -84,7 +85,7 @@ class RaftTlsIT {
                         .map(from -> CompletableFuture.runAsync(() ->
                                 IDS.stream().filter(to -> !from.equals(to)).forEach(group.member(from)::reconnect)))
                         .toArray(CompletableFuture[]::new))
-                .get(LocalGroup.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+                .get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     }
 
     private Path filesOf(String id) {
@@ -161,7 +162,6 @@ class RaftTlsIT {
         }
 
         await("another leader")
-                .atMost(LocalGroup.TIMEOUT)
                 .until(() -> others.stream()
                         .anyMatch(id -> group.member(id).log().status().leaderReady()));
     }
@@ -200,7 +200,7 @@ class RaftTlsIT {
         int port = group.raftPort(id);
         try (Socket before = new Socket(InetAddress.getLoopbackAddress(), port)) {
             before.getOutputStream().write(HTTP_2);
-            before.setSoTimeout((int) LocalGroup.TIMEOUT.toMillis());
+            before.setSoTimeout((int) TIMEOUT.toMillis());
             assertThat(before.getInputStream().read()).isNotNegative();
 
             certificates.get(id).require(true);
@@ -209,7 +209,7 @@ class RaftTlsIT {
             assertThat(before.getInputStream().readAllBytes()).isNotNull();
         }
         try (Socket after = new Socket(InetAddress.getLoopbackAddress(), port)) {
-            after.setSoTimeout((int) LocalGroup.TIMEOUT.toMillis());
+            after.setSoTimeout((int) TIMEOUT.toMillis());
             after.getOutputStream().write(HTTP_2);
             assertThat(isClosed(after)).isTrue();
         }
@@ -233,7 +233,6 @@ class RaftTlsIT {
         group.member(leader).reconnect(lost);
 
         await("silence")
-                .atMost(LocalGroup.TIMEOUT)
                 .until(() -> group.member(leader).silences().get(lost) > 3 * LocalGroup.ELECTION_TIMEOUT.toMillis());
         group.put("after", 10);
         assertThat(group.leader()).isEqualTo(leader);
@@ -281,7 +280,6 @@ class RaftTlsIT {
         group.start(strict);
         group.put("again", 10);
         await(strict + ", which accepts nothing else")
-                .atMost(LocalGroup.TIMEOUT)
                 .until(() -> group.member(strict).log().status().appliedIndex()
                         >= group.member(leader).log().status().commitIndex());
     }

@@ -1,5 +1,6 @@
 package io.ratiskv.server.raft;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -28,7 +29,6 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -53,7 +53,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A group of one over real Ratis: what a restart finds, and what it makes of damage. */
 class RatisMemberIT {
-    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     @TempDir
     Path root;
@@ -109,8 +108,7 @@ class RatisMemberIT {
         long before = logBytes();
         member.snapshots().takeNow().get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         // Segments go while they are counted.
-        await().atMost(TIMEOUT)
-                .ignoreExceptionsMatching(e -> e instanceof NoSuchFileException
+        await().ignoreExceptionsMatching(e -> e instanceof NoSuchFileException
                         || (e instanceof UncheckedIOException && e.getCause() instanceof NoSuchFileException))
                 .until(() -> logBytes() < before);
         restart();
@@ -266,7 +264,7 @@ class RatisMemberIT {
         restart(); // The new term ends the first segment.
         Path first = segments().get(0);
         member.snapshots().takeNow().get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
-        await().atMost(TIMEOUT).until(() -> !Files.exists(first));
+        await().until(() -> !Files.exists(first));
         put("b", "only in the log");
         stop();
         try (Stream<Path> files = Files.walk(root.resolve("raft"))) {
@@ -307,7 +305,7 @@ class RatisMemberIT {
         DurableFiles.deleteTree(root.resolve("store"));
         startNow(FreePorts.free(), StateLimits.defaults());
 
-        await().atMost(TIMEOUT).until(() -> !faults.isEmpty());
+        await().until(() -> !faults.isEmpty());
         assertThat(faults.get(0)).contains("has format 99", "start this member with the version that the others run");
     }
 
@@ -363,7 +361,7 @@ class RatisMemberIT {
     void a_division_that_closes_while_the_server_runs_is_reported_as_a_fault() throws Exception {
         member.division().close();
 
-        await().atMost(TIMEOUT).until(() -> !faults.isEmpty());
+        await().until(() -> !faults.isEmpty());
         assertThat(faults.get(0)).contains("has stopped");
     }
 
@@ -419,7 +417,7 @@ class RatisMemberIT {
 
     private void start(StateLimits limits) throws Exception {
         startNow(FreePorts.free(), limits);
-        await().atMost(TIMEOUT).until(() -> member.log().status().leaderReady());
+        await().until(() -> member.log().status().leaderReady());
     }
 
     private void startNow(int port, StateLimits limits) throws Exception {

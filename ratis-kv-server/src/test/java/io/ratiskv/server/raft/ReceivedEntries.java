@@ -1,5 +1,6 @@
 package io.ratiskv.server.raft;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.awaitility.Awaitility.await;
 
 import java.time.Duration;
@@ -28,7 +29,7 @@ final class ReceivedEntries implements AutoCloseable {
     /** Writes until so many followers get the entry over connections of our own, and none over gRPC. */
     void awaitDirect(LocalGroup group, int followers) {
         await("entries over connections of our own")
-                .atMost(LocalGroup.TIMEOUT)
+                .atMost(TIMEOUT)
                 .pollInterval(Duration.ofMillis(10))
                 .until(() -> {
                     overGrpc.set(0);

@@ -15,7 +15,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Two of three members, and the disk of the one that follows stands still. */
 class RenewedConnectionIT {
-    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     @TempDir
     Path root;
@@ -30,7 +29,7 @@ class RenewedConnectionIT {
         List<HangingDisk> disks = List.of(new HangingDisk(), new HangingDisk());
         try (OneMember n1 = new OneMember(root.resolve("n1"), group.get(0), group, disks.get(0));
                 OneMember n2 = new OneMember(root.resolve("n2"), group.get(1), group, disks.get(1))) {
-            await().atMost(TIMEOUT).until(() -> n1.leads() || n2.leads());
+            await().until(() -> n1.leads() || n2.leads());
             OneMember leader = n1.leads() ? n1 : n2;
             OneMember follower = n1.leads() ? n2 : n1;
             HangingDisk disk = disks.get(n1.leads() ? 1 : 0);
@@ -38,22 +37,19 @@ class RenewedConnectionIT {
 
             disk.hang();
             CompletableFuture<?> write = leader.put("written", 1);
-            await("the follower to have it").atMost(TIMEOUT).until(disk::isWaitedFor);
+            await("the follower to have it").until(disk::isWaitedFor);
             CompletableFuture<Void> renewal;
             try (ReceivedEntries received = new ReceivedEntries()) {
                 renewal = CompletableFuture.runAsync(
                         () -> leader.ratis.reconnect(follower.address.id().raftId()));
-                await("it to come again")
-                        .atMost(TIMEOUT)
-                        .until(() -> received.direct.get() + received.overGrpc.get() > 0);
+                await("it to come again").until(() -> received.direct.get() + received.overGrpc.get() > 0);
             }
             await("nothing, while the entry is not on disk")
-                    .atMost(TIMEOUT)
                     .during(Duration.ofMillis(500))
                     .until(() -> !write.isDone());
 
             disk.goOn();
-            await().atMost(TIMEOUT).until(write::isDone);
+            await().until(write::isDone);
             assertThat(write).isCompleted();
             renewal.join();
         }

@@ -1,5 +1,6 @@
 package io.ratiskv.server.raft;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -21,7 +22,6 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.util.ExitUtils;
@@ -32,7 +32,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A group of one over real Ratis whose first state was restored. */
 class RestoredMemberIT {
-    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final long FORWARD = 1_000_000;
 
     @TempDir
@@ -143,7 +142,7 @@ class RestoredMemberIT {
 
     private void start() throws Exception {
         startNow();
-        await().atMost(TIMEOUT).until(() -> member.log().status().leaderReady());
+        await().until(() -> member.log().status().leaderReady());
     }
 
     private void startNow() throws IOException {

@@ -1,5 +1,6 @@
 package io.ratiskv.server.raft;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.awaitility.Awaitility.await;
 
 import io.ratiskv.server.apply.ReplicatedState;
@@ -46,7 +47,6 @@ import org.jspecify.annotations.Nullable;
 
 /** A real member n1 of a group of three. The test plays n2 and n3, and so decides the order of all messages. */
 final class ScriptedGroup implements AutoCloseable {
-    static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     /** An election timeout that does not expire during a test. */
     static final Duration NO_ELECTIONS = Duration.ofMinutes(10);

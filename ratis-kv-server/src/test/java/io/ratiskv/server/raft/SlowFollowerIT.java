@@ -1,5 +1,6 @@
 package io.ratiskv.server.raft;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -66,7 +67,7 @@ class SlowFollowerIT {
             assertThat(heartbeats).hasValueBetween(1, (int) (elapsedMillis / HEARTBEAT_MILLIS_MIN) + 5);
             diskStandsStill.countDown();
             for (CompletableFuture<?> write : writes) {
-                write.get(LocalGroup.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+                write.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
             }
             assertThat(group.faults).isEmpty();
         }

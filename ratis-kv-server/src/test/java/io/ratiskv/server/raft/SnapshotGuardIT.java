@@ -1,9 +1,9 @@
 package io.ratiskv.server.raft;
 
 import static io.ratiskv.server.raft.ScriptedGroup.NO_ELECTIONS;
-import static io.ratiskv.server.raft.ScriptedGroup.TIMEOUT;
 import static io.ratiskv.server.raft.ScriptedGroup.entry;
 import static io.ratiskv.server.raft.ScriptedGroup.eventually;
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 

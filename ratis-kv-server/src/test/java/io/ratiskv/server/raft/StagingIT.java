@@ -1,5 +1,6 @@
 package io.ratiskv.server.raft;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -37,7 +38,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A leader that fills a new member, over real Ratis. */
 class StagingIT {
-    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     @TempDir
     Path root;
@@ -59,7 +59,7 @@ class StagingIT {
                         .parts(impatient)
                         .onFault((sentence, cause) -> faults.add(sentence))
                         .start(directory)) {
-            await().atMost(TIMEOUT).until(() -> member.log().status().leaderReady());
+            await().until(() -> member.log().status().leaderReady());
             Group group = member.group();
             List<GroupMember> from = group.configuration().members();
             List<GroupMember> to = new ArrayList<>(from);
@@ -68,7 +68,6 @@ class StagingIT {
             CompletableFuture<Void> change = group.change(from, to);
 
             await("the change to be given up")
-                    .atMost(TIMEOUT)
                     .pollInterval(Duration.ofMillis(10))
                     .until(() -> {
                         member.log().propose(nothing()).get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
@@ -89,12 +88,12 @@ class StagingIT {
         GroupMember first = OneMember.at("n1", FreePorts.free());
         GroupMember second = OneMember.at("n2", FreePorts.free());
         try (OneMember founder = new OneMember(root.resolve("n1"), first, List.of(first), RaftParts.STANDARD)) {
-            await().atMost(TIMEOUT).until(founder::leads);
+            await().until(founder::leads);
             writeAndTakeSnapshot(founder);
             try (OneMember late = new OneMember(root.resolve("n2"), second, List.of(), RaftParts.STANDARD)) {
                 CompletableFuture<Void> change = founder.ratis.group().change(List.of(first), List.of(first, second));
 
-                await().atMost(TIMEOUT).pollInterval(Duration.ofMillis(10)).until(() -> {
+                await().pollInterval(Duration.ofMillis(10)).until(() -> {
                     writeAndTakeSnapshot(founder);
                     return change.isDone();
                 });
@@ -122,7 +121,7 @@ class StagingIT {
         });
         try (OneMember founder = new OneMember(root.resolve("n1"), first, List.of(first), RaftParts.STANDARD);
                 OneMember late = new OneMember(root.resolve("n2"), second, List.of(), RaftParts.STANDARD)) {
-            await().atMost(TIMEOUT).until(founder::leads);
+            await().until(founder::leads);
             writeAndTakeSnapshot(founder);
 
             assertThat(founder.ratis.group().change(List.of(first), List.of(first, second)))
@@ -155,7 +154,7 @@ class StagingIT {
         sends.setLevel(Level.DEBUG);
         try (OneMember founder = new OneMember(root.resolve("n1"), first, List.of(first), RaftParts.STANDARD);
                 OneMember late = new OneMember(root.resolve("n2"), second, List.of(), RaftParts.STANDARD)) {
-            await().atMost(TIMEOUT).until(founder::leads);
+            await().until(founder::leads);
             writeAndTakeSnapshot(founder);
 
             assertThat(founder.ratis.group().change(List.of(first), List.of(first, second)))
@@ -172,7 +171,6 @@ class StagingIT {
     /** A member accepts entries, and so completes the change, while it is still loading its snapshot. */
     private static void awaitLoadedSnapshot(OneMember member) {
         await("the snapshot to be loaded")
-                .atMost(TIMEOUT)
                 .until(() -> member.ratis.snapshots().last().index() > 0);
     }
 

@@ -32,16 +32,15 @@ class StalledApplyIT {
                 RatisMember stalled = group.member(blocked);
                 RatisMember healthy = group.member(blocked.equals("n1") ? "n2" : "n1");
                 var unused = group.propose("blocks", 1);
-                await().atMost(LocalGroup.TIMEOUT)
-                        .until(() -> stalled.log().status().commitIndex()
-                                > stalled.log().status().appliedIndex());
+                await().until(() -> stalled.log().status().commitIndex()
+                        > stalled.log().status().appliedIndex());
                 assertThat(stalled.handOver().to(id -> false))
                         .as("without a successor")
                         .isFalse();
                 resignUntilReady(stalled, healthy);
 
                 // Elected again, it cannot apply the first entry of its term.
-                await().atMost(LocalGroup.TIMEOUT).until(() -> {
+                await().until(() -> {
                     healthy.handOver().toAnother();
                     return stalled.log().status().isLeader();
                 });
@@ -68,7 +67,7 @@ class StalledApplyIT {
     }
 
     private static void resignUntilReady(RatisMember stalled, RatisMember healthy) {
-        await().atMost(LocalGroup.TIMEOUT).until(() -> {
+        await().until(() -> {
             stalled.handOver().toAnother();
             return healthy.log().status().leaderReady();
         });

@@ -1,12 +1,12 @@
 package io.ratiskv.server.raft;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.ratiskv.server.membership.GroupMember;
 import io.ratiskv.testing.FreePorts;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
@@ -23,7 +23,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Each test holds a lock, so that the threads that want it line up in the worst order. */
 class StoppingMemberIT {
-    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     @TempDir
     Path root;
@@ -33,7 +32,7 @@ class StoppingMemberIT {
         ExitUtils.disableSystemExit();
         GroupMember self = OneMember.at("stopping", FreePorts.free());
         OneMember member = new OneMember(root, self, List.of(self), RaftParts.STANDARD);
-        await().atMost(TIMEOUT).until(member::leads);
+        await().until(member::leads);
         for (int i = 0; i < 20; i++) {
             member.put("a segment each", 10_000).get();
         }
@@ -43,7 +42,7 @@ class StoppingMemberIT {
                         thread.getName().startsWith(member.ratis.division().getMemberId() + "-cacheEviction"))
                 .findFirst()
                 .orElseThrow();
-        await().atMost(TIMEOUT).until(() -> isIn(evicting, "AwaitForSignal"));
+        await().until(() -> isIn(evicting, "AwaitForSignal"));
         FutureTask<Void> stop = new FutureTask<>(() -> {
             member.close();
             return null;
@@ -51,13 +50,13 @@ class StoppingMemberIT {
 
         try (AutoCloseableLock held = log.writeLock()) {
             new Thread(stop).start();
-            await().atMost(TIMEOUT).until(StoppingMemberIT::isALogBeingClosed);
+            await().until(StoppingMemberIT::isALogBeingClosed);
             for (long index = 1; index < 10; index++) {
                 assertThat(log.get(index))
                         .as("read from the disk, which wakes it up")
                         .isNotNull();
             }
-            await().atMost(TIMEOUT).until(() -> !evicting.isAlive() || isIn(evicting, "ReentrantReadWriteLock"));
+            await().until(() -> !evicting.isAlive() || isIn(evicting, "ReentrantReadWriteLock"));
         }
 
         assertThat(stop).succeedsWithin(TIMEOUT);

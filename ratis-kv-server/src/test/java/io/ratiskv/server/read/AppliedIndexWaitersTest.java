@@ -1,5 +1,6 @@
 package io.ratiskv.server.read;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ratiskv.server.fakes.ManualClock;
@@ -91,7 +92,7 @@ class AppliedIndexWaitersTest {
         apply.start();
         for (int i = 1; i <= last; i++) {
             turn.set(i); // from here on both run for the same number, which is reached only once
-            raced.await(i, clock.in(Duration.ofHours(1))).get(10, TimeUnit.SECONDS);
+            raced.await(i, clock.in(Duration.ofHours(1))).get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         }
     }
 

@@ -146,7 +146,7 @@ class AlarmClockTest {
             thread.join();
         }
         try {
-            await().atMost(Duration.ofSeconds(60)).until(() -> seen.get() == 80_000);
+            await().until(() -> seen.get() == 80_000);
         } finally {
             executor.shutdownNow();
         }

@@ -1,5 +1,6 @@
 package io.ratiskv.server.runtime;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ratiskv.protocol.platform.Threads;
@@ -36,7 +37,7 @@ class PeriodicTaskTest {
             } else {
                 PeriodicTask.every(timer, 1, "do it", failing);
             }
-            assertThat(turns.await(60, TimeUnit.SECONDS)).isTrue();
+            assertThat(turns.await(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
         } finally {
             timer.shutdownNow();
         }

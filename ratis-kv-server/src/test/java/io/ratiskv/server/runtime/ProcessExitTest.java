@@ -1,5 +1,6 @@
 package io.ratiskv.server.runtime;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -10,7 +11,6 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 
 class ProcessExitTest {
-    private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     private final List<String> events = new CopyOnWriteArrayList<>();
 
@@ -24,7 +24,7 @@ class ProcessExitTest {
 
         exit.exit(1, () -> {
             second.start();
-            await().atMost(TIMEOUT).until(() -> second.getState() == Thread.State.TIMED_WAITING || !second.isAlive());
+            await().until(() -> second.getState() == Thread.State.TIMED_WAITING || !second.isAlive());
             events.add("first message");
         });
         second.join();
@@ -38,7 +38,7 @@ class ProcessExitTest {
 
         exit.exit(1, () -> {
             new Thread(() -> exit.exit(4, () -> {})).start();
-            await().atMost(TIMEOUT).until(() -> events.contains("halt 1"));
+            await().until(() -> events.contains("halt 1"));
         });
     }
 

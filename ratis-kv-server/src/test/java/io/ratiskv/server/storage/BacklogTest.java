@@ -1,5 +1,6 @@
 package io.ratiskv.server.storage;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -165,7 +166,7 @@ class BacklogTest {
         CompletableFuture<Void> other = CompletableFuture.runAsync(() -> others.accept(backlog));
         database.begun.acquire();
         try {
-            CompletableFuture.runAsync(() -> backlog.add(row(10), () -> {})).get(10, TimeUnit.SECONDS);
+            CompletableFuture.runAsync(() -> backlog.add(row(10), () -> {})).get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
             assertThat(other).isNotDone();
         } finally {
             database.goesOn.release(10);
@@ -192,8 +193,9 @@ class BacklogTest {
                 Thread.onSpinWait();
             }
             database.goesOn.release();
-            first.get(10, TimeUnit.SECONDS);
-            assertThat(database.begun.tryAcquire(10, TimeUnit.SECONDS)).isTrue();
+            first.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+            assertThat(database.begun.tryAcquire(TIMEOUT.toSeconds(), TimeUnit.SECONDS))
+                    .isTrue();
         } finally {
             database.goesOn.release(10);
         }

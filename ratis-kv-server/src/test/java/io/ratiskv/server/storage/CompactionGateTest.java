@@ -65,9 +65,8 @@ class CompactionGateTest {
         tablesOf(Family.VERSIONS, TABLES);
         free.set(10 * TABLES * TABLE_BYTES);
         store.space().leaveFree(0);
-        await().atMost(Duration.ofSeconds(60))
-                .until(() -> store.space().figures().levelZeroFiles() < TABLES / 2);
-        await().atMost(Duration.ofSeconds(60)).until(() -> store.space().size().compactingBytes() == 0);
+        await().until(() -> store.space().figures().levelZeroFiles() < TABLES / 2);
+        await().until(() -> store.space().size().compactingBytes() == 0);
     }
 
     @Test

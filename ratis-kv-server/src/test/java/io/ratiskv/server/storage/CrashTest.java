@@ -1,5 +1,6 @@
 package io.ratiskv.server.storage;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -26,7 +27,7 @@ class CrashTest {
         Process process = Jvms.process(Writer.class, List.of(), directory.toString())
                 .inheritIO()
                 .start();
-        assertThat(process.waitFor(60, TimeUnit.SECONDS)).isTrue();
+        assertThat(process.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
         assertThat(process.exitValue()).isEqualTo(Writer.HALTED);
         try (RocksStore store = RocksStore.open(directory, SMALL)) {
             byte[] row = store.get(Family.META, bytes("n"));

@@ -107,8 +107,7 @@ class RocksStoreTest {
             }
             store.write(batch);
             store.flush(); // one table, of deletions that are worth too little for a level to be full
-            await().atMost(Duration.ofSeconds(30))
-                    .until(() -> store.space().size().tableBytes() < 100_000);
+            await().until(() -> store.space().size().tableBytes() < 100_000);
         }
     }
 

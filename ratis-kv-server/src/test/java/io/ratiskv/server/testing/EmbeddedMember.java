@@ -1,5 +1,6 @@
 package io.ratiskv.server.testing;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.ratiskv.server.KvServer;
@@ -21,7 +22,6 @@ import java.net.URI;
 import java.net.URLConnection;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -38,7 +38,6 @@ import org.awaitility.Awaitility;
  * <p>Any thread may call it, but only one at a time.
  */
 public final class EmbeddedMember implements AutoCloseable {
-    private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     private final int port = FreePorts.free();
     private final Map<String, String> settings = new LinkedHashMap<>();

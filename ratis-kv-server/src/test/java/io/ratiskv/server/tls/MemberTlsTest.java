@@ -52,7 +52,7 @@ class MemberTlsTest {
         tls.reload();
         assertThat(closed).isEmpty();
 
-        await().atMost(Duration.ofSeconds(60)).until(() -> {
+        await().until(() -> {
             tls.reload();
             return !closed.isEmpty();
         });
@@ -118,14 +118,14 @@ class MemberTlsTest {
         TestCertificates old = TestCertificates.authority("old");
         TestCertificates ben = old.user("ben");
         // On a slow machine the anchor may expire before the connection is made.
-        await().atMost(Duration.ofMinutes(2)).until(() -> {
+        await().until(() -> {
             TestCertificates.writeUsersCa(root.resolve("n1"), USERS, old.renewed(Duration.ofSeconds(2)));
             CertificateDirectory.reload(tls);
             return admit("ben", ben) != null;
         });
         admit("ann", USERS.user("ann"));
 
-        await().atMost(Duration.ofSeconds(60)).until(() -> {
+        await().until(() -> {
             tls.reload();
             return !closed.isEmpty();
         });

@@ -19,7 +19,6 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -30,7 +29,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** Three members that start with certificates: the first user, and the effect of a revocation on each of them. */
 class AccessServerIT {
     private static final int MEMBERS = 3;
-    private static final Duration SOON = Duration.ofSeconds(60);
 
     @TempDir
     Path root;
@@ -63,7 +61,6 @@ class AccessServerIT {
         List<RawClient> admin = connected("admin");
         int leader = leader(admin);
         await("the first user")
-                .atMost(SOON)
                 .until(() -> answer(admin.get(leader), "put { key: 'b' }").hasPut());
         permitAndRequire(admin.get(leader), leader);
         assertThat(answer(admin.get(leader), "access { add_user { name: 'ann' } }")
@@ -130,7 +127,6 @@ class AccessServerIT {
             InetSocketAddress member = new InetSocketAddress(
                     InetAddress.getLoopbackAddress(), cluster.member(i).clientPort());
             connected.add(await("a connection")
-                    .atMost(SOON)
                     .ignoreExceptionsInstanceOf(IOException.class)
                     .until(
                             () -> new RawClient(member, files.client(CertificateDirectory.USERS.user(user))).greeted(),
@@ -142,7 +138,7 @@ class AccessServerIT {
 
     private int leader(List<RawClient> members) {
         int[] leader = {-1};
-        await("a leader").atMost(SOON).until(() -> {
+        await("a leader").until(() -> {
             for (int i = 0; i < MEMBERS; i++) {
                 Request.Builder status = Request.newBuilder().setStatus(StatusRequest.getDefaultInstance());
                 if (ask(members.get(i), status).getStatus().getRole() == StatusResponse.Role.LEADER) {

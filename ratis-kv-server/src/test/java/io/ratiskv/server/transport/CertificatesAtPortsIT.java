@@ -1,5 +1,6 @@
 package io.ratiskv.server.transport;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -37,7 +38,6 @@ class CertificatesAtPortsIT {
     private static final TestCertificates MEMBERS = CertificateDirectory.MEMBERS;
     private static final TestCertificates USERS = CertificateDirectory.USERS;
     private static final Duration ENDED = Duration.ofMinutes(-1);
-    private static final int TIMEOUT_MILLIS = 60_000;
 
     @TempDir
     Path root;
@@ -75,7 +75,6 @@ class CertificatesAtPortsIT {
         InetSocketAddress clients = new InetSocketAddress(InetAddress.getLoopbackAddress(), server.clientPort());
         try (RawClient administrator = new RawClient(clients, files.client(USERS.user("admin"))).greeted()) {
             await("the first user")
-                    .atMost(Duration.ofSeconds(60))
                     .until(() -> administrator.ask(RawClient.put(2, "a", 1)).hasPut());
 
             assertThat(table(contexts)).isEqualToIgnoringWhitespace("""
@@ -127,7 +126,7 @@ class CertificatesAtPortsIT {
     private boolean isServed(int port, SSLContext context, Question question) {
         try (SSLSocket socket =
                 (SSLSocket) context.getSocketFactory().createSocket(InetAddress.getLoopbackAddress(), port)) {
-            socket.setSoTimeout(TIMEOUT_MILLIS);
+            socket.setSoTimeout((int) TIMEOUT.toMillis());
             return question.isAnswered(socket);
         } catch (IOException refused) {
             return false;

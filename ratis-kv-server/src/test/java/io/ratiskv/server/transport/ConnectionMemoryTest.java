@@ -1,5 +1,6 @@
 package io.ratiskv.server.transport;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -73,11 +74,10 @@ class ConnectionMemoryTest extends FrontEndStories {
             }
             long most = BUFFER_BYTES + READERS * (long) (ConnectionMemory.SLICE_BYTES + Frames.BEGINNING_BYTES_MAX);
             await().during(Duration.ofMillis(300))
-                    .atMost(TestMember.soon())
                     .until(() -> unsentBytes(channels) > 0 && unsentBytes(channels) <= most);
 
             for (Socket reader : readers) {
-                reader.setSoTimeout((int) TestMember.soon().toMillis());
+                reader.setSoTimeout((int) TIMEOUT.toMillis());
                 DataInputStream in = new DataInputStream(reader.getInputStream());
                 assertThat(frame(in)).startsWith(Frames.REQUEST_ID_TAG, 7).endsWith(answer);
                 assertThat(frame(in)).containsExactly(Frames.REQUEST_ID_TAG, 8, 1, 2, 3);
@@ -101,8 +101,7 @@ class ConnectionMemoryTest extends FrontEndStories {
                 client.send(range(2).setDeadlineMs(60_000));
                 clients.add(client);
             }
-            await().atMost(TestMember.soon())
-                    .until(() -> member.frontEnd.memory().answers().isFull() || member.frontEnd.connections() < 100);
+            await().until(() -> member.frontEnd.memory().answers().isFull() || member.frontEnd.connections() < 100);
             assertThat(member.frontEnd.memory().answers().held()).isLessThan((6 << 20) + 4 * PAGE_BYTES);
 
             for (RawClient client : clients) {
@@ -129,7 +128,7 @@ class ConnectionMemoryTest extends FrontEndStories {
         member.state.become(1, 1, all / 512);
         try (RawClient client = new RawClient(member.frontEnd.address()).greeted()) {
             client.send(range(2).setDeadlineMs(60_000));
-            await().atMost(TestMember.soon()).until(budget::hasWaiting);
+            await().until(budget::hasWaiting);
             member.state.become(1, 1, 10);
             Response small = client.ask(range(3));
             assertThat(small.hasRange()).isTrue();
@@ -200,7 +199,7 @@ class ConnectionMemoryTest extends FrontEndStories {
             client.send(range(2).setDeadlineMs(60_000));
             stalled.add(client);
         }
-        long end = System.nanoTime() + TestMember.soon().toNanos();
+        long end = System.nanoTime() + TIMEOUT.toNanos();
         while (member.frontEnd.connections() > stalled.size()) {
             assertThat(System.nanoTime() - end)
                     .as("time in which none was closed")
@@ -229,7 +228,6 @@ class ConnectionMemoryTest extends FrontEndStories {
             client.send(range(2).setDeadlineMs(60_000));
             AtomicInteger pages = new AtomicInteger();
             await().during(Duration.ofMillis(300))
-                    .atMost(TestMember.soon())
                     .until(() -> pages.getAndSet(member.state.pagesRead()) == member.state.pagesRead()
                             && member.reads.openStreams() == 1);
             long ahead = pages.get() * 100_000L - LIMITS.reply().bytesHigh();

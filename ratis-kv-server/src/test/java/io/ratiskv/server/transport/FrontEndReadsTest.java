@@ -229,14 +229,14 @@ class FrontEndReadsTest extends FrontEndStories {
         member.state.become(1, 1_000, 500_000);
         try (RawClient client = new RawClient(member.frontEnd.address(), 32 * 1024).greeted()) {
             client.send(range(2).setDeadlineMs(60_000));
-            await().atMost(TestMember.soon()).until(() -> member.state.pagesRead() > 2);
-            await().during(Duration.ofMillis(300)).atMost(TestMember.soon()).until(() -> member.state.pagesRead() < 30);
+            await().until(() -> member.state.pagesRead() > 2);
+            await().during(Duration.ofMillis(300)).until(() -> member.state.pagesRead() < 30);
 
             for (int i = 0; i < 1_000; i++) {
                 assertThat(client.receive().getContinues()).isEqualTo(i < 999);
             }
         }
-        await().atMost(TestMember.soon()).until(() -> member.state.openViews() == 0);
+        await().until(() -> member.state.openViews() == 0);
     }
 
     @Test
@@ -244,10 +244,10 @@ class FrontEndReadsTest extends FrontEndStories {
         member.state.become(1, 1_000, 500_000);
         try (RawClient client = new RawClient(member.frontEnd.address(), 32 * 1024).greeted()) {
             client.send(range(2).setDeadlineMs(60_000));
-            await().atMost(TestMember.soon()).until(() -> member.state.pagesRead() > 2);
+            await().until(() -> member.state.pagesRead() > 2);
         }
 
-        await().atMost(TestMember.soon()).until(() -> member.state.openViews() == 0);
+        await().until(() -> member.state.openViews() == 0);
     }
 
     @Test
@@ -257,7 +257,7 @@ class FrontEndReadsTest extends FrontEndStories {
             for (int i = 0; i < 1_000; i++) {
                 client.send(range(i + 2).setDeadlineMs(60_000));
             }
-            await().during(Duration.ofMillis(300)).atMost(TestMember.soon()).until(() -> member.state.pagesRead() < 30);
+            await().during(Duration.ofMillis(300)).until(() -> member.state.pagesRead() < 30);
 
             for (int i = 0; i < 1_000; i++) {
                 assertThat(client.receive().hasRange()).isTrue();

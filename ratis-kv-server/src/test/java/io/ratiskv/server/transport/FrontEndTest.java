@@ -1,5 +1,6 @@
 package io.ratiskv.server.transport;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -82,8 +83,7 @@ class FrontEndTest extends FrontEndStories {
             Error error = client.refused();
 
             assertThat(error.getCode()).isEqualTo(ErrorCode.OUTCOME_UNKNOWN);
-            assertThat(Duration.ofNanos(System.nanoTime() - start))
-                    .isBetween(Duration.ofMillis(290), TestMember.soon());
+            assertThat(Duration.ofNanos(System.nanoTime() - start)).isBetween(Duration.ofMillis(290), TIMEOUT);
         }
     }
 
@@ -190,7 +190,7 @@ class FrontEndTest extends FrontEndStories {
                 assertThat(error.getLimit()).isEqualTo(10);
             }
             member.log.commitAtOnce();
-            await().atMost(TestMember.soon()).until(() -> {
+            await().until(() -> {
                 member.log.proposals().forEach(p -> {
                     if (!p.outcome().isDone()) {
                         p.commit();
@@ -215,7 +215,7 @@ class FrontEndTest extends FrontEndStories {
             }
             assertThat(first).isNotNull();
             second.close();
-            await().atMost(TestMember.soon()).until(() -> member.frontEnd.connections() == 1);
+            await().until(() -> member.frontEnd.connections() == 1);
             member.client().close();
         }
     }
@@ -277,7 +277,7 @@ class FrontEndTest extends FrontEndStories {
         try (RawClient client = member.client()) {
             client.send(RawClient.put(2, "a", 1));
             awaitProposals(1);
-            Thread closing = new Thread(() -> member.frontEnd.close(TestMember.soon()));
+            Thread closing = new Thread(() -> member.frontEnd.close(TIMEOUT));
             closing.start();
             assertThat(firstRefusal(client)).isEqualTo(ErrorCode.SHUTTING_DOWN);
             member.log.proposal(0).commit();
@@ -310,6 +310,6 @@ class FrontEndTest extends FrontEndStories {
     }
 
     private void awaitProposals(int count) {
-        await().atMost(TestMember.soon()).until(() -> member.log.proposals().size() == count);
+        await().until(() -> member.log.proposals().size() == count);
     }
 }

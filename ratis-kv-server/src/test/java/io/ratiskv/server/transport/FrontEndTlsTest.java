@@ -1,5 +1,6 @@
 package io.ratiskv.server.transport;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -52,7 +53,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** The client port of a member with certificates: which clients are served, and how the others are rejected. */
 class FrontEndTlsTest {
     private static final FrontEndLimits LIMITS = FrontEndStories.limits(1_024, 10_000, Duration.ofMinutes(5));
-    private static final long TIMEOUT_SECONDS = 60;
 
     @RegisterExtension
     final LogLines refusals = LogLines.of(RefusalLog.class);
@@ -202,7 +202,7 @@ class FrontEndTlsTest {
 
     private static HandshakeFailure next(BlockingQueue<HandshakeFailure> refused) {
         try {
-            return Objects.requireNonNull(refused.poll(TIMEOUT_SECONDS, TimeUnit.SECONDS));
+            return Objects.requireNonNull(refused.poll(TIMEOUT.toSeconds(), TimeUnit.SECONDS));
         } catch (InterruptedException e) {
             throw new AssertionError(e);
         }
@@ -322,13 +322,14 @@ class FrontEndTlsTest {
                 loops,
                 "test",
                 "n2",
-                new MemberConnections.Limits(Duration.ofSeconds(TIMEOUT_SECONDS), Duration.ofMillis(20), 8),
+                new MemberConnections.Limits(Duration.ofSeconds(TIMEOUT.toSeconds()), Duration.ofMillis(20), 8),
                 Runnable::run,
                 System::nanoTime,
                 new LogTimeBound(OptionalLong::empty, System::nanoTime),
                 with);
         try {
-            return others.identify("localhost:" + member.address().getPort()).get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+            return others.identify("localhost:" + member.address().getPort())
+                    .get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         } finally {
             others.close();
         }

@@ -29,7 +29,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Logins with signed tokens at two members, directly and through a tunnel. */
 class JwtLoginIT {
-    private static final Duration SOON = Duration.ofMinutes(1);
     private static final Duration LONG = Duration.ofHours(1);
 
     @TempDir
@@ -69,8 +68,7 @@ class JwtLoginIT {
     void a_renewed_connection_or_tunnel_outlasts_its_first_token_and_the_others_end_with_it() throws Exception {
         addUser("ann");
         // A stalled machine can miss the short lifetime, and then tries again.
-        List<RawClient> all = await().atMost(SOON)
-                .ignoreExceptions()
+        List<RawClient> all = await().ignoreExceptions()
                 .until(
                         () -> {
                             List<RawClient> four = List.of(connect(), connect(), connect(), connect());
@@ -114,8 +112,7 @@ class JwtLoginIT {
         assertThat(firstRefusal(token)).contains("not bound to a user");
 
         Path log = cluster.member(0).dataDirectory().resolve("audit/refused.jsonl");
-        await().atMost(SOON)
-                .ignoreExceptions()
+        await().ignoreExceptions()
                 .untilAsserted(() -> assertThat(Files.readString(log))
                         .containsPattern("\"subject\":\"admin\".*\"reason\":\"unbound\"")
                         .doesNotContain(token.split("\\.")));
@@ -148,8 +145,7 @@ class JwtLoginIT {
                     own(new RawClient(address(old), files.client(CertificateDirectory.MEMBERS.localMember("n9"))));
 
             assertThat(refusal(plain, token("ann"))).contains("only over TLS");
-            await().atMost(SOON)
-                    .until(
+            await().until(
                             () -> ask(member, "access { add_token_subject " + binding("ann") + " }")
                                     .getError()
                                     .getCode(),
@@ -170,9 +166,8 @@ class JwtLoginIT {
     private void change(String change) throws IOException {
         List<RawClient> members = List.of(asMember(0), asMember(1));
         String request = "access { " + change + " }";
-        await().atMost(SOON)
-                .until(() -> ask(members.get(0), request).hasAccess()
-                        || ask(members.get(1), request).hasAccess());
+        await().until(() -> ask(members.get(0), request).hasAccess()
+                || ask(members.get(1), request).hasAccess());
         members.forEach(member -> served(member, "access_query { status {} }"));
     }
 
@@ -188,11 +183,11 @@ class JwtLoginIT {
 
     /** Retries while the read barrier before a refusal times out. */
     private static String refusal(RawClient client, String token) {
-        return await().atMost(SOON).until(() -> error(client, token), text -> !text.startsWith("UNAVAILABLE"));
+        return await().until(() -> error(client, token), text -> !text.startsWith("UNAVAILABLE"));
     }
 
     private String firstRefusal(String token) {
-        return await().atMost(SOON).until(() -> error(connect(), token), text -> !text.startsWith("UNAVAILABLE"));
+        return await().until(() -> error(connect(), token), text -> !text.startsWith("UNAVAILABLE"));
     }
 
     private static String error(RawClient client, String token) throws IOException {
@@ -217,9 +212,7 @@ class JwtLoginIT {
     }
 
     private static Response served(RawClient client, String request) {
-        return await().atMost(SOON)
-                .pollDelay(Duration.ZERO)
-                .until(() -> ask(client, request), response -> !response.hasError());
+        return await().pollDelay(Duration.ZERO).until(() -> ask(client, request), response -> !response.hasError());
     }
 
     private static Response ask(RawClient client, String request) throws IOException {

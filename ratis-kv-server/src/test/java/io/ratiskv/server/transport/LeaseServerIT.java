@@ -18,7 +18,6 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -59,7 +58,7 @@ class LeaseServerIT {
 
     @Test
     void an_idle_leader_expires_a_lease_no_earlier_than_the_remaining_ttl_that_a_follower_reported() throws Exception {
-        await().atMost(Duration.ofSeconds(30)).until(() -> leader() >= 0);
+        await().until(() -> leader() >= 0);
         RawClient leader = clients.get(leader());
         RawClient follower = clients.get((leader() + 1) % MEMBERS);
         long granted = System.nanoTime();

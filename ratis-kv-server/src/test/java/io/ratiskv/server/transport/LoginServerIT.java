@@ -33,7 +33,6 @@ import java.nio.file.Path;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -66,7 +65,6 @@ class LoginServerIT {
         address = new InetSocketAddress(InetAddress.getLoopbackAddress(), server.clientPort());
         try (RawClient admin = connect(files.client(CertificateDirectory.USERS.user("admin")))) {
             await("the first user")
-                    .atMost(Duration.ofSeconds(60))
                     .until(() -> admin.ask(RawClient.put(2, "b", 1)).hasPut());
             RoleGrants grants = RoleGrants.newBuilder()
                     .setRole("a")
@@ -106,7 +104,7 @@ class LoginServerIT {
             assertThat(ann.ask(RawClient.put(5, "b", 1)).getError().getCode()).isEqualTo(ErrorCode.PERMISSION_DENIED);
         }
         for (String[] wrong : new String[][] {{"ann", "guessed"}, {"nobody", PASSWORD}, {"admin", PASSWORD}}) {
-            await("a refusal for good").atMost(Duration.ofSeconds(60)).until(() -> isRefused(wrong[0], wrong[1]));
+            await("a refusal for good").until(() -> isRefused(wrong[0], wrong[1]));
         }
         server.close();
         Path lines = root.resolve("n1/audit");
@@ -154,7 +152,7 @@ class LoginServerIT {
         List<RawClient> open = new ArrayList<>();
         try {
             // The member may not have seen the end of the administrator's first connection yet.
-            await("nine connections").atMost(Duration.ofSeconds(60)).until(() -> {
+            await("nine connections").until(() -> {
                 RawClient ann = unauthenticated();
                 if (login(ann, "ann", PASSWORD).hasLogin()) {
                     open.add(ann);
@@ -217,7 +215,6 @@ class LoginServerIT {
     /** On a busy machine, a handshake may exceed the member's timeout for unauthenticated connections. */
     private RawClient connect(LiveCertificates certificates) {
         return await("a connection")
-                .atMost(Duration.ofSeconds(60))
                 .ignoreExceptionsInstanceOf(IOException.class)
                 .until(() -> new RawClient(address, certificates).greeted(), client -> true);
     }

@@ -32,7 +32,6 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -54,7 +53,6 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @EnabledOnOs(OS.LINUX)
 class LostDiskIT {
-    private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final Request.Builder STATUS = Request.newBuilder().setStatus(StatusRequest.getDefaultInstance());
 
     @TempDir
@@ -108,7 +106,7 @@ class LostDiskIT {
         assertThat(has(0, "paid")).isTrue();
         assertThat(has(0, "accepted alone")).isFalse();
         assertThat(data(0).resolve("earlier/store")).isDirectory();
-        await().atMost(TIMEOUT).until(() -> status(1).getOtherHistoriesCount() == 0);
+        await().until(() -> status(1).getOtherHistoriesCount() == 0);
         assertThat(status(0).getAlarmsList()).anyMatch(alarm -> alarm.contains("only copy of acknowledged writes"));
     }
 
@@ -145,7 +143,7 @@ class LostDiskIT {
     void a_restored_member_does_not_yield_to_a_returning_member_and_both_report_the_other_history() throws Exception {
         String history = grow();
         // The store has the id only after a write that follows the leader's poll of the log formats.
-        await().atMost(TIMEOUT).until(() -> {
+        await().until(() -> {
             put("paid", 0, 1, 2);
             return status(0).getLogFormat() >= LogFormat.HISTORY_IDS;
         });
@@ -157,9 +155,7 @@ class LostDiskIT {
 
         start(1, "0s");
         start(0, "2m");
-        await().atMost(TIMEOUT)
-                .until(() ->
-                        status(0).getOtherHistoriesCount() == 1 && status(1).getOtherHistoriesCount() == 1);
+        await().until(() -> status(0).getOtherHistoriesCount() == 1 && status(1).getOtherHistoriesCount() == 1);
         put("after the restore", 0);
 
         assertThat(has(0, "paid")).isTrue();
@@ -215,7 +211,7 @@ class LostDiskIT {
         add(1);
         add(2);
         put("paid", 0, 1, 2);
-        await().atMost(TIMEOUT).until(() -> has(0, "paid") && has(1, "paid") && has(2, "paid"));
+        await().until(() -> has(0, "paid") && has(1, "paid") && has(2, "paid"));
         return status(0).getHistory().getId();
     }
 
@@ -255,8 +251,7 @@ class LostDiskIT {
 
     private Response awaitResponse(Request.Builder request, Predicate<Response> wanted, int... members) {
         int[] turn = {0};
-        return await().atMost(TIMEOUT)
-                .ignoreExceptions()
+        return await().ignoreExceptions()
                 .until(
                         () -> {
                             try (RawClient client = connect(members[turn[0]++ % members.length])) {

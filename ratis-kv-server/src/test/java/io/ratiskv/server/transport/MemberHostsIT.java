@@ -20,7 +20,6 @@ import io.ratiskv.testing.tls.TestCertificates;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -109,7 +108,7 @@ class MemberHostsIT {
     private void awaitAnswer(List<Integer> members, Request.Builder request, Predicate<Response> wanted)
             throws IOException {
         LiveCertificates operator = LiveCertificates.ofClient(root.resolve("tls0"));
-        await().atMost(Duration.ofMinutes(3)).ignoreExceptions().until(() -> {
+        await().ignoreExceptions().until(() -> {
             for (int i : members) {
                 if (wanted.test(ask(i, operator, request))) {
                     return true;

@@ -1,5 +1,6 @@
 package io.ratiskv.server.transport;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.channel.EventLoop;
@@ -19,7 +20,7 @@ class NetLoopsTest {
                 ended.countDown();
             });
             loops.group().next().shutdownGracefully(0, 1, TimeUnit.SECONDS);
-            assertThat(ended.await(60, TimeUnit.SECONDS)).isTrue();
+            assertThat(ended.await(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
         }
         assertThat(times).hasValue(1);
     }

@@ -193,7 +193,7 @@ class QueueServerIT {
     }
 
     private int leader() {
-        return await().atMost(Duration.ofSeconds(60)).until(this::readyLeader, found -> found >= 0);
+        return await().until(this::readyLeader, found -> found >= 0);
     }
 
     private int readyLeader() throws IOException {

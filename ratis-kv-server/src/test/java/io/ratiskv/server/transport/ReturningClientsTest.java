@@ -13,7 +13,6 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
-import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -46,7 +45,7 @@ class ReturningClientsTest {
                         tls);
                 ReturningClients clients = new ReturningClients(member.address(), user, CLIENTS, WHO)) {
             long begun = System.nanoTime();
-            await().atMost(Duration.ofMinutes(2)).until(() -> clients.served() == CLIENTS);
+            await().until(() -> clients.served() == CLIENTS);
             System.out.printf("%,d clients are served after %.1f s%n", CLIENTS, (System.nanoTime() - begun) / 1e9);
         }
     }

@@ -1,5 +1,7 @@
 package io.ratiskv.server.transport;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
+
 import io.ratiskv.protocol.HashRequest;
 import io.ratiskv.protocol.HashResponse;
 import io.ratiskv.protocol.IdentifyResponse;
@@ -117,7 +119,7 @@ public final class TestMember implements AutoCloseable {
                 loops,
                 "test",
                 id,
-                new MemberConnections.Limits(soon(), Duration.ZERO, 8),
+                new MemberConnections.Limits(TIMEOUT, Duration.ZERO, 8),
                 Runnable::run,
                 System::nanoTime,
                 new LogTimeBound(OptionalLong::empty, System::nanoTime),
@@ -218,10 +220,6 @@ public final class TestMember implements AutoCloseable {
         hub.shutdown();
         pool.close();
         loops.close();
-    }
-
-    public static Duration soon() {
-        return Duration.ofSeconds(60);
     }
 
     private final class Admin implements MemberAdmin {

@@ -86,7 +86,7 @@ class TunnelTest {
             assertThat(servingMember(client)).isEqualTo("n2");
             assertThat(relay.frontEnd.tunnels()).isOne();
         }
-        await().atMost(TestMember.soon()).until(() -> target.frontEnd.connections() + relay.frontEnd.tunnels() == 0);
+        await().until(() -> target.frontEnd.connections() + relay.frontEnd.tunnels() == 0);
 
         RawClient client = through(relay.client(), address);
         target.frontEnd.close();
@@ -163,7 +163,7 @@ class TunnelTest {
         String address = link(relay, "n2", plain("n2"));
 
         through(relay.client(), address).close();
-        await().atMost(TestMember.soon()).ignoreExceptions().pollInSameThread().untilAsserted(() -> {
+        await().ignoreExceptions().pollInSameThread().untilAsserted(() -> {
             try (RawClient first = relay.client();
                     RawClient second = relay.client()) {
                 assertThat(servingMember(first)).isEqualTo("n1");
@@ -183,14 +183,14 @@ class TunnelTest {
         FutureTask<Boolean> flood = flood(link);
 
         ByteBudget buffers = relay.frontEnd.memory().buffers();
-        await().atMost(TestMember.soon()).until(() -> buffers.held() > 0);
+        await().until(() -> buffers.held() > 0);
         for (int i = 1; i <= FLOOD_FRAMES; i++) {
             assertThat(buffers.held()).isLessThan(256 * 1_024);
             assertThat(client.receive().getRequestId()).isEqualTo(i);
         }
 
         assertThat(flood.get()).isTrue();
-        await().atMost(TestMember.soon()).until(() -> buffers.held() == 0);
+        await().until(() -> buffers.held() == 0);
     }
 
     @Test
@@ -212,7 +212,7 @@ class TunnelTest {
         }
 
         assertThat(flood.get()).isTrue();
-        await().atMost(TestMember.soon()).until(() -> memory.frames().held() == 0);
+        await().until(() -> memory.frames().held() == 0);
     }
 
     @Test
@@ -344,8 +344,7 @@ class TunnelTest {
 
             assertThat(toUser.getError().getMessage()).contains("only a member");
             assertThat(toMember.getWelcome().getTunneled()).isTrue();
-            await().atMost(TestMember.soon())
-                    .ignoreExceptions()
+            await().ignoreExceptions()
                     .untilAsserted(() -> assertThat(Files.readString(root.resolve("audit/audit.jsonl")))
                             .containsOnlyOnce("\"user\":\"ben\"")
                             .contains("\"user\":\"ben\",\"via\":\"n1\",\"address\":\"192.0.2.7\"")

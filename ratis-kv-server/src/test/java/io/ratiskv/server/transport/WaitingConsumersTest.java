@@ -1,5 +1,6 @@
 package io.ratiskv.server.transport;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ratiskv.protocol.ErrorCode;
@@ -21,7 +22,7 @@ class WaitingConsumersTest extends FrontEndStories {
             assertThat(client.ask(request(3).setStatus(StatusRequest.getDefaultInstance()))
                             .hasStatus())
                     .isTrue();
-            Thread closing = new Thread(() -> member.frontEnd.close(TestMember.soon()));
+            Thread closing = new Thread(() -> member.frontEnd.close(TIMEOUT));
             closing.start();
             Response refused = client.receive();
             assertThat(refused.getRequestId()).isEqualTo(2);

@@ -1,5 +1,6 @@
 package io.ratiskv.server.transport;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -160,7 +161,7 @@ class WatchStreamTest {
     void a_stopping_member_ends_its_watches_with_a_shutting_down_error() throws IOException {
         try (RawClient client = member.client()) {
             client.ask(watch(7, "a"));
-            member.frontEnd.close(TestMember.soon());
+            member.frontEnd.close(TIMEOUT);
             Response last = client.receive();
 
             assertThat(last.getRequestId()).isEqualTo(7);

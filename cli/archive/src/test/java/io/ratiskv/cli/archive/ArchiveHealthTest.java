@@ -1,5 +1,6 @@
 package io.ratiskv.cli.archive;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -31,7 +32,6 @@ import org.junit.jupiter.api.Test;
 /** Damages the archive of a model cluster, and compares what is reported with what a restore does. */
 final class ArchiveHealthTest {
     private static final Duration HOUR = Duration.ofHours(1);
-    private static final Duration WAIT_MAX = Duration.ofMinutes(2);
     private static final ArchiveKey KEY = key();
 
     private final MemoryTarget target = new MemoryTarget();
@@ -58,7 +58,7 @@ final class ArchiveHealthTest {
     void stop() throws InterruptedException {
         if (thread != null) {
             thread.interrupt();
-            thread.join(WAIT_MAX.toMillis());
+            thread.join(TIMEOUT.toMillis());
         }
     }
 
@@ -329,7 +329,7 @@ final class ArchiveHealthTest {
         target.objects.putAll(real);
         target.readHook = name -> {};
 
-        assertThatThrownBy(() -> running.get(WAIT_MAX.toSeconds(), TimeUnit.SECONDS))
+        assertThatThrownBy(() -> running.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS))
                 .cause()
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("now holds another archive");
@@ -432,7 +432,7 @@ final class ArchiveHealthTest {
     }
 
     private static void awaitThat(Callable<Boolean> condition) {
-        await().atMost(WAIT_MAX).until(condition);
+        await().until(condition);
     }
 
     private Archive open() throws IOException {

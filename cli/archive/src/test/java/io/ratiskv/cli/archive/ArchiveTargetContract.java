@@ -1,5 +1,6 @@
 package io.ratiskv.cli.archive;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -87,7 +88,7 @@ abstract class ArchiveTargetContract {
                 for (int writer = 0; writer < writers; writer++) {
                     byte[] content = new byte[10_000 + writer];
                     creates.add(() -> {
-                        start.await(1, TimeUnit.MINUTES);
+                        start.await(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
                         return target.create(name, content);
                     });
                 }

@@ -1,5 +1,6 @@
 package io.ratiskv.cli.archive;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
@@ -447,7 +448,7 @@ final class ArchiveTest {
         thread.start();
         hanging.await();
         try (Closeable promotion = place.promoting()) {
-            assertThat(running.get(1, TimeUnit.MINUTES)).isEqualTo(Standby.End.PROMOTING);
+            assertThat(running.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isEqualTo(Standby.End.PROMOTING);
         } finally {
             thread.interrupt();
         }
@@ -481,7 +482,7 @@ final class ArchiveTest {
 
             open().seal(cluster.now);
             now.addAndGet(HOUR.toMillis());
-            assertThat(running.get(30, TimeUnit.SECONDS)).isEqualTo(Standby.End.SEALED);
+            assertThat(running.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isEqualTo(Standby.End.SEALED);
         } finally {
             thread.interrupt();
         }

@@ -1,5 +1,7 @@
 package io.ratiskv.cli.archive;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
+
 import io.ratiskv.testing.FreePorts;
 import io.ratiskv.testing.RequiredTools;
 import java.io.File;
@@ -20,7 +22,6 @@ import java.util.stream.Stream;
 
 /** Runs SeaweedFS, a real S3-compatible server, on loopback ports. It has one empty bucket and requires credentials. */
 public final class S3Server implements AutoCloseable {
-    private static final Duration START_MAX = Duration.ofMinutes(2);
     private static final String BUCKET = "backups";
     private static final String ACCESS_KEY = "archiver";
     private static final String SECRET_KEY = "secret/of+the-archiver";
@@ -118,7 +119,7 @@ public final class S3Server implements AutoCloseable {
                 environment(),
                 new S3Target.Limits(Duration.ofSeconds(30), Duration.ofMillis(50), Duration.ZERO, 2),
                 note -> {});
-        long deadline = System.nanoTime() + START_MAX.toNanos();
+        long deadline = System.nanoTime() + TIMEOUT.toNanos();
         while (true) {
             try {
                 http.send(createBucket, HttpResponse.BodyHandlers.discarding());
@@ -157,7 +158,10 @@ public final class S3Server implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        process.destroyForcibly().onExit().orTimeout(30, TimeUnit.SECONDS).join();
+        process.destroyForcibly()
+                .onExit()
+                .orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS)
+                .join();
         Runtime.getRuntime().removeShutdownHook(atExit);
         for (String service : SERVICES) {
             // No option moves these sockets.

@@ -1,5 +1,6 @@
 package io.ratiskv.cli.console;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.ratiskv.cli.text.JsonReader;
@@ -12,7 +13,6 @@ import java.net.http.HttpClient;
 import java.net.http.WebSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -34,7 +34,6 @@ import java.util.stream.Stream;
  * <p>Thread: that of the test; answers arrive on the HTTP client's.
  */
 final class Browser implements AutoCloseable {
-    private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final Pattern LISTENS = Pattern.compile("DevTools listening on (ws://\\S+)");
 
     private final Process process;

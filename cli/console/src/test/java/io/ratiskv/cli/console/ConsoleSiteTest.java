@@ -1,5 +1,6 @@
 package io.ratiskv.cli.console;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -114,6 +115,6 @@ final class ConsoleSiteTest {
         return site.answer(new WebRequest(
                         method, "/console/api/" + name, Map.of(), headers, body.getBytes(UTF_8), address, true, ""))
                 .toCompletableFuture()
-                .get(1, TimeUnit.MINUTES);
+                .get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     }
 }

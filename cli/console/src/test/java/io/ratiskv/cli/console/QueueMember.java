@@ -1,11 +1,12 @@
 package io.ratiskv.cli.console;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
+
 import io.ratiskv.client.KvClient;
 import io.ratiskv.client.Queues;
 import io.ratiskv.server.testing.EmbeddedMember;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.AfterEachCallback;
@@ -34,10 +35,7 @@ public final class QueueMember implements BeforeAllCallback, AfterEachCallback, 
     @Override
     public void beforeAll(ExtensionContext context) throws IOException, InterruptedException {
         member = EmbeddedMember.startAlone(directory.get());
-        client = KvClient.builder()
-                .endpoints(endpoint())
-                .deadline(Duration.ofMinutes(1))
-                .build();
+        client = KvClient.builder().endpoints(endpoint()).deadline(TIMEOUT).build();
     }
 
     @Override

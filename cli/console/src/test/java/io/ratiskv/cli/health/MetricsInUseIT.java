@@ -1,5 +1,6 @@
 package io.ratiskv.cli.health;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -47,7 +48,6 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @TestMethodOrder(OrderAnnotation.class)
 final class MetricsInUseIT {
-    private static final Duration SOON = Duration.ofMinutes(2);
 
     private static final Pattern METRIC = Pattern.compile("(?<![:/\\w])(ratiskv|ratis|jvm|process)(_[a-z0-9]+){2,}");
 
@@ -113,11 +113,8 @@ final class MetricsInUseIT {
         for (int i = 0; i < 3; i++) {
             members.start(i);
         }
-        db = KvClient.builder()
-                .endpoints(members.endpoints())
-                .deadline(Duration.ofSeconds(20))
-                .build();
-        await().atMost(SOON).until(() -> members.total("ratiskv_member_ready_state") == 3);
+        db = KvClient.builder().endpoints(members.endpoints()).deadline(TIMEOUT).build();
+        await().until(() -> members.total("ratiskv_member_ready_state") == 3);
         moved("ratiskv_member_ready_state");
     }
 
@@ -230,12 +227,12 @@ final class MetricsInUseIT {
         double connections = members.total("ratiskv_transport_open_connections");
         try (KvClient other = KvClient.builder().endpoints(members.endpoints()).build();
                 WatchStream watch = other.watch(Watch.prefix("key/"))) {
-            await().atMost(SOON).until(() -> members.total("ratiskv_watch_open_watches") == 1);
+            await().until(() -> members.total("ratiskv_watch_open_watches") == 1);
             assertThat(members.total("ratiskv_transport_open_connections")).isGreaterThan(connections);
             grow(() -> db.put("key/1", "new"), "ratiskv_watch_told_events_total");
             assertThat(watch).isNotNull();
         }
-        await().atMost(SOON).until(() -> members.total("ratiskv_watch_open_watches") == 0);
+        await().until(() -> members.total("ratiskv_watch_open_watches") == 0);
         moved("ratiskv_watch_open_watches", "ratiskv_transport_open_connections");
     }
 
@@ -245,12 +242,12 @@ final class MetricsInUseIT {
         grow(
                 () -> {
                     db.leases().grantOnce(Duration.ofSeconds(3));
-                    await().atMost(SOON).until(() -> members.total("ratiskv_lease_live_leases") == 3);
+                    await().until(() -> members.total("ratiskv_lease_live_leases") == 3);
                 },
                 "ratiskv_lease_expired_leases_total");
-        await().atMost(SOON).until(() -> members.total("ratiskv_lease_live_leases") == 0);
+        await().until(() -> members.total("ratiskv_lease_live_leases") == 0);
         // None ends early, and hardly any in the very millisecond that it is due.
-        await().atMost(SOON).until(() -> {
+        await().until(() -> {
             db.leases().grantOnce(Duration.ofMillis(100));
             return members.total("ratiskv_lease_lateness_seconds") > 0;
         });
@@ -297,7 +294,7 @@ final class MetricsInUseIT {
                 () -> {
                     try (Deliveries taken = queues.take(Consume.from("orders"))) {
                         taken.next().dead("on purpose");
-                        await().atMost(SOON).until(() -> members.total("ratiskv_queue_open_consumers") == 3);
+                        await().until(() -> members.total("ratiskv_queue_open_consumers") == 3);
                     }
                 },
                 "ratiskv_queue_delivered_messages_total",
@@ -305,13 +302,13 @@ final class MetricsInUseIT {
                 "ratiskv_queue_settled_messages_total",
                 "ratiskv_queue_dead_messages",
                 "ratiskv_queue_dead_letters_used_ratio");
-        await().atMost(SOON).until(() -> members.total("ratiskv_queue_open_consumers") == 0);
+        await().until(() -> members.total("ratiskv_queue_open_consumers") == 0);
         queues.send(Message.toTopic("unbound"));
         for (String metric : List.of(
                 "ratiskv_queue_dropped_messages_total",
                 "ratiskv_queue_unrouted_messages_total",
                 "ratiskv_queue_unrouted_age_seconds")) {
-            await().atMost(SOON).until(() -> members.total(metric) > 0);
+            await().until(() -> members.total(metric) > 0);
             moved(metric);
         }
         assertThat(members.total("ratiskv_queue_allowed_messages")).isPositive();
@@ -340,9 +337,9 @@ final class MetricsInUseIT {
         members.holdApplying(member, true);
         db.put("key/2", "newer");
         db.put("key/3", "newer");
-        await().atMost(SOON).until(() -> members.value(member, "ratiskv_raft_apply_lag_entries") >= 2);
+        await().until(() -> members.value(member, "ratiskv_raft_apply_lag_entries") >= 2);
         members.holdApplying(member, false);
-        await().atMost(SOON).until(() -> members.value(member, "ratiskv_raft_apply_lag_entries") == 0);
+        await().until(() -> members.value(member, "ratiskv_raft_apply_lag_entries") == 0);
         moved("ratiskv_raft_apply_lag_entries");
     }
 
@@ -357,16 +354,15 @@ final class MetricsInUseIT {
             members.holdDisk(i, i != leader);
         }
         CompletableFuture<?> write = db.async().put("key/4", "newer");
-        await().atMost(SOON)
-                .until(() -> members.value(leader, "ratiskv_propose_pending_bytes") > 0
-                        && members.value(leader, "ratiskv_transport_in_flight_requests") > 0);
-        await().atMost(SOON).until(() -> members.value(member, "ratiskv_raft_unfinished_log_write_seconds") > 2);
+        await().until(() -> members.value(leader, "ratiskv_propose_pending_bytes") > 0
+                && members.value(leader, "ratiskv_transport_in_flight_requests") > 0);
+        await().until(() -> members.value(member, "ratiskv_raft_unfinished_log_write_seconds") > 2);
         assertThat(members.page(member, "/readyz")).contains("log-disk: has not finished a write of the log for ");
         for (int i = 0; i < 3; i++) {
             members.holdDisk(i, false);
         }
-        assertThat(write).succeedsWithin(SOON);
-        await().atMost(SOON).until(() -> members.value(member, "ratiskv_raft_unfinished_log_write_seconds") == 0);
+        assertThat(write).succeedsWithin(TIMEOUT);
+        await().until(() -> members.value(member, "ratiskv_raft_unfinished_log_write_seconds") == 0);
         moved(
                 "ratiskv_raft_unfinished_log_write_seconds",
                 "ratiskv_propose_pending_bytes",
@@ -382,23 +378,23 @@ final class MetricsInUseIT {
         double term = members.value(leader, "ratiskv_raft_current_term");
         int away = members.follower();
         members.stop(away);
-        await().atMost(SOON).until(() -> members.value(leader, "ratiskv_raft_reachable_members") == 2);
+        await().until(() -> members.value(leader, "ratiskv_raft_reachable_members") == 2);
         double first = members.total("ratis_server_peer_silent_seconds{peer=\"n" + away);
         assertThat(first).isBetween(1.0, 60.0);
-        await().atMost(SOON).until(() -> members.total("ratis_server_peer_silent_seconds{peer=\"n" + away) > first + 1);
+        await().until(() -> members.total("ratis_server_peer_silent_seconds{peer=\"n" + away) > first + 1);
         members.start(away);
-        await().atMost(SOON).until(() -> members.value(leader, "ratiskv_raft_reachable_members") == 3);
+        await().until(() -> members.value(leader, "ratiskv_raft_reachable_members") == 3);
 
         double closed = members.value(away, "ratis_log_closed_segments_bytes");
         double changes = members.value(away, "ratiskv_raft_leader_changes_total");
         members.stop(leader);
-        await().atMost(SOON).until(() -> members.value(away, "ratiskv_raft_leader_changes_total") > changes);
+        await().until(() -> members.value(away, "ratiskv_raft_leader_changes_total") > changes);
         // With each term the log begins a new segment.
-        await().atMost(SOON).until(() -> members.value(away, "ratis_log_closed_segments_bytes") > closed);
-        await().atMost(SOON).until(() -> members.total("ratiskv_raft_ready_leader_state") == 1);
+        await().until(() -> members.value(away, "ratis_log_closed_segments_bytes") > closed);
+        await().until(() -> members.total("ratiskv_raft_ready_leader_state") == 1);
         assertThat(members.value(members.leader(), "ratiskv_raft_current_term")).isGreaterThan(term);
         members.start(leader);
-        await().atMost(SOON).until(() -> members.total("ratiskv_member_ready_state") == 3);
+        await().until(() -> members.total("ratiskv_member_ready_state") == 3);
         moved(
                 "ratiskv_raft_reachable_members",
                 "ratiskv_raft_voting_members",
@@ -423,7 +419,7 @@ final class MetricsInUseIT {
                 "--storage.min-free-bytes=1000TiB",
                 "--storage.critical-free-bytes=500TiB",
                 "--storage.quota-bytes=0");
-        await().atMost(SOON).until(() -> members.value(member, "ratiskv_storage_critical_state") == 1);
+        await().until(() -> members.value(member, "ratiskv_storage_critical_state") == 1);
         assertThat(members.value(member, "ratiskv_storage_required_disk_bytes")).isGreaterThan(required);
         assertThat(members.value(member, "ratiskv_storage_quota_bytes")).isZero();
         assertThat(free).isPositive();
@@ -446,9 +442,9 @@ final class MetricsInUseIT {
                 members.stop(i);
             }
         }
-        await().atMost(SOON).until(() -> members.total("ratiskv_read_failed_rounds_total") > failed);
+        await().until(() -> members.total("ratiskv_read_failed_rounds_total") > failed);
         reader.shutdownNow();
-        await().atMost(SOON).until(() -> members.total("ratiskv_raft_known_leader_state") == 0);
+        await().until(() -> members.total("ratiskv_raft_known_leader_state") == 0);
         assertThat(members.total("ratiskv_member_ready_state")).isZero();
         // The old leader goes on reporting what Ratis counted, as a follower.
         assertThat(members.values("ratis_server_queue_limit_requests_total")).hasSize(1);
@@ -490,7 +486,7 @@ final class MetricsInUseIT {
         act.run();
         for (int i = 0; i < series.length; i++) {
             int one = i;
-            await(series[i]).atMost(SOON).until(() -> members.total(series[one]) > before[one]);
+            await(series[i]).until(() -> members.total(series[one]) > before[one]);
             moved(series[i].replaceAll("\\{.*", ""));
         }
     }
@@ -499,7 +495,7 @@ final class MetricsInUseIT {
     private static void rise(Act act, String... series) {
         for (String one : series) {
             AtomicReference<Double> least = new AtomicReference<>(Double.MAX_VALUE);
-            await(one).atMost(SOON).until(() -> {
+            await(one).until(() -> {
                 act.run();
                 double now = members.total(one);
                 return now > least.getAndUpdate(before -> Math.min(before, now));

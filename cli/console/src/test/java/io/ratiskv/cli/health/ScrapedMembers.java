@@ -1,5 +1,6 @@
 package io.ratiskv.cli.health;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.awaitility.Awaitility.await;
 
 import io.ratiskv.server.ServerParts;
@@ -89,7 +90,7 @@ final class ScrapedMembers implements AutoCloseable {
 
     private static void awaitRelease(AtomicIntegerArray held, int member) {
         if (held.get(member) != 0) {
-            await().atMost(Duration.ofSeconds(60)).until(() -> held.get(member) == 0);
+            await().atMost(TIMEOUT).until(() -> held.get(member) == 0);
         }
     }
 

@@ -1,5 +1,7 @@
 package io.ratiskv.cli.command.common;
 
+import static io.ratiskv.testing.Timeouts.BEYOND_TIMEOUT;
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -11,7 +13,6 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 class ShutdownSignalTest {
-    private static final Duration LONG = Duration.ofMinutes(1);
 
     private final FakeProcess process = new FakeProcess();
 
@@ -51,7 +52,7 @@ class ShutdownSignalTest {
 
     @Test
     void a_normal_exit_removes_the_shutdown_hook() {
-        try (ShutdownSignal interruption = new ShutdownSignal(() -> {}, process, LONG)) {
+        try (ShutdownSignal interruption = new ShutdownSignal(() -> {}, process, BEYOND_TIMEOUT)) {
             assertThat(interruption.endsWith(ExitCode.OK)).isEqualTo(ExitCode.OK);
             assertThat(process.hooks).hasSize(1);
         }
@@ -61,7 +62,7 @@ class ShutdownSignalTest {
     @Test
     void after_a_signal_the_process_exits_with_the_exit_code_of_the_stopped_command() {
         CompletableFuture<Boolean> stopped = new CompletableFuture<>();
-        try (ShutdownSignal interruption = new ShutdownSignal(() -> stopped.complete(true), process, LONG)) {
+        try (ShutdownSignal interruption = new ShutdownSignal(() -> stopped.complete(true), process, BEYOND_TIMEOUT)) {
             process.ends();
             process.runHooks();
             await().until(stopped::isDone);
@@ -74,7 +75,7 @@ class ShutdownSignalTest {
 
     @Test
     void a_signal_that_races_with_a_normal_exit_keeps_the_exit_code() {
-        try (ShutdownSignal interruption = new ShutdownSignal(() -> {}, process, LONG)) {
+        try (ShutdownSignal interruption = new ShutdownSignal(() -> {}, process, BEYOND_TIMEOUT)) {
             interruption.endsWith(ExitCode.OK);
             process.ends();
         }
@@ -87,7 +88,7 @@ class ShutdownSignalTest {
         try (ShutdownSignal interruption = new ShutdownSignal(() -> {}, process, Duration.ZERO)) {
             interruption.endsWith(ExitCode.OK);
             process.runHooks();
-            assertThat(process.halted).succeedsWithin(LONG).isEqualTo(ExitCode.OK);
+            assertThat(process.halted).succeedsWithin(TIMEOUT).isEqualTo(ExitCode.OK);
         }
     }
 
@@ -95,7 +96,7 @@ class ShutdownSignalTest {
     void a_command_that_does_not_reach_its_result_in_time_exits_with_1() {
         try (ShutdownSignal interruption = new ShutdownSignal(() -> {}, process, Duration.ZERO)) {
             process.runHooks();
-            assertThat(process.halted).succeedsWithin(LONG).isEqualTo(ExitCode.NO);
+            assertThat(process.halted).succeedsWithin(TIMEOUT).isEqualTo(ExitCode.NO);
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.ratiskv.cli.command.queue;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static java.util.stream.Collectors.groupingBy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -33,7 +34,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Links between two members in this JVM. The clusters have the same name, and the target accepts small requests only. */
 final class QueueLinkIT {
-    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     @TempDir
     static Path directory;
@@ -93,8 +93,7 @@ final class QueueLinkIT {
         List<Message> sent = new ArrayList<>();
         try (QueueLink one = link("rivals");
                 QueueLink other = link("rivals")) {
-            await().atMost(TIMEOUT)
-                    .until(() -> source.queues().details("rivals").consumers().size() == 2);
+            await().until(() -> source.queues().details("rivals").consumers().size() == 2);
             for (int i = 0; i < 500; i += 100) {
                 sent.addAll(send("rivals", i, 100));
             }
@@ -147,10 +146,10 @@ final class QueueLinkIT {
         source.queues().send(Message.to("large").group("c").body("other"));
         try (QueueLink link = link("large")) {
             awaitProblem(link, State.BLOCKED, "cannot accept message " + aboveRequest + " of large");
-            await().atMost(TIMEOUT).until(() -> !arrived("large").isEmpty());
+            await().until(() -> !arrived("large").isEmpty());
             assertThat(arrived("large")).extracting(Message::bodyText).containsExactly("other");
 
-            await().atMost(TIMEOUT).until(() -> source.queues().purge("large", aboveRequest));
+            await().until(() -> source.queues().purge("large", aboveRequest));
             awaitProblem(link, State.BLOCKED, "cannot accept message " + aboveQueue + " of large");
             assertThat(arrived("large")).extracting(Message::bodyText).containsExactly("other", "behind");
             assertThat(source.queues().peek("large", 0, 10))
@@ -225,12 +224,11 @@ final class QueueLinkIT {
     }
 
     private static void awaitDrained(String queue) {
-        await().atMost(TIMEOUT)
-                .until(() -> source.queues().details(queue).info().messages() == 0);
+        await().until(() -> source.queues().details(queue).info().messages() == 0);
     }
 
     private static void awaitProblem(QueueLink link, State state, String text) {
-        await().atMost(TIMEOUT).untilAsserted(() -> {
+        await().untilAsserted(() -> {
             LinkStatus status = link.status().get(0);
             assertThat(status.problem().orElse("")).contains(text);
             assertThat(status.state()).isEqualTo(state);

@@ -1,5 +1,6 @@
 package io.ratiskv.cli.command.sync;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -41,7 +42,6 @@ import org.junit.jupiter.api.io.TempDir;
  * {@code ddl} grants, and the manual's permissions.
  */
 final class SyncCommandIT {
-    private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final Path MANUAL = Path.of("../docs/operate/sync-operations.md");
     private static final String PASSWORD = "hunter2 &=";
 
@@ -87,8 +87,7 @@ final class SyncCommandIT {
             }
             Process process = startRun();
             try {
-                await().atMost(TIMEOUT)
-                        .until(() -> !process.isAlive() || printed("run.out").contains("orders\tretrying\tstore: "));
+                await().until(() -> !process.isAlive() || printed("run.out").contains("orders\tretrying\tstore: "));
                 assertThat(process.isAlive())
                         .as("sync run has exited: %s", printed("run.err"))
                         .isTrue();
@@ -389,7 +388,7 @@ final class SyncCommandIT {
     }
 
     private static void eventually(ThrowingRunnable assertion) {
-        await().atMost(TIMEOUT).pollInterval(Duration.ofMillis(250)).untilAsserted(assertion);
+        await().pollInterval(Duration.ofMillis(250)).untilAsserted(assertion);
     }
 
     private static void execute(String url, String script) throws SQLException {

@@ -1,5 +1,6 @@
 package io.ratiskv.cli.command.sync;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -27,7 +28,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Operates a set from MariaDB to PostgreSQL, and one in the other direction. The real clients run the scripts. */
 final class SyncSetCommandIT {
-    private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     /** It would end a comment, a statement or a quoted name that was not escaped. */
     private static final String ODD = "gr\u00fcn\n;; `\"' \\q $$";
@@ -278,6 +278,6 @@ final class SyncSetCommandIT {
     }
 
     private static void eventually(ThrowingRunnable assertion) {
-        await().atMost(TIMEOUT).pollInterval(Duration.ofMillis(500)).untilAsserted(assertion);
+        await().pollInterval(Duration.ofMillis(500)).untilAsserted(assertion);
     }
 }

@@ -1,5 +1,7 @@
 package io.ratiskv.cli.command.tx;
 
+import static io.ratiskv.testing.Timeouts.BEYOND_TIMEOUT;
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -34,7 +36,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** {@code kvctl saga} with sagas of the real store. */
 final class SagaCommandIT {
-    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     @TempDir
     Path directory;
@@ -93,11 +94,10 @@ final class SagaCommandIT {
             assertThat(kvctl("--endpoints", endpoint, "doctor"))
                     .contains("the first z-stuck: ship refused: address unknown", "= 1");
             ClusterView console = ClusterView.of(db, List.of(endpoint), new Elections());
-            await().atMost(TIMEOUT)
-                    .untilAsserted(() -> assertThat(Api.of()
-                                    .answer("cluster", console, new Query(Map.of()))
-                                    .compact())
-                            .contains("the first z-stuck: ship refused: address unknown"));
+            await().untilAsserted(() -> assertThat(Api.of()
+                            .answer("cluster", console, new Query(Map.of()))
+                            .compact())
+                    .contains("the first z-stuck: ship refused: address unknown"));
             assertThat(kvctl("saga", "show", "z-stuck"))
                     .contains("address unknown", "Ann", "kvctl saga retry z-stuck", "kvctl saga skip z-stuck")
                     .doesNotContain("kvctl saga compensate");
@@ -195,8 +195,9 @@ final class SagaCommandIT {
                     .contains("gone-1", "\"omitted\":1", "\"version\":3,\"phase\":\"running\",\"sagas\":1")
                     .doesNotContain("manual");
 
-            Saga<String> retired =
-                    Saga.named("old", 1, Codec.TEXT).signal("go", TIMEOUT).build();
+            Saga<String> retired = Saga.named("old", 1, Codec.TEXT)
+                    .signal("go", BEYOND_TIMEOUT)
+                    .build();
             sagas.start(retired, "old-1", "");
             assertThat(kvctl("saga", "compensate", "old-1")).contains("no process runs old 1");
             assertThat(kvctl("saga", "end", "old-1", "--as", "done")).contains("a pending compensate was discarded");

@@ -1,5 +1,6 @@
 package io.ratiskv.jepsen.peers;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -37,9 +38,7 @@ class RetryingWritersTest {
             assertThat(writers.failed()).isPositive();
             // Eventually every writer has found the member that responds.
             AtomicLong before = new AtomicLong();
-            await().during(Duration.ofMillis(300))
-                    .atMost(Duration.ofSeconds(20))
-                    .until(() -> before.getAndSet(writers.failed()) == writers.failed());
+            await().during(Duration.ofMillis(300)).until(() -> before.getAndSet(writers.failed()) == writers.failed());
         }
     }
 
@@ -49,7 +48,7 @@ class RetryingWritersTest {
             writers.start();
             writers.awaitMore(500);
             writers.resetGap();
-            network.submit(RetryingWritersTest::stall).get(1, TimeUnit.MINUTES);
+            network.submit(RetryingWritersTest::stall).get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
             long resumed = System.nanoTime();
             writers.awaitMore(500);
             assertThat(writers.longestGapSeconds()).isBetween(0.3, 120.0);

@@ -1,5 +1,6 @@
 package io.ratiskv.jepsen.system;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import java.io.BufferedReader;
@@ -20,7 +21,6 @@ import org.jspecify.annotations.Nullable;
  * closes it, and reads its certificate files for each new one. Any thread may call it.
  */
 final class GatewayClient implements AutoCloseable {
-    private static final int TIMEOUT_MILLIS = 30_000;
     private static final String BODY = "{\"value\": \"x\"}";
 
     private final URI gateway;
@@ -41,7 +41,7 @@ final class GatewayClient implements AutoCloseable {
                 connection = CertificateFiles.context(certificates)
                         .getSocketFactory()
                         .createSocket(gateway.getHost(), gateway.getPort());
-                connection.setSoTimeout(TIMEOUT_MILLIS);
+                connection.setSoTimeout((int) TIMEOUT.toMillis());
             }
             return exchange(connection);
         } catch (IOException | GeneralSecurityException failure) {

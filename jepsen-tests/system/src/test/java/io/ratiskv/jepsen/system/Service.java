@@ -1,5 +1,6 @@
 package io.ratiskv.jepsen.system;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
 
 import io.ratiskv.jepsen.cluster.ServerCommand;
@@ -15,7 +16,6 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -120,7 +120,7 @@ final class Service implements AutoCloseable {
     private static Response send(String method, String url) {
         HttpRequest request = HttpRequest.newBuilder(URI.create(url))
                 .method(method, HttpRequest.BodyPublishers.noBody())
-                .timeout(Duration.ofSeconds(60))
+                .timeout(TIMEOUT)
                 .build();
         try {
             HttpResponse<String> response = HTTP.send(request, HttpResponse.BodyHandlers.ofString());

@@ -66,8 +66,7 @@ class AddressRaceTest {
     void a_call_fails_over_to_the_next_address_when_a_member_stops_responding() {
         // A client that waited the three seconds of a single-address host would fail every time; a busy machine fails
         // only occasionally.
-        await().atMost(Duration.ofSeconds(40))
-                .pollInSameThread()
+        await().pollInSameThread()
                 .ignoreExceptionsMatching(failure -> failure.getCause() instanceof UnavailableException)
                 .untilAsserted(() -> assertThat(
                                 askAfterOneFellSilent(Duration.ofMillis(2_900)).entries())

@@ -1,5 +1,6 @@
 package io.ratiskv.client.internal.connection;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -36,12 +37,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A client that has the address of a follower, and cannot connect to the address that the leader advertises. */
 class DetourTest {
-    private static final Duration SOON = Duration.ofMinutes(1);
     /** A call that succeeds has not waited for this timeout. */
     private static final Duration NEVER = Duration.ofHours(1);
 
     private static final CallOptions OPTIONS =
-            new CallOptions(SOON, Consistency.LINEARIZABLE, 0, true, List.of(), () -> null);
+            new CallOptions(TIMEOUT, Consistency.LINEARIZABLE, 0, true, List.of(), () -> null);
 
     private final FakeStore store = new FakeStore();
     private final FakeMember leader = FakeMember.start(store);
@@ -167,7 +167,7 @@ class DetourTest {
 
         resolves = true;
 
-        await().atMost(SOON).until(() -> leader.connections() == 1 && follower.connections() == 1);
+        await().until(() -> leader.connections() == 1 && follower.connections() == 1);
         put(client);
         assertThat(tunnels()).hasSize(1);
     }
@@ -187,8 +187,7 @@ class DetourTest {
         client.call(AdminRpcs.status(follower.address()), OPTIONS).join();
         assertThat(follower.seen(BodyCase.TUNNEL)).isEmpty();
 
-        await().atMost(SOON)
-                .pollInSameThread()
+        await().pollInSameThread()
                 .ignoreExceptions()
                 .until(() -> client.call(AdminRpcs.status(internal), OPTIONS)
                         .join()
@@ -271,7 +270,7 @@ class DetourTest {
                 "test",
                 Optional.empty(),
                 Optional.empty(),
-                SOON,
+                TIMEOUT,
                 Consistency.LINEARIZABLE,
                 100,
                 connectTimeout,

@@ -1,5 +1,6 @@
 package io.ratiskv.client.internal.kv;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ratiskv.client.Consistency;
@@ -8,7 +9,6 @@ import io.ratiskv.client.Range;
 import io.ratiskv.client.fake.FakeMember;
 import io.ratiskv.client.fake.FakeStore;
 import io.ratiskv.protocol.Request.BodyCase;
-import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -25,7 +25,7 @@ class LinearizableReadsTest {
             assertThat(db.get("a")).isPresent();
             assertThat(db.getAll(List.of("a", "b"))).hasSize(1);
             assertThat(db.scan(Range.all())).hasSize(1);
-            assertThat(db.withDeadline(Duration.ofSeconds(20)).get("a")).isPresent();
+            assertThat(db.withDeadline(TIMEOUT).get("a")).isPresent();
             assertThat(db.async().get("a").join()).isPresent();
 
             assertThat(member.seen(BodyCase.RANGE))

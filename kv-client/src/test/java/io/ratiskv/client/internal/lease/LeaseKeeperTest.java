@@ -4,6 +4,7 @@ import static io.ratiskv.client.Lease.State.ALIVE;
 import static io.ratiskv.client.Lease.State.AT_RISK;
 import static io.ratiskv.client.Lease.State.CLOSED;
 import static io.ratiskv.client.Lease.State.LOST;
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -299,7 +300,7 @@ class LeaseKeeperTest {
         List<Lease.State> seen = new ArrayList<>();
         // Listeners run on the thread that finds out: it must hold no lock by then that the other thread needs.
         lease.onState(state -> seen.add(CompletableFuture.supplyAsync(lease::state)
-                .orTimeout(5, SECONDS)
+                .orTimeout(TIMEOUT.toSeconds(), SECONDS)
                 .join()));
         world.pass(TTL);
         assertThat(seen).containsExactly(ALIVE, AT_RISK, LOST);

@@ -1,5 +1,6 @@
 package io.ratiskv.client.internal.support;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
@@ -47,9 +48,10 @@ class SerialTaskTest {
             countTo(2, () -> done.complete(null));
         });
         task.request();
-        done.get(10, TimeUnit.SECONDS);
+        done.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         single.shutdown();
-        assertThat(single.awaitTermination(10, TimeUnit.SECONDS)).isTrue();
+        assertThat(single.awaitTermination(TIMEOUT.toSeconds(), TimeUnit.SECONDS))
+                .isTrue();
         assertThat(order).containsExactly("task", "other", "task");
     }
 }

@@ -1,5 +1,6 @@
 package io.ratiskv.transactions.recipes;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
@@ -40,7 +41,6 @@ import org.junit.jupiter.params.provider.MethodSource;
  * them, the tables and the user's privileges are those of the manual.
  */
 final class InboxAndFenceIT {
-    private static final Duration WAIT_MAX = Duration.ofMinutes(1);
     private static final Duration WEEK = Duration.ofDays(7);
     private static final int RACING_CALLS = 8;
 
@@ -134,10 +134,10 @@ final class InboxAndFenceIT {
             inbox.begin(handler, "open");
 
             assertThat(threads.submit(() -> qualified.forget(cleaner, WEEK)))
-                    .succeedsWithin(WAIT_MAX)
+                    .succeedsWithin(TIMEOUT)
                     .isEqualTo(expired);
             assertThat(threads.submit(() -> qualified.forgetSteps(cleaner, WEEK)))
-                    .succeedsWithin(WAIT_MAX)
+                    .succeedsWithin(TIMEOUT)
                     .isEqualTo(1);
 
             // The cleaner has not committed, so it still holds all of its locks.
@@ -146,7 +146,7 @@ final class InboxAndFenceIT {
                         inbox.begin(receiver, "older");
                         return inbox.receive(receiver, message(11)) && inbox.receive(receiver, message(9_999));
                     }))
-                    .succeedsWithin(WAIT_MAX)
+                    .succeedsWithin(TIMEOUT)
                     .isEqualTo(true);
             handler.commit();
             cleaner.commit();
@@ -180,7 +180,7 @@ final class InboxAndFenceIT {
             Future<Integer> forgotten = threads.submit(() -> inbox.forgetSteps(cleaner, WEEK));
             awaitLockWaits(database, 1);
             undo.commit();
-            assertThat(forgotten).succeedsWithin(WAIT_MAX).isEqualTo(0);
+            assertThat(forgotten).succeedsWithin(TIMEOUT).isEqualTo(0);
         }
     }
 
@@ -210,7 +210,7 @@ final class InboxAndFenceIT {
             awaitLockWaits(database, undos.size());
             step.commit();
         }
-        assertThat(undos).allSatisfy(undo -> assertThat(undo).succeedsWithin(WAIT_MAX));
+        assertThat(undos).allSatisfy(undo -> assertThat(undo).succeedsWithin(TIMEOUT));
         assertThat(outcome(database, "pay")).isEqualTo("UNDONE 101");
     }
 
@@ -235,7 +235,7 @@ final class InboxAndFenceIT {
                         return kind;
                     }));
                 }
-                assertThat(calls).allSatisfy(call -> assertThat(call).succeedsWithin(WAIT_MAX));
+                assertThat(calls).allSatisfy(call -> assertThat(call).succeedsWithin(TIMEOUT));
                 // "UNDONE 001" is a step that had only begun.
                 assertThat(outcome(database, key))
                         .isIn("DONE 100", "CONFIRMED 110", "UNDONE 000", "UNDONE 001", "UNDONE 101", "BEGUN 000");
@@ -263,7 +263,7 @@ final class InboxAndFenceIT {
                     assertThatThrownBy(() -> fences.check(stale, "report", 5)).isInstanceOf(StaleFenceException.class));
             awaitLockWaits(database, 1);
             newer.commit();
-            assertThat(refused).succeedsWithin(WAIT_MAX);
+            assertThat(refused).succeedsWithin(TIMEOUT);
             stale.commit();
             assertThat(fences.newest(newer, "report")).hasValue(9);
         }
@@ -279,7 +279,7 @@ final class InboxAndFenceIT {
                         fences.check(second, "b", 1);
                         return true;
                     }))
-                    .succeedsWithin(WAIT_MAX);
+                    .succeedsWithin(TIMEOUT);
         }
     }
 
@@ -436,7 +436,7 @@ final class InboxAndFenceIT {
 
     private static void awaitLockWaits(Database database, int count) {
         // InnoDB refreshes its list of transactions only if the list was not read for 100 ms.
-        await().atMost(WAIT_MAX).pollInterval(Duration.ofMillis(120)).until(() -> database.lockWaits() == count);
+        await().pollInterval(Duration.ofMillis(120)).until(() -> database.lockWaits() == count);
     }
 
     private static ReceivedMessage message(long id) {

@@ -1,5 +1,6 @@
 package io.ratiskv.transactions.saga;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -8,14 +9,12 @@ import io.ratiskv.client.KvClient;
 import io.ratiskv.server.testing.EmbeddedMember;
 import io.ratiskv.transactions.saga.SagaStatus.Phase;
 import java.nio.file.Path;
-import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("extended")
 final class FullStoreTest {
-    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     @Test
     void a_runner_starts_and_finishes_sagas_while_the_store_is_at_its_quota(@TempDir Path directory) throws Exception {
@@ -28,8 +27,7 @@ final class FullStoreTest {
                 Sagas sagas = Sagas.of(db)) {
             SagaHandle started = sagas.start(saga, "first", "");
             store.restart("--storage.quota-bytes=1");
-            await().atMost(TIMEOUT)
-                    .ignoreExceptions()
+            await().ignoreExceptions()
                     .until(() -> !db.admin().status(store.endpoint()).alarms().isEmpty());
 
             sagas.run(saga);

@@ -1,5 +1,6 @@
 package io.ratiskv.transactions.saga;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -39,7 +40,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Sagas that a release left in the store continue, and runners of release 0.2 can continue those of this build. */
 final class ReleasedSagasTest {
-    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final String FILE = "sagas.txt";
     private static final String QUEUE = "saga.order.1";
 
@@ -100,12 +100,11 @@ final class ReleasedSagasTest {
                 sagas.start(order, id, "apple");
                 sagas.signal(id, "approved", "Ann");
             }
-            await().atMost(TIMEOUT)
-                    .until(() -> failed.size() == 2
-                            && sagas.stuck().size() == 2
-                            && sagas.status("undone").phase() == Phase.UNDONE
-                            && sagas.status("signalled").answer("stock").isPresent()
-                            && sagas.status("compensated").answer("stock").isPresent());
+            await().until(() -> failed.size() == 2
+                    && sagas.stuck().size() == 2
+                    && sagas.status("undone").phase() == Phase.UNDONE
+                    && sagas.status("signalled").answer("stock").isPresent()
+                    && sagas.status("compensated").answer("stock").isPresent());
             runner.close();
             sagas.start(order, "started", "apple");
             List.of("started", "signalled").forEach(id -> sagas.signal(id, "approved", "Ann"));

@@ -1,5 +1,6 @@
 package io.ratiskv.transactions.saga;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -31,7 +32,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** Sagas whose runner stays alive while the store is restored under the same name. */
 @Tag("extended")
 final class RestoredSagasTest {
-    private static final Duration TIMEOUT = Duration.ofSeconds(90);
 
     @TempDir
     Path directory;
@@ -92,8 +92,7 @@ final class RestoredSagasTest {
             sagas.run(slow);
             List<String> orders = List.of("cancelled", "shipped");
             orders.forEach(id -> sagas.start(order, id, ""));
-            await().atMost(TIMEOUT)
-                    .until(() -> sagas.list().allMatch(saga -> saga.due().isPresent()));
+            await().until(() -> sagas.list().allMatch(saga -> saga.due().isPresent()));
             SagaRunner retries = sagas.run(endless);
             sagas.start(endless, "endless", "");
             assertThat(sagas.await("endless", TIMEOUT).phase()).isEqualTo(Phase.STUCK);
@@ -108,12 +107,10 @@ final class RestoredSagasTest {
             sagas.start(order, "later", "");
             assertThat(sagas.await("cancelled", TIMEOUT).phase()).isEqualTo(Phase.UNDONE);
             assertThat(sagas.await("shipped", TIMEOUT).phase()).isEqualTo(Phase.DONE);
-            await().atMost(TIMEOUT).until(() -> db.get("slow/first").isPresent());
+            await().until(() -> db.get("slow/first").isPresent());
             Set<String> origins = originsOfTwoPoints(db);
             store.restore(directory.resolve("backup"));
-            await().atMost(TIMEOUT)
-                    .ignoreExceptions()
-                    .until(() -> sagas.census().restored() == 4);
+            await().ignoreExceptions().until(() -> sagas.census().restored() == 4);
             restored.countDown();
 
             // A runner of release 0.4 can write a record without noticing the restore.
@@ -126,7 +123,7 @@ final class RestoredSagasTest {
             assertThat(services.effects()).containsEntry("cancelled/stock", 0).doesNotContainKey("cancelled/pay");
 
             sagas.compensate("shipped");
-            await().atMost(TIMEOUT).until(() -> sagas.status("shipped").phase() == Phase.STUCK);
+            await().until(() -> sagas.status("shipped").phase() == Phase.STUCK);
             sagas.signal("shipped", "approved", "");
             SagaStatus stopped = sagas.await("shipped", TIMEOUT);
             assertThat(stopped.reason()).contains("a request to compensate it", "in flight at a restore");
@@ -171,9 +168,8 @@ final class RestoredSagasTest {
     private void assertEndlessRetriesStop(KvClient db, Sagas sagas) throws InterruptedException {
         assertThat(sagas.retryStuck(saga -> true)).isEmpty();
         sagas.run(endless);
-        await().atMost(TIMEOUT)
-                .until(() ->
-                        db.get("tx/x/saga/endless").orElseThrow().valueText().startsWith("stopped by a restore"));
+        await().until(() ->
+                db.get("tx/x/saga/endless").orElseThrow().valueText().startsWith("stopped by a restore"));
         sagas.retry("endless");
         assertThat(sagas.await("endless", TIMEOUT).phase()).isEqualTo(Phase.DONE);
     }

@@ -1,5 +1,6 @@
 package io.ratiskv.transactions.saga;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -27,7 +28,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** A saga obeys every signal and command that was accepted, whenever it arrives. */
 final class SagaInputsTest {
     private static final SagaKeys KEYS = new SagaKeys(Namespace.DEFAULT);
-    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     @TempDir
     static Path directory;

@@ -1,5 +1,6 @@
 package io.ratiskv.transactions.saga;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -33,7 +34,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** A saga with a runner ends or becomes stuck, whatever its steps do and whatever happens to its queue. */
 final class SagaProgressTest {
     private static final SagaKeys KEYS = new SagaKeys(Namespace.DEFAULT);
-    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     @TempDir
     static Path directory;
@@ -112,8 +112,7 @@ final class SagaProgressTest {
 
         SagaHandle handle = sagas.start(saga, "unrouted", "");
 
-        await().atMost(TIMEOUT)
-                .untilAsserted(() -> assertThat(handle.status().reason()).contains("topic strict has no binding"));
+        await().untilAsserted(() -> assertThat(handle.status().reason()).contains("topic strict has no binding"));
         assertThat(db.get("unrouted")).isEmpty();
         db.queues().define(QueueSpec.of("copy"));
         db.queues().bind("strict", "copy");

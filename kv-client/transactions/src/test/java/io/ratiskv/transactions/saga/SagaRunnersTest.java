@@ -1,5 +1,6 @@
 package io.ratiskv.transactions.saga;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -32,7 +33,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** Several processes that run sagas, each with a client of its own. */
 @Tag("extended")
 final class SagaRunnersTest {
-    private static final Duration WAIT_MAX = Duration.ofSeconds(30);
 
     @TempDir
     static Path directory;
@@ -99,11 +99,11 @@ final class SagaRunnersTest {
                 Sagas second = Sagas.of(db)) {
             SagaRunner dying = first.run(saga);
             SagaHandle handle = first.start(saga, name + at, "");
-            assertThat(stop.reached.await(WAIT_MAX.toSeconds(), TimeUnit.SECONDS))
+            assertThat(stop.reached.await(TIMEOUT.toSeconds(), TimeUnit.SECONDS))
                     .isTrue();
             dying.close(Duration.ZERO);
             second.run(saga);
-            return handle.await(WAIT_MAX);
+            return handle.await(TIMEOUT);
         }
     }
 
@@ -172,11 +172,11 @@ final class SagaRunnersTest {
             inParallel(
                     200,
                     i -> assertThat(oldProcess.signal("rolled-" + i, "go", "")).isTrue());
-            assertThat(oldProcess.await("rolled-198", WAIT_MAX).phase()).isEqualTo(Phase.DONE);
+            assertThat(oldProcess.await("rolled-198", TIMEOUT).phase()).isEqualTo(Phase.DONE);
             assertThat(oldProcess.status("rolled-199").phase()).isEqualTo(Phase.RUNNING);
             newProcess.run(versions.get(1));
             for (int i = 0; i < 200; i++) {
-                assertThat(oldProcess.await("rolled-" + i, WAIT_MAX).phase()).isEqualTo(Phase.DONE);
+                assertThat(oldProcess.await("rolled-" + i, TIMEOUT).phase()).isEqualTo(Phase.DONE);
             }
             assertThat(wrong).isEmpty();
         }
@@ -200,12 +200,12 @@ final class SagaRunnersTest {
         try (Sagas sagas = Sagas.of(db)) {
             sagas.run(mixed, 2);
             inParallel(20, i -> sagas.start(mixed, "ill-" + i, "ill"));
-            await().atMost(WAIT_MAX).until(() -> failing.size() == 20);
+            await().until(() -> failing.size() == 20);
             // Two threads that stayed with two of them until their time is over would run nothing else for five
             // minutes.
             inParallel(100, i -> sagas.start(mixed, "well-" + i, "well"));
             for (int i = 0; i < 100; i++) {
-                assertThat(sagas.await("well-" + i, WAIT_MAX).phase()).isEqualTo(Phase.DONE);
+                assertThat(sagas.await("well-" + i, TIMEOUT).phase()).isEqualTo(Phase.DONE);
             }
             assertThat(sagas.list().filter(saga -> saga.phase() == Phase.UNDOING))
                     .hasSize(20);

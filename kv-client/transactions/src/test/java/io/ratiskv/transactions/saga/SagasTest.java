@@ -1,5 +1,7 @@
 package io.ratiskv.transactions.saga;
 
+import static io.ratiskv.testing.Timeouts.BEYOND_TIMEOUT;
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -27,7 +29,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 final class SagasTest {
-    private static final Duration WAIT_MAX = Duration.ofSeconds(20);
 
     @TempDir
     static Path directory;
@@ -79,7 +80,7 @@ final class SagasTest {
                 .step("ship", step -> calls.add(step.answer("pay") + " and " + step.answer("stock")))
                 .build();
         sagas.run(buy);
-        SagaStatus end = sagas.start(buy, "order-1", "apples").await(WAIT_MAX);
+        SagaStatus end = sagas.start(buy, "order-1", "apples").await(TIMEOUT);
         assertThat(end.phase()).isEqualTo(Phase.DONE);
         assertThat(end.answer("pay")).contains("receipt");
         assertThat(calls).containsExactly("receipt and shelf of apples");
@@ -98,7 +99,7 @@ final class SagasTest {
                 .step("mail", call("mail"))
                 .build();
         sagas.run(trip);
-        SagaStatus end = sagas.start(trip, "trip-1", "").await(WAIT_MAX);
+        SagaStatus end = sagas.start(trip, "trip-1", "").await(TIMEOUT);
         assertThat(end.phase()).isEqualTo(Phase.UNDONE);
         assertThat(end.reason()).isEqualTo("pay refused: no money");
         assertThat(calls)
@@ -124,7 +125,7 @@ final class SagasTest {
                 .harmless()
                 .build();
         sagas.run(pair);
-        assertThat(sagas.start(pair, "pair-1", "").await(WAIT_MAX).phase()).isEqualTo(Phase.DONE);
+        assertThat(sagas.start(pair, "pair-1", "").await(TIMEOUT).phase()).isEqualTo(Phase.DONE);
     }
 
     @Test
@@ -148,7 +149,7 @@ final class SagasTest {
                 .harmless()
                 .build();
         sagas.run(flaky);
-        assertThat(sagas.start(flaky, "flaky-1", "").await(WAIT_MAX).phase()).isEqualTo(Phase.DONE);
+        assertThat(sagas.start(flaky, "flaky-1", "").await(TIMEOUT).phase()).isEqualTo(Phase.DONE);
         assertThat(attempts).hasValue(3);
         assertThat(db.get("count").orElseThrow().valueText()).isEqualTo("1");
         assertThat(db.queues().peek("mails", 0, 10)).hasSize(1);
@@ -164,7 +165,7 @@ final class SagasTest {
         assertThat(sagas.start(once, "once-1", "").isNew()).isTrue();
         SagaHandle again = sagas.start(once, "once-1", "");
         assertThat(again.isNew()).isFalse();
-        assertThat(again.await(WAIT_MAX).phase()).isEqualTo(Phase.DONE);
+        assertThat(again.await(TIMEOUT).phase()).isEqualTo(Phase.DONE);
         assertThat(calls).hasSize(1);
         Saga<String> other = Saga.named("other", 1, Codec.TEXT)
                 .step("call", call("call"))
@@ -199,7 +200,7 @@ final class SagasTest {
                 .build();
         sagas.run(saga);
 
-        SagaStatus end = sagas.start(saga, "refused-1", "").await(WAIT_MAX);
+        SagaStatus end = sagas.start(saga, "refused-1", "").await(TIMEOUT);
 
         assertThat(end.reason()).isEqualTo("pay refused: no funds");
         assertThat(end.answer("pay", Codec.LONG)).isEmpty();
@@ -224,7 +225,7 @@ final class SagasTest {
                 .build();
         sagas.run(saga);
 
-        assertThat(sagas.start(saga, "written-1", "").await(WAIT_MAX).phase()).isEqualTo(Phase.UNDONE);
+        assertThat(sagas.start(saga, "written-1", "").await(TIMEOUT).phase()).isEqualTo(Phase.UNDONE);
         assertThat(calls).containsExactlyInAnyOrder("written-1/from true true", "written-1/to false false");
     }
 
@@ -245,7 +246,7 @@ final class SagasTest {
             tx.put("order", "2");
             return sagas.start(tx, follow, "follow-2", "");
         });
-        assertThat(sagas.await("follow-2", WAIT_MAX).phase()).isEqualTo(Phase.DONE);
+        assertThat(sagas.await("follow-2", TIMEOUT).phase()).isEqualTo(Phase.DONE);
     }
 
     @Test
@@ -253,7 +254,7 @@ final class SagasTest {
         Saga<String> approve = Saga.named("approve", 1, Codec.TEXT)
                 .step("ask", call("ask"))
                 .undo(call("withdraw"))
-                .signal("approved", Duration.ofMinutes(1))
+                .signal("approved", BEYOND_TIMEOUT)
                 .step("go", step -> calls.add("approved by " + step.answer("approved")))
                 .harmless()
                 .build();
@@ -261,11 +262,11 @@ final class SagasTest {
         assertThat(sagas.signal("approve-1", "approved", "Ann")).isTrue();
         assertThat(sagas.signal("approve-1", "approved", "Bob")).isFalse();
         sagas.run(approve);
-        assertThat(early.await(WAIT_MAX).answer("approved")).contains("Ann");
+        assertThat(early.await(TIMEOUT).answer("approved")).contains("Ann");
         SagaHandle late = sagas.start(approve, "approve-2", "");
-        await().atMost(WAIT_MAX).until(() -> late.status().due().isPresent());
+        await().until(() -> late.status().due().isPresent());
         sagas.signal("approve-2", "approved", "Eve");
-        assertThat(late.await(WAIT_MAX).phase()).isEqualTo(Phase.DONE);
+        assertThat(late.await(TIMEOUT).phase()).isEqualTo(Phase.DONE);
         assertThat(calls).contains("approved by Ann", "approved by Eve");
         assertThatThrownBy(() -> sagas.signal("approve-2", "rejected", "")).isInstanceOf(SagaPhaseException.class);
     }
@@ -278,7 +279,7 @@ final class SagasTest {
                 .signal("approved", Duration.ofMillis(50))
                 .build();
         sagas.run(shortDeadline);
-        SagaStatus end = sagas.start(shortDeadline, "impatient-1", "").await(WAIT_MAX);
+        SagaStatus end = sagas.start(shortDeadline, "impatient-1", "").await(TIMEOUT);
         assertThat(end.phase()).isEqualTo(Phase.UNDONE);
         assertThat(end.reason()).isEqualTo("signal approved did not come in time");
         assertThat(calls).containsExactly("ask impatient-1/ask", "withdraw impatient-1/ask");
@@ -295,7 +296,7 @@ final class SagasTest {
     void all_participants_confirm_once_all_have_reserved() throws Exception {
         Saga<String> transfer = transfer(call("expect"));
         sagas.run(transfer);
-        assertThat(sagas.start(transfer, "t-1", "").await(WAIT_MAX).phase()).isEqualTo(Phase.DONE);
+        assertThat(sagas.start(transfer, "t-1", "").await(TIMEOUT).phase()).isEqualTo(Phase.DONE);
         assertThat(List.copyOf(calls).subList(0, 2)).containsExactlyInAnyOrder("hold t-1/from", "expect t-1/to");
         assertThat(List.copyOf(calls).subList(2, 4)).containsExactlyInAnyOrder("take t-1/from", "add t-1/to");
     }
@@ -304,7 +305,7 @@ final class SagasTest {
     void all_participants_cancel_if_one_cannot_reserve() throws Exception {
         Saga<String> transfer = transfer(refusal("account closed"));
         sagas.run(transfer);
-        assertThat(sagas.start(transfer, "t-2", "").await(WAIT_MAX).phase()).isEqualTo(Phase.UNDONE);
+        assertThat(sagas.start(transfer, "t-2", "").await(TIMEOUT).phase()).isEqualTo(Phase.UNDONE);
         assertThat(calls).containsExactlyInAnyOrder("hold t-2/from", "free t-2/from", "forget t-2/to");
     }
 
@@ -336,7 +337,7 @@ final class SagasTest {
         try (Sagas measured = Sagas.of(db, failing)) {
             measured.run(once);
 
-            assertThat(measured.start(once, "measured-1", "").await(WAIT_MAX).phase())
+            assertThat(measured.start(once, "measured-1", "").await(TIMEOUT).phase())
                     .isEqualTo(Phase.DONE);
         }
         assertThat(calls).hasSize(1);

@@ -1,5 +1,6 @@
 package io.ratiskv.transactions.saga;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -46,7 +47,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("extended")
 final class StuckSagasTest {
     private static final SagaKeys KEYS = new SagaKeys(Namespace.DEFAULT);
-    private static final Duration WAIT_MAX = Duration.ofSeconds(30);
     private static final Duration SHORT = Duration.ofMillis(1);
 
     @TempDir
@@ -107,7 +107,7 @@ final class StuckSagasTest {
 
     private SagaStatus run(Saga<String> saga, String id) throws InterruptedException {
         sagas.run(saga);
-        return sagas.start(saga, id, "").await(WAIT_MAX);
+        return sagas.start(saga, id, "").await(TIMEOUT);
     }
 
     @Test
@@ -124,7 +124,7 @@ final class StuckSagasTest {
         assertThat(sagas.stuck()).extracting(SagaStatus::id).contains("undo-1");
         assertThatThrownBy(() -> sagas.compensate("undo-1")).isInstanceOf(SagaPhaseException.class);
         sagas.skip("undo-1");
-        SagaStatus end = sagas.await("undo-1", WAIT_MAX);
+        SagaStatus end = sagas.await("undo-1", TIMEOUT);
         assertThat(end.phase()).isEqualTo(Phase.UNDONE);
         assertThat(end.steps().get(0).state()).isEqualTo(SagaStatus.Step.State.LEFT);
         assertThat(sagas.stuck()).extracting(SagaStatus::id).doesNotContain("undo-1");
@@ -149,7 +149,7 @@ final class StuckSagasTest {
                 .hasMessage("cannot compensate saga behind-1: it is STUCK at step ship, past its pivot");
         mended.set(true);
         sagas.retry("behind-1");
-        assertThat(sagas.await("behind-1", WAIT_MAX).phase()).isEqualTo(Phase.DONE);
+        assertThat(sagas.await("behind-1", TIMEOUT).phase()).isEqualTo(Phase.DONE);
         assertThatThrownBy(() -> sagas.retry("behind-1"))
                 .isInstanceOf(SagaPhaseException.class)
                 .hasMessage("cannot retry saga behind-1: it is DONE");
@@ -165,7 +165,7 @@ final class StuckSagasTest {
                 .build();
         assertThat(run(saga, "pivot-1").irreversible()).containsExactly("pay");
         sagas.compensate("pivot-1");
-        SagaStatus end = sagas.await("pivot-1", WAIT_MAX);
+        SagaStatus end = sagas.await("pivot-1", TIMEOUT);
         assertThat(end.phase()).isEqualTo(Phase.UNDONE);
         assertThat(end.reason()).isEqualTo("compensated by an operator; not undone, and may have taken effect: pay");
     }
@@ -189,7 +189,7 @@ final class StuckSagasTest {
                 .hasMessage(
                         "cannot compensate saga charged-1: it is RUNNING at step pay, its pivot, which may have taken effect");
         mended.set(true);
-        assertThat(sagas.await("charged-1", WAIT_MAX).phase()).isEqualTo(Phase.DONE);
+        assertThat(sagas.await("charged-1", TIMEOUT).phase()).isEqualTo(Phase.DONE);
     }
 
     /** Starts a saga whose step after the pivot is retried without end, and returns when it is reported as stuck. */
@@ -208,7 +208,7 @@ final class StuckSagasTest {
                 .step("mail", step -> {})
                 .build();
         sagas.run(saga);
-        SagaStatus stuck = sagas.start(hasty, id, "").await(WAIT_MAX);
+        SagaStatus stuck = sagas.start(hasty, id, "").await(TIMEOUT);
         assertThat(stuck.phase()).isEqualTo(Phase.STUCK);
         assertThat(stuck.due()).isPresent();
     }
@@ -219,7 +219,7 @@ final class StuckSagasTest {
 
         mended.set(true);
 
-        await().atMost(WAIT_MAX).until(() -> sagas.status("outage").phase() == Phase.DONE);
+        await().until(() -> sagas.status("outage").phase() == Phase.DONE);
         assertThat(db.get(KEYS.stuck("outage"))).isEmpty();
     }
 
@@ -229,15 +229,14 @@ final class StuckSagasTest {
 
         sagas.stop("stopped");
 
-        SagaStatus stopped = sagas.await("stopped", WAIT_MAX);
+        SagaStatus stopped = sagas.await("stopped", TIMEOUT);
         assertThat(stopped.reason()).startsWith("stopped by an operator; ship took too long");
         mended.set(true);
-        await().atMost(WAIT_MAX)
-                .until(() -> db.queues().peek("saga.stopped.1", 0, 1).isEmpty());
+        await().until(() -> db.queues().peek("saga.stopped.1", 0, 1).isEmpty());
         assertThat(sagas.retryStuck(saga -> saga.id().equals("stopped"))).isEmpty();
         assertThat(sagas.status("stopped")).isEqualTo(stopped);
         sagas.retry("stopped");
-        assertThat(sagas.await("stopped", WAIT_MAX).phase()).isEqualTo(Phase.DONE);
+        assertThat(sagas.await("stopped", TIMEOUT).phase()).isEqualTo(Phase.DONE);
     }
 
     @Test
@@ -256,7 +255,7 @@ final class StuckSagasTest {
         assertThat(sagas.status("overtaken").phase()).isEqualTo(Phase.STUCK);
         skipped.countDown();
 
-        assertThat(sagas.await("overtaken", WAIT_MAX).steps())
+        assertThat(sagas.await("overtaken", TIMEOUT).steps())
                 .allMatch(step -> step.state() == SagaStatus.Step.State.DONE);
     }
 
@@ -336,13 +335,13 @@ final class StuckSagasTest {
         assertThat(contradictions("sibling-1", "CONFIRMED", "take")).containsExactly("take");
         mended.set(true);
         sagas.retry("sibling-1");
-        assertThat(sagas.await("sibling-1", WAIT_MAX).phase()).isEqualTo(Phase.UNDONE);
+        assertThat(sagas.await("sibling-1", TIMEOUT).phase()).isEqualTo(Phase.UNDONE);
         assertThat(contradictions("sibling-1", "DONE", steps)).containsExactly("pay", "ship");
         assertThat(contradictions("sibling-1", "UNDONE", steps)).isEmpty();
 
         sagas.start(saga, "sibling-2", "");
         sagas.signal("sibling-2", "approved", "");
-        assertThat(sagas.await("sibling-2", WAIT_MAX).phase()).isEqualTo(Phase.DONE);
+        assertThat(sagas.await("sibling-2", TIMEOUT).phase()).isEqualTo(Phase.DONE);
         assertThat(contradictions("sibling-2", "DONE", steps)).isEmpty();
         assertThat(contradictions("sibling-2", "UNDONE", "take", "other")).containsExactly("take");
     }
@@ -366,7 +365,7 @@ final class StuckSagasTest {
 
         try (Deliveries sent = db.queues().take(Consume.from("origins"))) {
             for (Message message : List.of(own, full)) {
-                Delivery delivery = sent.poll(WAIT_MAX).orElseThrow();
+                Delivery delivery = sent.poll(TIMEOUT).orElseThrow();
                 assertThat(delivery.message().origin()).isEqualTo(Origin.of(message));
                 delivery.done();
             }
@@ -436,7 +435,7 @@ final class StuckSagasTest {
                 assertThat(space).isPositive();
             }
         }
-        assertThat(handle.await(WAIT_MAX).phase()).isEqualTo(Phase.UNDONE);
+        assertThat(handle.await(TIMEOUT).phase()).isEqualTo(Phase.UNDONE);
     }
 
     @Test
@@ -452,14 +451,14 @@ final class StuckSagasTest {
         SagaHandle saga = sagas.start(old, "changed-1", "");
         assertThat(sagas.withoutRunner()).contains("changed 1");
         SagaRunner wrong = sagas.run(changed);
-        SagaStatus stuck = saga.await(WAIT_MAX);
+        SagaStatus stuck = saga.await(TIMEOUT);
         assertThat(stuck.phase()).isEqualTo(Phase.STUCK);
         assertThat(stuck.reason()).contains("give changed steps a new version");
         assertThat(store.metric("ratiskv_transaction_stuck_saga_keys")).isPositive();
         wrong.close();
         sagas.run(old);
         sagas.retry("changed-1");
-        assertThat(saga.await(WAIT_MAX).phase()).isEqualTo(Phase.DONE);
+        assertThat(saga.await(TIMEOUT).phase()).isEqualTo(Phase.DONE);
     }
 
     @Test
@@ -471,7 +470,7 @@ final class StuckSagasTest {
         SagaHandle first = sagas.start(saga, "retired-1", "");
         await().until(() -> first.status().due().isPresent());
         sagas.signal("retired-1", "go", "");
-        assertThat(first.await(WAIT_MAX).phase()).isEqualTo(Phase.DONE);
+        assertThat(first.await(TIMEOUT).phase()).isEqualTo(Phase.DONE);
         runner.close();
         await().until(() -> db.queues().find("saga.retired.1").orElseThrow().consumers() == 0);
         assertThat(sagas.withoutRunner()).doesNotContain("retired 1");
@@ -570,7 +569,7 @@ final class StuckSagasTest {
                 .as("when its message leaves the queue though the signal has come")
                 .isBefore(Instant.now().plus(Duration.ofMinutes(61)));
         sagas.compensate("waiting-1");
-        assertThat(handle.await(WAIT_MAX).phase()).isEqualTo(Phase.UNDONE);
+        assertThat(handle.await(TIMEOUT).phase()).isEqualTo(Phase.UNDONE);
     }
 
     @Test
@@ -581,7 +580,7 @@ final class StuckSagasTest {
         sagas.run(saga);
         SagaHandle finished = sagas.start(saga, "old-1", "");
         sagas.signal("old-1", "go", "");
-        assertThat(finished.await(WAIT_MAX).phase()).isEqualTo(Phase.DONE);
+        assertThat(finished.await(TIMEOUT).phase()).isEqualTo(Phase.DONE);
         SagaHandle waiting = sagas.start(saga, "old-2", "");
         new FinishedSagas(db, KEYS, Clock.offset(Clock.systemUTC(), Duration.ofHours(23))).delete();
         assertThat(finished.status().phase()).isEqualTo(Phase.DONE);
@@ -622,11 +621,11 @@ final class StuckSagasTest {
         };
         SagaHandle handle = sagas.start(saga, "twice-1", "");
         try (SagaRunner runner = SagaRunner.start(db, KEYS, saga, 1, SagaMetrics.NONE, clock)) {
-            assertThat(handle.await(WAIT_MAX).phase()).isEqualTo(Phase.STUCK);
+            assertThat(handle.await(TIMEOUT).phase()).isEqualTo(Phase.STUCK);
             obeys.set(true);
             sagas.retry("twice-1");
 
-            assertThat(handle.await(WAIT_MAX).phase()).isEqualTo(Phase.UNDONE);
+            assertThat(handle.await(TIMEOUT).phase()).isEqualTo(Phase.UNDONE);
         }
     }
 }

@@ -1,6 +1,6 @@
 package io.ratiskv.gateway.tests;
 
-import static io.ratiskv.gateway.tests.AccessWorkload.SOON;
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -99,13 +99,13 @@ class AccessChangesIT {
                             GatewayProcess.start(member, "--security.certificates=" + filesOf(member, ""));
                     KvClient admin = Identity.of(KvClient.builder()
                                     .endpoints(cluster.endpoints().split(",")))
-                            .deadline(SOON)
+                            .deadline(TIMEOUT)
                             .build();
                     AccessWorkload applications = new AccessWorkload(users, cluster.endpoints(), admin)) {
                 gateway = started;
                 access = admin.accessControl();
                 workload = applications;
-                await().atMost(SOON).ignoreExceptions().untilAsserted(() -> admin.get("any"));
+                await().ignoreExceptions().untilAsserted(() -> admin.get("any"));
                 addUsers();
                 workload.start(gateway.endpoint(), database.dataSource());
                 workload.awaitEveryUser();
@@ -236,12 +236,11 @@ class AccessChangesIT {
             CredentialHolder holder = holder("java", certificate);
             cluster.members().forEach(member -> clients.add(holder.connect(member.endpoint())));
             caller = new TlsCaller(gateway.endpoint(), holder.files());
-            await("the certificate to be accepted").atMost(SOON).until(() -> acceptances() == clients.size() + 1);
+            await("the certificate to be accepted").until(() -> acceptances() == clients.size() + 1);
         }
 
         void awaitRefused() {
             await("the certificate to be refused")
-                    .atMost(SOON)
                     .pollInterval(Duration.ofMillis(500))
                     .until(() -> {
                         // After any change of access, the gateway checks certificates at once instead of in ten

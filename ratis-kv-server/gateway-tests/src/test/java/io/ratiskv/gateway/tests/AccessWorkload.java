@@ -1,5 +1,6 @@
 package io.ratiskv.gateway.tests;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -55,7 +56,6 @@ import javax.sql.DataSource;
  * has bound its queue. The user {@code observer} watches, subscribes to a service and waits for a lock.
  */
 final class AccessWorkload implements AutoCloseable {
-    static final Duration SOON = Duration.ofSeconds(90);
 
     private static final Duration TTL = Duration.ofSeconds(20);
     private static final Duration PACE = Duration.ofMillis(200);
@@ -127,11 +127,11 @@ final class AccessWorkload implements AutoCloseable {
                 .build());
         long lease = client.getLeaseClient()
                 .grant(TTL.toSeconds())
-                .get(SOON.toSeconds(), SECONDS)
+                .get(TIMEOUT.toSeconds(), SECONDS)
                 .getID();
         closeLater(client.getLeaseClient()
                 .keepAlive(lease, Observers.observer(renewed -> streamRenewals.incrementAndGet())));
-        client.getLockClient().lock(bytes(LOCKS + "grpc"), lease).get(SOON.toSeconds(), SECONDS);
+        client.getLockClient().lock(bytes(LOCKS + "grpc"), lease).get(TIMEOUT.toSeconds(), SECONDS);
         closeLater(client.getWatchClient()
                 .watch(
                         bytes(COUNTER),
@@ -259,7 +259,7 @@ final class AccessWorkload implements AutoCloseable {
         awaitEveryUser();
         assertThat(waiter).isNotDone();
         javaLock.unlock();
-        assertThat(waiter.get(SOON.toSeconds(), SECONDS)).isPositive();
+        assertThat(waiter.get(TIMEOUT.toSeconds(), SECONDS)).isPositive();
     }
 
     private void awaitSeen(String watcher, int value) {
@@ -267,7 +267,7 @@ final class AccessWorkload implements AutoCloseable {
     }
 
     private void awaitUnlessFailed(String what, BooleanSupplier condition) {
-        await(what).atMost(SOON).until(() -> !failures.isEmpty() || condition.getAsBoolean());
+        await(what).atMost(TIMEOUT).until(() -> !failures.isEmpty() || condition.getAsBoolean());
         assertThat(failures).isEmpty();
     }
 
@@ -305,7 +305,7 @@ final class AccessWorkload implements AutoCloseable {
     public void close() throws Exception {
         over = true;
         threads.shutdownNow();
-        assertThat(threads.awaitTermination(SOON.toSeconds(), SECONDS)).isTrue();
+        assertThat(threads.awaitTermination(TIMEOUT.toSeconds(), SECONDS)).isTrue();
         while (!open.isEmpty()) {
             open.pop().close();
         }

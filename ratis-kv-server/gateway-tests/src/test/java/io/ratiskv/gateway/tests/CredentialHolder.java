@@ -1,5 +1,6 @@
 package io.ratiskv.gateway.tests;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.fail;
 
 import io.ratiskv.client.KvClient;
@@ -48,7 +49,7 @@ final class CredentialHolder {
         return KvClient.builder()
                 .endpoints(endpoints.split(","))
                 .certificates(files)
-                .deadline(Duration.ofSeconds(30))
+                .deadline(TIMEOUT)
                 .build();
     }
 

@@ -1,5 +1,6 @@
 package io.ratiskv.gateway.tests;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -28,7 +29,6 @@ import io.ratiskv.jepsen.cluster.GatewayProcess;
 import io.ratiskv.jepsen.cluster.LocalCluster;
 import io.ratiskv.jepsen.cluster.Member;
 import io.ratiskv.testing.TestSeed;
-import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -51,7 +51,6 @@ import org.junit.jupiter.api.TestMethodOrder;
 class DifferentialIT {
     private static final long SEED = Long.getLong("differential.seed", Long.getLong("tests.seed", 54));
     private static final int REQUESTS = Integer.getInteger("differential.requests", TestSeed.tries(1000));
-    private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     private static final RandomRequests requests = new RandomRequests(SEED);
     private static final Map<String, Integer> outcomes = new TreeMap<>();

@@ -1,5 +1,6 @@
 package io.ratiskv.gateway.tests;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -21,7 +22,6 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
@@ -41,7 +41,6 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class EtcdClientsIT {
-    private static final Duration TIMEOUT = Duration.ofMinutes(1);
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final HttpClient HTTP =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
@@ -265,16 +264,16 @@ class EtcdClientsIT {
                 .get("key")
                 .asText();
         try (ServerProcess waiter = background("waiter", "--endpoints=" + gateway.url(), "lock", "both")) {
-            await().atMost(TIMEOUT).until(() -> holders() == 2);
+            await().until(() -> holders() == 2);
             assertThat(waiter.log()).doesNotContain("both/");
 
             send(gateway.url(), "lock/unlock", "{\"key\":\"" + key + "\"}");
-            await().atMost(TIMEOUT).until(() -> waiter.log().contains("both/"));
+            await().until(() -> waiter.log().contains("both/"));
 
             var next = HTTP.sendAsync(
                     request(gateway.url(), "lock/lock", "{\"name\":\"Ym90aA==\"}"),
                     HttpResponse.BodyHandlers.ofString());
-            await().atMost(TIMEOUT).until(() -> holders() == 2);
+            await().until(() -> holders() == 2);
             assertThat(next).isNotDone();
             waiter.terminate();
             assertThat(next.join().statusCode()).isEqualTo(200);
@@ -299,15 +298,14 @@ class EtcdClientsIT {
                 "--prefix=moved/",
                 "--dest-prefix=moved/",
                 gateway.url())) {
-            await().atMost(TIMEOUT).until(() -> succeeds("get", "moved/old").contains("1"));
+            await().until(() -> succeeds("get", "moved/old").contains("1"));
 
             etcdctl(etcd.url(), "", "del", "moved/gone");
             etcdctl(etcd.url(), "", "put", "moved/new", "3");
 
-            await().atMost(TIMEOUT)
-                    .untilAsserted(() -> assertThat(succeeds("get", "moved/", "--prefix"))
-                            .as(mirror.log())
-                            .isEqualTo("moved/new\n3\nmoved/old\n1\n"));
+            await().untilAsserted(() -> assertThat(succeeds("get", "moved/", "--prefix"))
+                    .as(mirror.log())
+                    .isEqualTo("moved/new\n3\nmoved/old\n1\n"));
         }
     }
 

@@ -1,5 +1,6 @@
 package io.ratiskv.gateway.tests;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -24,8 +25,6 @@ import java.util.function.ToLongFunction;
 
 /** The {@link Contender}s that use gateways. Each request goes to a random one, and no lease is renewed. */
 final class GatewayContenders {
-    /** Longer than a member may take to restart. */
-    private static final Duration TIMEOUT = Duration.ofMinutes(4);
 
     private static final Duration POLL = Duration.ofMillis(50);
 

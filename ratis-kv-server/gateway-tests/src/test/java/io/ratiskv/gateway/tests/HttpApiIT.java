@@ -1,5 +1,6 @@
 package io.ratiskv.gateway.tests;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -56,7 +57,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** The HTTP API at two gateways of one member. Each test has its own keys and queues. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class HttpApiIT {
-    private static final Duration WAIT = Duration.ofSeconds(60);
     private static final String COMMIT = "POST /v1/commit";
     private static final String KEY = "Idempotency-Key";
     private static final String POLLS = "ratiskv_gateway_polls_waiting";
@@ -81,8 +81,10 @@ class HttpApiIT {
                 .get(0);
         gateway = opened(GatewayProcess.start(member));
         small = opened(GatewayProcess.start(member, "--gateway.response-bytes=16MiB"));
-        db = opened(
-                KvClient.builder().endpoints(member.endpoint()).deadline(WAIT).build());
+        db = opened(KvClient.builder()
+                .endpoints(member.endpoint())
+                .deadline(TIMEOUT)
+                .build());
         api = new RestClient(HttpClient.newBuilder(), gateway.url());
         other = api.at(small.url());
         memberMetrics = api.at("http://" + http);
@@ -154,7 +156,7 @@ class HttpApiIT {
 
     @Test
     void binary_keys_and_values_are_encoded_in_base64_and_lease_ids_as_strings() {
-        long lease = db.leases().grantOnce(WAIT, Long.MAX_VALUE);
+        long lease = db.leases().grantOnce(TIMEOUT, Long.MAX_VALUE);
         api.ok("PUT /v1/keys/%FF%00", "{'valueBase64': 'wK8=', 'lease': '" + lease + "'}");
 
         RestClient.Response read = api.ok("GET /v1/keys/%ff%00", "");
@@ -646,7 +648,7 @@ class HttpApiIT {
         try {
             assertThat(poll.join().json()).isEqualTo(RestClient.json("{'messages': []}"));
         } finally {
-            small.process().awaitExit(WAIT);
+            small.process().awaitExit(TIMEOUT);
             small.launch();
             small.awaitListening();
         }
@@ -893,7 +895,7 @@ class HttpApiIT {
     @Test
     void a_received_outbox_message_includes_its_origin() {
         define("relayed", "{}");
-        db.queues().send(Origin.named("row 1", Instant.now().plus(WAIT)).attachTo(Message.to("relayed")));
+        db.queues().send(Origin.named("row 1", Instant.now().plus(TIMEOUT)).attachTo(Message.to("relayed")));
 
         assertThat(receive(api, "relayed", "{}").at("/messages/0/origin")).isNotEmpty();
     }
@@ -1180,7 +1182,7 @@ class HttpApiIT {
 
     private static Socket send(GatewayProcess at, String line, String headers, String body) throws IOException {
         Socket socket = new Socket(InetAddress.getLoopbackAddress(), at.port());
-        socket.setSoTimeout((int) WAIT.toMillis());
+        socket.setSoTimeout((int) TIMEOUT.toMillis());
         String request =
                 line + " HTTP/1.1\r\nHost: localhost\r\nContent-Type: application/json\r\n" + headers + "\r\n" + body;
         socket.getOutputStream().write(request.getBytes(UTF_8));
@@ -1188,6 +1190,6 @@ class HttpApiIT {
     }
 
     private static void await(String what, BooleanSupplier condition) {
-        Poll.until(what, WAIT, () -> Optional.of(true).filter(any -> condition.getAsBoolean()));
+        Poll.until(what, TIMEOUT, () -> Optional.of(true).filter(any -> condition.getAsBoolean()));
     }
 }

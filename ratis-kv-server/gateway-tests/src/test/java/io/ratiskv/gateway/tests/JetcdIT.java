@@ -1,5 +1,6 @@
 package io.ratiskv.gateway.tests;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -37,7 +38,6 @@ import io.ratiskv.gateway.wire.WatchWire;
 import io.ratiskv.jepsen.cluster.GatewayProcess;
 import io.ratiskv.server.testing.EmbeddedMember;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -50,7 +50,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Uses each service of the gateway with jetcd. */
 class JetcdIT {
-    private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     @TempDir
     static Path directory;
@@ -101,13 +100,13 @@ class JetcdIT {
         List<LeaseKeepAliveResponse> renewals = new CopyOnWriteArrayList<>();
 
         try (CloseableClient renewing = client.getLeaseClient().keepAlive(lease, Observers.observer(renewals::add))) {
-            await().atMost(TIMEOUT).until(() -> renewals.size() > 4);
+            await().until(() -> renewals.size() > 4);
             LeaseOption withKeys = LeaseOption.builder().withAttachedKeys().build();
             assertThat(get(client.getLeaseClient().timeToLive(lease, withKeys)).getKeys())
                     .containsExactly(bytes("leased"));
         }
 
-        await().atMost(TIMEOUT).until(() -> get(kv.get(bytes("leased"))).getCount() == 0);
+        await().until(() -> get(kv.get(bytes("leased"))).getCount() == 0);
         assertThatThrownBy(() -> get(client.getLeaseClient().keepAliveOnce(lease)))
                 .hasMessageContaining("requested lease not found");
     }
@@ -124,7 +123,7 @@ class JetcdIT {
                         .watch(bytes("compacted"), from(revision), response -> events.addAll(response.getEvents()));
                 Watch.Watcher before = client.getWatchClient()
                         .watch(bytes("compacted"), from(revision - 1), response -> {}, failure::complete)) {
-            await().atMost(TIMEOUT).until(() -> !events.isEmpty());
+            await().until(() -> !events.isEmpty());
 
             assertThat(events.get(0).getEventType()).isEqualTo(WatchEvent.EventType.DELETE);
             assertThat(((CompactedException) get(failure)).getCompactedRevision())
@@ -140,10 +139,9 @@ class JetcdIT {
             long revision =
                     get(kv.put(bytes("elsewhere"), bytes("1"))).getHeader().getRevision();
 
-            await().atMost(TIMEOUT)
-                    .until(() -> responses.stream()
-                            .anyMatch(response -> response.isProgressNotify()
-                                    && response.getHeader().getRevision() >= revision));
+            await().until(() -> responses.stream()
+                    .anyMatch(response ->
+                            response.isProgressNotify() && response.getHeader().getRevision() >= revision));
         }
     }
 
@@ -183,10 +181,9 @@ class JetcdIT {
             first.send(request.setLease(lease).build());
             awaitKeys("retried/", 2);
             CompletableFuture<LockResponse> again = client.getLockClient().lock(bytes("retried"), lease);
-            await().atMost(TIMEOUT)
-                    .until(() -> keys("retried/").getKvs().stream().anyMatch(key -> key.getVersion() == 2));
+            await().until(() -> keys("retried/").getKvs().stream().anyMatch(key -> key.getVersion() == 2));
             first.close();
-            await().atMost(TIMEOUT).until(() -> Metrics.value(gateway, "ratiskv_gateway_watches") == 1);
+            await().until(() -> Metrics.value(gateway, "ratiskv_gateway_watches") == 1);
             get(client.getLockClient().unlock(held.getKey()));
 
             assertThat(get(kv.get(get(again).getKey())).getCount()).isOne();
@@ -216,7 +213,7 @@ class JetcdIT {
                     seen.add("completed");
                 }
             });
-            await().atMost(TIMEOUT).until(() -> !seen.isEmpty());
+            await().until(() -> !seen.isEmpty());
             CompletableFuture<CampaignResponse> second = elections.campaign(bytes("vote"), lease(), bytes("c"));
             awaitKeys("vote/", 2);
 
@@ -225,7 +222,7 @@ class JetcdIT {
 
             assertThat(get(second).getLeader().getRevision())
                     .isGreaterThan(first.getLeader().getRevision());
-            await().atMost(TIMEOUT).untilAsserted(() -> assertThat(seen).containsExactly("a", "b", "c"));
+            await().untilAsserted(() -> assertThat(seen).containsExactly("a", "b", "c"));
         }
         assertThatThrownBy(() -> get(elections.proclaim(first.getLeader(), bytes("late"))))
                 .hasCauseInstanceOf(NotLeaderException.class);
@@ -269,7 +266,7 @@ class JetcdIT {
             List<Status> failures = reads.stream().map(Stubs.Stream::status).toList();
             Status status = strict.status();
             member.start().awaitReady();
-            await().atMost(TIMEOUT).until(() -> Metrics.value(gateway, "ratiskv_gateway_has_leader") == 1);
+            await().until(() -> Metrics.value(gateway, "ratiskv_gateway_has_leader") == 1);
 
             assertThat(failures).map(Status::getDescription).containsOnly("etcdserver: no leader");
             assertThat(status.getCode()).isEqualTo(Status.Code.UNAVAILABLE);
@@ -292,7 +289,7 @@ class JetcdIT {
     }
 
     private static void awaitKeys(String prefix, int count) {
-        await().atMost(TIMEOUT).until(() -> keys(prefix).getCount() == count);
+        await().until(() -> keys(prefix).getCount() == count);
     }
 
     private static ByteSequence bytes(String text) {

@@ -1,5 +1,7 @@
 package io.ratiskv.gateway.tests;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.NullNode;
@@ -10,7 +12,6 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.time.Duration;
 
 /** Sends JSON to etcd or a gateway, and returns what both must agree on. */
 final class JsonCaller {
@@ -39,7 +40,7 @@ final class JsonCaller {
     Outcome post(String path, String body) {
         HttpRequest request = HttpRequest.newBuilder(URI.create(url + "/v3/" + path))
                 .POST(HttpRequest.BodyPublishers.ofString(body))
-                .timeout(Duration.ofMinutes(1))
+                .timeout(TIMEOUT)
                 .build();
         HttpResponse<String> response =
                 http.sendAsync(request, HttpResponse.BodyHandlers.ofString()).join();

@@ -1,5 +1,6 @@
 package io.ratiskv.gateway.tests;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -16,7 +17,6 @@ import io.ratiskv.gateway.wire.WatchWire.WatchResponse;
 import io.ratiskv.jepsen.cluster.GatewayProcess;
 import io.ratiskv.server.testing.EmbeddedMember;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Base64;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -25,7 +25,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests how the members' limits on requests, leases and history appear to etcd's clients. */
 class LimitsIT {
-    private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final int REQUEST_BYTES = 3 << 20;
 
     @TempDir
@@ -104,7 +103,7 @@ class LimitsIT {
             stream.send(progress);
             stream.next(() -> stream.send(progress));
             stream.send(watch("future", Long.MAX_VALUE / 2));
-            await().atMost(TIMEOUT).until(() -> stream.responses.stream().anyMatch(WatchResponse::getCreated));
+            await().until(() -> stream.responses.stream().anyMatch(WatchResponse::getCreated));
             stream.responses.clear();
 
             restartGateway();

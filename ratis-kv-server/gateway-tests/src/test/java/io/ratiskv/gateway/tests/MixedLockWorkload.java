@@ -1,5 +1,6 @@
 package io.ratiskv.gateway.tests;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -38,7 +39,6 @@ import java.util.concurrent.atomic.AtomicInteger;
  * positions, so a slow thread never makes two holds appear to overlap.
  */
 final class MixedLockWorkload implements AutoCloseable {
-    private static final Duration TIMEOUT = Duration.ofMinutes(4);
     private static final Duration TTL = Duration.ofMinutes(1);
     private static final Duration STALL_TTL = Duration.ofSeconds(2);
     private static final int STALL_EVERY = 12;

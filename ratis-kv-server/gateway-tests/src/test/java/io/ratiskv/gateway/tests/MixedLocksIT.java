@@ -1,5 +1,6 @@
 package io.ratiskv.gateway.tests;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -25,7 +26,6 @@ import io.ratiskv.jepsen.history.LockRequest;
 import io.ratiskv.jepsen.history.LockResponse;
 import io.ratiskv.server.testing.EmbeddedMember;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -41,7 +41,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Java clients, the gateway's services, its HTTP API and etcd's recipe compete for the same names. */
 class MixedLocksIT {
-    private static final Duration TIMEOUT = Duration.ofMinutes(3);
     private static final Target LOCK = new Target("locks/report", false);
     private static final Target ELECTION = new Target("elections/shop", true);
     private static final int HOLDS_PER_STEP = 3;
@@ -122,7 +121,7 @@ class MixedLocksIT {
             assertThat(tokens(workload, ELECTION)).isSorted();
             assertThat(workload.wrongLeaders()).isEmpty();
             long lastLeader = Collections.max(tokens(workload, ELECTION));
-            await().atMost(TIMEOUT).until(() -> observed.contains(lastLeader));
+            await().until(() -> observed.contains(lastLeader));
             assertThat(List.copyOf(observed)).isSorted();
         }
     }
@@ -166,7 +165,7 @@ class MixedLocksIT {
                 Hold first = Contender.java(db).acquire(target, TIMEOUT).orElseThrow();
                 FutureTask<Optional<Hold>> second = new FutureTask<>(() -> contender.acquire(target, TIMEOUT));
                 new Thread(second).start();
-                await().atMost(TIMEOUT).until(() -> keys(name + "/") == 4 || second.isDone());
+                await().until(() -> keys(name + "/") == 4 || second.isDone());
                 assertThat(second).isNotDone();
                 first.release().run();
                 Hold hold = second.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS).orElseThrow();
@@ -193,7 +192,7 @@ class MixedLocksIT {
         Hold first = Contender.java(db).acquire(LOCK, TIMEOUT).orElseThrow();
         FutureTask<Optional<Hold>> second = new FutureTask<>(() -> foreign.httpApi(LOCK, TIMEOUT));
         new Thread(second).start();
-        await().atMost(TIMEOUT).until(() -> keys(LOCK.name() + "/") == 4);
+        await().until(() -> keys(LOCK.name() + "/") == 4);
 
         long deleted = db.delete(Delete.prefix(LOCK.name() + "/q/")).revision();
 
@@ -211,7 +210,7 @@ class MixedLocksIT {
         for (Target target : List.of(LOCK, ELECTION)) {
             try (MixedLockWorkload workload = new MixedLockWorkload(db, remote)) {
                 workload.start(target, List.of(remote::service, remote::releasedJavaRecipe));
-                await().atMost(TIMEOUT).until(() -> hasTwoHolders(workload));
+                await().until(() -> hasTwoHolders(workload));
                 workload.finish();
             }
         }
@@ -240,10 +239,10 @@ class MixedLocksIT {
         Hold first = java.acquire(target, TIMEOUT).orElseThrow();
         try (ServerProcess etcdctl = new ServerProcess("etcdctl", directory.resolve(arguments[0]))) {
             etcdctl.start(command);
-            await().atMost(TIMEOUT).until(() -> keys(prefix) == 2);
+            await().until(() -> keys(prefix) == 2);
             assertThat(etcdctl.log()).doesNotContain(prefix);
             first.release().run();
-            await().atMost(TIMEOUT).until(() -> etcdctl.log().contains(prefix));
+            await().until(() -> etcdctl.log().contains(prefix));
 
             if (target.isElection()) {
                 Optional<Leader> leader =
@@ -254,7 +253,7 @@ class MixedLocksIT {
             }
             FutureTask<Optional<Hold>> third = new FutureTask<>(() -> java.acquire(target, TIMEOUT));
             new Thread(third).start();
-            await().atMost(TIMEOUT).until(() -> keys(prefix) == 2);
+            await().until(() -> keys(prefix) == 2);
             assertThat(third).isNotDone();
             etcdctl.terminate();
             assertThat(third.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isPresent();

@@ -1,5 +1,6 @@
 package io.ratiskv.gateway.tests;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -16,13 +17,11 @@ import io.ratiskv.jepsen.cluster.LocalCluster;
 import io.ratiskv.jepsen.cluster.Member;
 import io.ratiskv.server.testing.EmbeddedMember;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class OwnMemberIT {
-    private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     @TempDir
     Path directory;
@@ -65,7 +64,7 @@ class OwnMemberIT {
             member.replaceWithEmpty();
 
             assertThat(watch.next().getCompactRevision()).isPositive();
-            await().atMost(TIMEOUT).until(() -> {
+            await().until(() -> {
                 watch.send(create);
                 return watch.next().getHeader().getClusterId() != before;
             });

@@ -1,5 +1,6 @@
 package io.ratiskv.gateway.tests;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -33,7 +34,6 @@ import org.junit.jupiter.api.io.TempDir;
  * killing that gateway cuts it off while its server is running. The other finds all gateways in the member list.
  */
 class PatroniIT {
-    private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final Duration POLL = Duration.ofMillis(200);
 
     @TempDir
@@ -68,7 +68,7 @@ class PatroniIT {
                 POLL.toMillis(),
                 TimeUnit.MILLISECONDS);
         pinned.start();
-        await().atMost(TIMEOUT).pollInterval(POLL).until(pinned::isPrimary);
+        await().pollInterval(POLL).until(pinned::isPrimary);
         pinned.execute("create table orders (id int)");
         roaming.start();
         awaitReplication(pinned, roaming);
@@ -125,12 +125,12 @@ class PatroniIT {
         cluster.awaitServing(cluster.awaitLeaderOtherThan(leader, TIMEOUT), TIMEOUT);
         long begin = System.nanoTime();
 
-        await().atMost(TIMEOUT).pollInterval(POLL).until(() -> leads(successor));
+        await().pollInterval(POLL).until(() -> leads(successor));
         Duration taken = Duration.ofNanos(System.nanoTime() - begin);
         System.out.println(
                 successor.name() + " has the leader key after " + taken.toMillis() + " ms with a Raft leader");
         assertThat(taken).isLessThanOrEqualTo(PatroniNode.TTL.plus(PatroniNode.LOOP_WAIT));
-        await().atMost(TIMEOUT).pollInterval(POLL).until(successor::isPrimary);
+        await().pollInterval(POLL).until(successor::isPrimary);
 
         leader.start();
         cluster.awaitServing(leader, TIMEOUT);
@@ -150,15 +150,14 @@ class PatroniIT {
                 .restoredFrom(backup));
 
         // The primary has demoted itself during the outage, so either server may be the next one.
-        await().atMost(TIMEOUT)
-                .pollInterval(POLL)
+        await().pollInterval(POLL)
                 .until(() -> Stream.of(primary, replica).anyMatch(node -> node.isPrimary() && leads(node)));
         PatroniNode next = leads(primary) ? primary : replica;
         PatroniNode other = next == primary ? replica : primary;
         awaitReplication(next, other);
 
         next.terminate();
-        await().atMost(TIMEOUT).pollInterval(POLL).until(() -> leads(other) && other.isPrimary());
+        await().pollInterval(POLL).until(() -> leads(other) && other.isPrimary());
         assertThat(other.holds("select count(*) = " + rows + " from orders")).isTrue();
         requireNeverTwoPrimaries();
     }
@@ -166,10 +165,10 @@ class PatroniIT {
     private void awaitReplication(PatroniNode primary, PatroniNode replica) throws SQLException {
         // A replica that does not stream yet can have the row from its base backup, but is too far behind to take over.
         String streams = "select count(*) = 1 from pg_stat_wal_receiver where status = 'streaming'";
-        await().atMost(TIMEOUT).pollInterval(POLL).until(() -> replica.holds(streams));
+        await().pollInterval(POLL).until(() -> replica.holds(streams));
         primary.execute("insert into orders values (" + ++rows + ")");
         String caughtUp = "select pg_is_in_recovery() and count(*) = " + rows + " from orders";
-        await().atMost(TIMEOUT).pollInterval(POLL).until(() -> replica.holds(caughtUp));
+        await().pollInterval(POLL).until(() -> replica.holds(caughtUp));
         requireNeverTwoPrimaries();
     }
 

@@ -1,5 +1,6 @@
 package io.ratiskv.gateway.tests;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -27,7 +28,6 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -42,7 +42,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Bad requests and clients that stall. After each test, the gateway must have released everything and still serve. */
 class PressureIT {
-    private static final Duration TIMEOUT = Duration.ofMinutes(1);
     private static final long BUDGET = 32 << 20;
     private static final ByteString MEGABYTE = ByteString.copyFrom(new byte[1 << 20]);
     private static final String USED = "ratiskv_gateway_memory_used_bytes";
@@ -77,7 +76,7 @@ class PressureIT {
 
     @AfterEach
     void the_gateway_releases_all_memory_and_watches_and_logs_no_error() {
-        await().atMost(TIMEOUT).untilAsserted(() -> {
+        await().untilAsserted(() -> {
             assertThat(Metrics.value(gateway, USED)).isZero();
             assertThat(Metrics.value(gateway, "ratiskv_gateway_watches")).isZero();
         });
@@ -171,7 +170,7 @@ class PressureIT {
             }
             assertThat(stubs.put("small", ByteString.EMPTY)).isPositive();
 
-            await().atMost(TIMEOUT).until(() -> Metrics.value(gateway, USED) <= BUDGET / 2);
+            await().until(() -> Metrics.value(gateway, USED) <= BUDGET / 2);
         } finally {
             for (Socket socket : stalled) {
                 socket.close();
@@ -198,10 +197,8 @@ class PressureIT {
                 call.send(ten);
                 call.call.halfClose();
             }
-            await().atMost(TIMEOUT)
-                    .until(() -> gateway.process().log().substring(logStart).contains("or read its responses"));
-            await().atMost(TIMEOUT)
-                    .ignoreExceptionsInstanceOf(StatusRuntimeException.class)
+            await().until(() -> gateway.process().log().substring(logStart).contains("or read its responses"));
+            await().ignoreExceptionsInstanceOf(StatusRuntimeException.class)
                     .until(() -> stubs.call(Rpcs.RANGE, ten).getKvsCount() == 10);
         }
     }

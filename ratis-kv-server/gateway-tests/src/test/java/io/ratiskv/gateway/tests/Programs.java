@@ -1,5 +1,6 @@
 package io.ratiskv.gateway.tests;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.ratiskv.testing.RequiredTools;
@@ -14,8 +15,6 @@ import java.util.concurrent.TimeUnit;
 final class Programs {
     /** Debian's own interpreter, which alone finds Debian's Python packages. */
     static final String PYTHON = "/usr/bin/python3";
-
-    private static final int TIMEOUT_SECONDS = 90;
 
     record Result(int status, String out, String err) {}
 
@@ -41,7 +40,7 @@ final class Programs {
                     in.write(input.getBytes(UTF_8));
                 }
                 int status = process.onExit()
-                        .orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS)
+                        .orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS)
                         .join()
                         .exitValue();
                 return new Result(status, out.join(), err.join());

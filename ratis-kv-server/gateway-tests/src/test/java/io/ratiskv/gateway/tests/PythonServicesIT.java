@@ -1,5 +1,6 @@
 package io.ratiskv.gateway.tests;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ratiskv.client.Event;
@@ -35,7 +36,6 @@ import org.junit.jupiter.api.Timeout;
 class PythonServicesIT {
     private static final Path EXAMPLE =
             Path.of("../../kv-client/examples/python").toAbsolutePath();
-    private static final Duration WAIT = Duration.ofSeconds(90);
     private static final String QUEUE = "data_sync_queue";
     private static final int USERS = 20;
     private static final int CHANGES_MAX = 200_000;
@@ -70,7 +70,7 @@ class PythonServicesIT {
                         LocalCluster.start(ClusterSpec.named("python-services").members(3));
                 KvClient db = KvClient.builder()
                         .endpoints(cluster.endpoints().split(","))
-                        .deadline(WAIT)
+                        .deadline(TIMEOUT)
                         .build()) {
             List<GatewayProcess> gateways = GatewayProcess.startAll(cluster);
             try {
@@ -135,7 +135,7 @@ class PythonServicesIT {
             services.get(i % services.size()).restart();
         }
         awaitProgress(db);
-        Member leader = cluster.awaitLeader(WAIT);
+        Member leader = cluster.awaitLeader(TIMEOUT);
         leader.kill();
         List<GatewayProcess> killed = new ArrayList<>(gateways);
         killed.remove(random.nextInt(killed.size()));
@@ -148,7 +148,7 @@ class PythonServicesIT {
             leader.start();
             killed.forEach(GatewayProcess::launch);
             killed.forEach(GatewayProcess::awaitListening);
-            cluster.awaitServing(WAIT);
+            cluster.awaitServing(TIMEOUT);
         }
     }
 
@@ -171,7 +171,7 @@ class PythonServicesIT {
         int[] next = IntStream.range(0, USERS).toArray();
         try (WatchStream history = db.watch(Watch.prefix(prefix).from(1))) {
             for (int seen = 0; seen < changes; ) {
-                WatchItem item = history.poll(WAIT).orElseThrow();
+                WatchItem item = history.poll(TIMEOUT).orElseThrow();
                 for (Event event : item instanceof WatchItem.Changes changed ? changed.events() : List.<Event>of()) {
                     int user = Integer.parseInt(event.keyValue().keyText().substring(prefix.length()));
                     assertThat(event.keyValue().valueText())
@@ -185,7 +185,7 @@ class PythonServicesIT {
     }
 
     private void await(String what, BooleanSupplier condition) {
-        Poll.until(what, WAIT, () -> {
+        Poll.until(what, TIMEOUT, () -> {
             services.forEach(Service::requireAlive);
             return Optional.of(true).filter(any -> condition.getAsBoolean());
         });

@@ -1,5 +1,6 @@
 package io.ratiskv.gateway.tests;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -53,7 +54,6 @@ import org.junit.jupiter.api.Test;
 
 /** Restarts and kills members and gateways while jetcd clients with all endpoints read, write and watch. */
 class RestartsIT {
-    private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final Duration PAUSE_BETWEEN_CALLS = Duration.ofMillis(10);
     private static final int CALL_SECONDS = 15;
     private static final int WORKERS = 4;
@@ -141,7 +141,7 @@ class RestartsIT {
                 .allMatch(verdict -> verdict.valid());
         List<Long> revisions = LongStream.rangeClosed(first, last).boxed().toList();
         for (Queue<Write> watch : watches) {
-            await().atMost(TIMEOUT).until(() -> watch.stream().anyMatch(event -> event.revision() >= last));
+            await().until(() -> watch.stream().anyMatch(event -> event.revision() >= last));
             List<Write> events =
                     watch.stream().filter(event -> event.revision() <= last).toList();
             assertThat(events.stream().map(Write::revision).toList()).isEqualTo(revisions);
@@ -202,7 +202,7 @@ class RestartsIT {
 
     private void awaitWrites() {
         int wanted = acknowledged.size() + WRITES_PER_STEP;
-        await().atMost(TIMEOUT).until(() -> acknowledged.size() >= wanted);
+        await().until(() -> acknowledged.size() >= wanted);
     }
 
     private void work(KV kv, Random random) {
@@ -277,8 +277,7 @@ class RestartsIT {
 
     /** Retries until a gateway responds. */
     private static long newestRevision(KV kv) {
-        return await().atMost(TIMEOUT)
-                .ignoreExceptionsInstanceOf(CompletionException.class)
+        return await().ignoreExceptionsInstanceOf(CompletionException.class)
                 .until(() -> result(kv.get(bytes(PREFIX))).getHeader().getRevision(), revision -> revision > 0);
     }
 

@@ -2,6 +2,7 @@ package io.ratiskv.gateway.tests;
 
 import static io.ratiskv.gateway.tests.TlsCaller.Transport.GRPC;
 import static io.ratiskv.gateway.tests.TlsCaller.Transport.JSON;
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -139,7 +140,7 @@ class SecuredGatewayIT {
         cluster.awaitServing(LocalCluster.START_TIMEOUT);
 
         admin = opened(
-                Identity.of(KvClient.builder().endpoints(member.endpoint()).deadline(Duration.ofMinutes(1)))
+                Identity.of(KvClient.builder().endpoints(member.endpoint()).deadline(TIMEOUT))
                         .build());
         access = admin.accessControl();
         access.grant(
@@ -336,16 +337,11 @@ class SecuredGatewayIT {
 
         assertThat(watch.next()).doesNotContain("events", SUCCESS);
         // The gateway logs one refusal per second.
-        Awaitility.await()
-                .atMost(Duration.ofSeconds(30))
-                .pollInterval(Duration.ofMillis(500))
-                .untilAsserted(() -> {
-                    assertThat(opened(new TlsCaller(gateway.endpoint(), files("old")))
-                                    .call(GRPC, RANGE, OWN_KEY))
-                            .contains(DENIED);
-                    assertThat(gateway.process().log())
-                            .contains(old.getSerialNumber().toString(16) + ", of CN=renewed");
-                });
+        Awaitility.await().pollInterval(Duration.ofMillis(500)).untilAsserted(() -> {
+            assertThat(opened(new TlsCaller(gateway.endpoint(), files("old"))).call(GRPC, RANGE, OWN_KEY))
+                    .contains(DENIED);
+            assertThat(gateway.process().log()).contains(old.getSerialNumber().toString(16) + ", of CN=renewed");
+        });
         assertThat(opened(new TlsCaller(gateway.endpoint(), files("next"))).call(GRPC, RANGE, OWN_KEY))
                 .contains(SUCCESS);
     }
@@ -476,7 +472,7 @@ class SecuredGatewayIT {
         Responses watch = caller.start(GRPC, WATCH, "create_request { key: 'team/unchanged' }");
         assertThat(watch.next()).contains("created");
 
-        assertThat(watch.lines().poll(60, TimeUnit.SECONDS)).contains("code=UNAVAILABLE");
+        assertThat(watch.lines().poll(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).contains("code=UNAVAILABLE");
         assertThat(caller.call(GRPC, WATCH, OWN_WATCH)).contains("created");
     }
 
@@ -695,7 +691,7 @@ class SecuredGatewayIT {
                 .build()) {
             long revision = client.getKVClient()
                     .put(key, bytes("1"))
-                    .get(30, SECONDS)
+                    .get(TIMEOUT.toSeconds(), SECONDS)
                     .getHeader()
                     .getRevision();
             client.getWatchClient()
@@ -705,17 +701,20 @@ class SecuredGatewayIT {
                             response -> response.getEvents()
                                     .forEach(event -> values.add(
                                             event.getKeyValue().getValue().toString(UTF_8))));
-            assertThat(values.poll(30, SECONDS)).isEqualTo("1");
+            assertThat(values.poll(TIMEOUT.toSeconds(), SECONDS)).isEqualTo("1");
 
             endTokens("jetcd");
             admin.put("team/jetcd", "2");
-            assertThat(values.poll(30, SECONDS)).isEqualTo("2");
+            assertThat(values.poll(TIMEOUT.toSeconds(), SECONDS)).isEqualTo("2");
 
             endTokens("jetcd");
-            assertThat(client.getKVClient().get(key).get(30, SECONDS).getCount())
+            assertThat(client.getKVClient()
+                            .get(key)
+                            .get(TIMEOUT.toSeconds(), SECONDS)
+                            .getCount())
                     .isEqualTo(1);
             assertThatThrownBy(
-                            () -> client.getKVClient().get(bytes("top-secret")).get(30, SECONDS))
+                            () -> client.getKVClient().get(bytes("top-secret")).get(TIMEOUT.toSeconds(), SECONDS))
                     .hasMessageContaining(DENIED);
         }
     }
@@ -802,7 +801,7 @@ class SecuredGatewayIT {
         NewPassword.Builder change = NewPassword.newBuilder()
                 .setUser(user)
                 .setPassword(PasswordKeys.of(password, salt).verifier());
-        try (WireConnection wire = member.connect(Duration.ofSeconds(30))) {
+        try (WireConnection wire = member.connect(TIMEOUT)) {
             wire.callOrThrow(
                     Request.newBuilder().setAccess(AccessRequest.newBuilder().setSetPassword(change)));
         } catch (IOException e) {

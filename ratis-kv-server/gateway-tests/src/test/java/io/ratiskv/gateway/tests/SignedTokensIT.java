@@ -1,6 +1,7 @@
 package io.ratiskv.gateway.tests;
 
 import static io.ratiskv.gateway.tests.TlsCaller.Transport.GRPC;
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -46,7 +47,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Java clients and callers of a gateway that have only a JWT. */
 class SignedTokensIT {
-    private static final Duration TIMEOUT = Duration.ofMinutes(1);
     private static final Duration LONG = Duration.ofHours(1);
     private static final Deque<AutoCloseable> OPEN = new ArrayDeque<>();
 
@@ -75,7 +75,7 @@ class SignedTokensIT {
         caller = opened(new TlsCaller(gateway.endpoint(), directory));
 
         admin = opened(client().certificates(files).build());
-        await().atMost(TIMEOUT).until(() -> admin.accessControl().status().required());
+        await().until(() -> admin.accessControl().status().required());
         admin.accessControl().grant("reader", List.of(Grant.of(Grant.Verb.READ, KeyRange.prefix("public/"))));
         for (String role : List.of("reader", "admin")) {
             admin.accessControl().addUser("pod-" + role, List.of(role));
@@ -83,8 +83,7 @@ class SignedTokensIT {
         }
         admin.put("public/a", "1");
         // Connects the gateway, and makes the member load the keys.
-        await().atMost(TIMEOUT)
-                .until(() -> get("public/a", issuer.token("admin", LONG)).startsWith("200"));
+        await().until(() -> get("public/a", issuer.token("admin", LONG)).startsWith("200"));
     }
 
     @AfterAll
@@ -104,7 +103,7 @@ class SignedTokensIT {
 
         admin.accessControl().removeTokenSubject("pod-reader", new TokenSubject(issuer.name(), "reader"));
 
-        await().atMost(TIMEOUT).until(() -> get("public/a", token).startsWith("401"));
+        await().until(() -> get("public/a", token).startsWith("401"));
     }
 
     @Test
@@ -114,7 +113,7 @@ class SignedTokensIT {
 
         assertThat(token).hasSizeBetween(16_200, 16_384);
         assertThat(get("public/a", token)).startsWith("200");
-        await().atMost(TIMEOUT).until(() -> watch(token).next(), line -> line.contains("created"));
+        await().until(() -> watch(token).next(), line -> line.contains("created"));
     }
 
     @Test
@@ -127,15 +126,13 @@ class SignedTokensIT {
 
         admin.accessControl().setQuota(new Quota(Quota.Holder.user("limited"), Quota.Resource.BYTES, 1_000));
 
-        await().atMost(TIMEOUT)
-                .untilAsserted(() -> assertThatThrownBy(() -> db.put("limited/" + UUID.randomUUID(), "x".repeat(2_000)))
-                        .isInstanceOf(QuotaExceededException.class));
+        await().untilAsserted(() -> assertThatThrownBy(() -> db.put("limited/" + UUID.randomUUID(), "x".repeat(2_000)))
+                .isInstanceOf(QuotaExceededException.class));
     }
 
     @Test
     void access_ends_with_the_last_token_and_a_renewal_keeps_a_lock_a_watch_and_a_consumer() throws Exception {
-        await().atMost(TIMEOUT)
-                .until(() -> watch(issuer.token("admin", LONG)).next(), line -> line.contains("created"));
+        await().until(() -> watch(issuer.token("admin", LONG)).next(), line -> line.contains("created"));
         Duration lifetime = Duration.ofSeconds(6);
         while (!outlastsFirstToken(lifetime)) {
             lifetime = lifetime.multipliedBy(3);
@@ -187,12 +184,11 @@ class SignedTokensIT {
         await().atMost(TIMEOUT.plus(lifetime))
                 .until(() -> get("public/a", first).startsWith("401"));
         assertThat(stream.next()).contains("server stopped");
-        await().atMost(TIMEOUT)
-                .untilAsserted(() -> assertThatThrownBy(() -> expiring.get("public/a"))
-                        .isInstanceOf(PermissionDeniedException.class)
-                        .hasMessageContaining("expired"));
+        await().untilAsserted(() -> assertThatThrownBy(() -> expiring.get("public/a"))
+                .isInstanceOf(PermissionDeniedException.class)
+                .hasMessageContaining("expired"));
         renewing.put(name, "1");
-        await().atMost(TIMEOUT).until(() -> changes.poll(TIMEOUT).orElseThrow() instanceof WatchItem.Changes);
+        await().until(() -> changes.poll(TIMEOUT).orElseThrow() instanceof WatchItem.Changes);
         admin.queues().send(Message.to(name).body("one"));
         jobs.poll(TIMEOUT).orElseThrow().done();
         assertThat(lock.isHeld()).isTrue();
@@ -206,8 +202,7 @@ class SignedTokensIT {
 
     private static String get(String key, String token) {
         // A stall can outlast the gateway's deadline.
-        return await().atMost(TIMEOUT)
-                .pollDelay(Duration.ZERO)
+        return await().pollDelay(Duration.ZERO)
                 .until(
                         () -> caller.get("/v1/keys/" + key, "Authorization", "Bearer " + token),
                         response -> !response.matches("(?s)50[34].*"));

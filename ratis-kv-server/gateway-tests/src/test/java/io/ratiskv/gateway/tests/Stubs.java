@@ -1,5 +1,7 @@
 package io.ratiskv.gateway.tests;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
+
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
@@ -21,7 +23,6 @@ import java.util.concurrent.TimeUnit;
 
 /** A plain gRPC connection to etcd or a gateway, without the retries of a client library. */
 final class Stubs implements AutoCloseable {
-    private static final int TIMEOUT_SECONDS = 60;
     private static final int SILENCE_SECONDS = 10;
 
     final ManagedChannel channel;
@@ -39,7 +40,7 @@ final class Stubs implements AutoCloseable {
     }
 
     static CallOptions options() {
-        return CallOptions.DEFAULT.withDeadlineAfter(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+        return CallOptions.DEFAULT.withDeadlineAfter(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     }
 
     <Q, R> R call(MethodDescriptor<Q, R> method, Q request) {
@@ -106,7 +107,7 @@ final class Stubs implements AutoCloseable {
         /** @param whenSilent runs after every few seconds without a response */
         R next(Runnable whenSilent) {
             try {
-                for (int waited = 0; waited < TIMEOUT_SECONDS; waited += SILENCE_SECONDS) {
+                for (int waited = 0; waited < TIMEOUT.toSeconds(); waited += SILENCE_SECONDS) {
                     R response = responses.poll(SILENCE_SECONDS, TimeUnit.SECONDS);
                     if (response != null) {
                         return response;
@@ -121,7 +122,7 @@ final class Stubs implements AutoCloseable {
         }
 
         Status status() {
-            return ended.orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS).join();
+            return ended.orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS).join();
         }
 
         @Override

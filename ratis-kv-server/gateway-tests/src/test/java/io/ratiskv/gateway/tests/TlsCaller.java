@@ -1,5 +1,6 @@
 package io.ratiskv.gateway.tests;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -28,7 +29,6 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -53,7 +53,7 @@ final class TlsCaller implements AutoCloseable {
     record Responses(BlockingQueue<String> lines) {
         String next() {
             try {
-                String line = lines.poll(30, SECONDS);
+                String line = lines.poll(TIMEOUT.toSeconds(), SECONDS);
                 assertThat(line).as("the next response").isNotNull();
                 return line;
             } catch (InterruptedException e) {
@@ -150,7 +150,7 @@ final class TlsCaller implements AutoCloseable {
     /** Returns the status and the body of a GET request. */
     String get(String path, String... header) throws IOException, InterruptedException {
         HttpRequest.Builder get =
-                HttpRequest.newBuilder(URI.create("https://" + endpoint + path)).timeout(Duration.ofSeconds(30));
+                HttpRequest.newBuilder(URI.create("https://" + endpoint + path)).timeout(TIMEOUT);
         HttpResponse<String> response = http.send(
                 (header.length == 0 ? get : get.headers(header)).build(), HttpResponse.BodyHandlers.ofString());
         return response.statusCode() + " " + response.body();

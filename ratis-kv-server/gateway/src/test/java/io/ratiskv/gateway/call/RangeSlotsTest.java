@@ -103,7 +103,7 @@ class RangeSlotsTest {
         read("ann 1");
         CompletableFuture<String> refused = slots.read(calls.of("bob"), Duration.ZERO, () -> start("bob 1"));
 
-        await().atMost(Duration.ofMinutes(1)).pollInSameThread().until(() -> {
+        await().pollInSameThread().until(() -> {
             calls.runTasks();
             return refused.isDone();
         });

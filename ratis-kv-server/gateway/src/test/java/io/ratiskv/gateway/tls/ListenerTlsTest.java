@@ -1,5 +1,6 @@
 package io.ratiskv.gateway.tls;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -44,13 +45,13 @@ class ListenerTlsTest {
         port = vertx.createHttpServer(options)
                 .requestHandler(request -> request.response().end())
                 .listen()
-                .await(30, SECONDS)
+                .await(TIMEOUT.toSeconds(), SECONDS)
                 .actualPort();
     }
 
     @AfterEach
     void close() throws TimeoutException {
-        vertx.close().await(30, SECONDS);
+        vertx.close().await(TIMEOUT.toSeconds(), SECONDS);
     }
 
     @Test
@@ -79,7 +80,7 @@ class ListenerTlsTest {
     void an_http_1_0_request_is_served_over_tls() throws IOException {
         SSLContext client = users.user("ann").ordinaryContext(members);
         try (SSLSocket socket = (SSLSocket) client.getSocketFactory().createSocket("127.0.0.1", port)) {
-            socket.setSoTimeout(30_000);
+            socket.setSoTimeout((int) TIMEOUT.toMillis());
             socket.getOutputStream().write("GET /readyz HTTP/1.0\r\n\r\n".getBytes(UTF_8));
 
             assertThat(new String(socket.getInputStream().readAllBytes(), UTF_8))
@@ -114,7 +115,7 @@ class ListenerTlsTest {
             SSLParameters parameters = new SSLParameters(null, new String[] {version});
             parameters.setApplicationProtocols(new String[] {protocol});
             socket.setSSLParameters(parameters);
-            socket.setSoTimeout(30_000);
+            socket.setSoTimeout((int) TIMEOUT.toMillis());
             socket.startHandshake();
             return new Handshake(socket.getSession().getPeerCertificates()[0], socket.getApplicationProtocol());
         }

@@ -1,5 +1,7 @@
 package io.ratiskv.server.raft.direct;
 
+import static io.ratiskv.testing.Timeouts.BEYOND_TIMEOUT;
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -36,7 +38,6 @@ import org.junit.jupiter.api.Test;
 
 /** A gRPC server with this port, before a Ratis that appends as the test wants. */
 class DirectPortTest {
-    private static final int TIMEOUT_MILLIS = 30_000;
     private static final int REQUEST_BYTES_MAX = 1024 * 1024;
     private static final Duration HANDSHAKE_MAX = Duration.ofSeconds(1);
     private static final ByteString SELF = ByteString.copyFromUtf8("n2~new");
@@ -55,7 +56,7 @@ class DirectPortTest {
 
     @BeforeEach
     void start() throws IOException {
-        start(Duration.ofMinutes(2));
+        start(BEYOND_TIMEOUT);
     }
 
     private void restartWithLittleTimeForHandshakes() throws IOException {
@@ -80,7 +81,8 @@ class DirectPortTest {
     void stop() throws InterruptedException {
         diskStandsStill.countDown();
         grpc.shutdownNow();
-        assertThat(grpc.awaitTermination(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)).isTrue();
+        assertThat(grpc.awaitTermination((int) TIMEOUT.toMillis(), TimeUnit.MILLISECONDS))
+                .isTrue();
     }
 
     @Test
@@ -97,7 +99,7 @@ class DirectPortTest {
     @Test
     void a_follower_responds_while_a_large_entry_arrives_but_acknowledges_nothing() throws IOException {
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), grpc.getPort())) {
-            socket.setSoTimeout(TIMEOUT_MILLIS);
+            socket.setSoTimeout((int) TIMEOUT.toMillis());
             FollowerConnection connection =
                     new FollowerConnection(socket.getInputStream(), socket.getOutputStream(), () -> {});
             connection.greet(Purpose.ENTRIES);
@@ -154,7 +156,7 @@ class DirectPortTest {
 
     private boolean grpcHasClosedASilentOne() throws IOException {
         try (Socket silent = new Socket(InetAddress.getLoopbackAddress(), grpc.getPort())) {
-            silent.setSoTimeout(TIMEOUT_MILLIS);
+            silent.setSoTimeout((int) TIMEOUT.toMillis());
             return silent.getInputStream().read() < 0;
         }
     }
@@ -162,7 +164,7 @@ class DirectPortTest {
     @Test
     void grpc_is_served_at_the_same_port() throws IOException {
         try (Socket http = new Socket(InetAddress.getLoopbackAddress(), grpc.getPort())) {
-            http.setSoTimeout(TIMEOUT_MILLIS);
+            http.setSoTimeout((int) TIMEOUT.toMillis());
             http.getOutputStream().write("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
             http.getOutputStream().write(new byte[] {0, 0, 0, 4, 0, 0, 0, 0, 0});
             byte[] head = http.getInputStream().readNBytes(9);
@@ -183,7 +185,7 @@ class DirectPortTest {
     @Test
     void a_client_that_does_not_wait_for_the_greeting_is_not_served() throws IOException {
         try (Socket hasty = new Socket(InetAddress.getLoopbackAddress(), grpc.getPort())) {
-            hasty.setSoTimeout(TIMEOUT_MILLIS);
+            hasty.setSoTimeout((int) TIMEOUT.toMillis());
             ByteArrayOutputStream both = new ByteArrayOutputStream();
             both.write(Wire.frame(Purpose.ENTRIES.greeting()));
             both.write(Wire.frame(entry(1)));
@@ -197,7 +199,7 @@ class DirectPortTest {
     void a_connection_with_an_incomplete_greeting_is_closed_after_the_handshake_timeout() throws IOException {
         restartWithLittleTimeForHandshakes();
         try (Socket slow = new Socket(InetAddress.getLoopbackAddress(), grpc.getPort())) {
-            slow.setSoTimeout(TIMEOUT_MILLIS);
+            slow.setSoTimeout((int) TIMEOUT.toMillis());
             slow.getOutputStream().write(0);
             assertThat(slow.getInputStream().read()).isNegative();
         }
@@ -247,7 +249,7 @@ class DirectPortTest {
             for (Socket leader : leaders) {
                 leader.getOutputStream().write(Wire.frame(Purpose.HEARTBEATS.greeting()));
             }
-            assertThat(grpc.shutdownNow().awaitTermination(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS))
+            assertThat(grpc.shutdownNow().awaitTermination((int) TIMEOUT.toMillis(), TimeUnit.MILLISECONDS))
                     .isTrue();
         } finally {
             for (Socket leader : leaders) {
@@ -283,7 +285,7 @@ class DirectPortTest {
                 .setId("n2~new")
                 .setAddress("127.0.0.1:" + port)
                 .build();
-        return dialer.dial(follower, purpose, TIMEOUT_MILLIS);
+        return dialer.dial(follower, purpose, (int) TIMEOUT.toMillis());
     }
 
     private static AppendEntriesRequestProto.Builder request() {
@@ -314,7 +316,7 @@ class DirectPortTest {
         }
         if (index == SLOW) {
             try {
-                interrupted.complete(!diskStandsStill.await(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS));
+                interrupted.complete(!diskStandsStill.await((int) TIMEOUT.toMillis(), TimeUnit.MILLISECONDS));
             } catch (InterruptedException e) {
                 interrupted.complete(true);
             }

@@ -98,8 +98,7 @@ class KeptTablesTest {
     }
 
     private KeptTablesResponse find(SnapshotManifest snapshot) {
-        return await().atMost(Duration.ofSeconds(60))
-                .pollInterval(Duration.ofMillis(1))
+        return await().pollInterval(Duration.ofMillis(1))
                 .until(() -> tables.find(snapshot).get(), response -> !response.getPending());
     }
 

@@ -1,5 +1,6 @@
 package io.ratiskv.server.raft.disk;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ratiskv.server.raft.disk.SnapshotArchive.Stored;
@@ -171,7 +172,7 @@ class SnapshotVerifierTest {
     }
 
     private boolean maySend(Stored snapshot) throws Exception {
-        return verifier.verify(snapshot).get(1, TimeUnit.MINUTES);
+        return verifier.verify(snapshot).get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     }
 
     private void steps(int count) {

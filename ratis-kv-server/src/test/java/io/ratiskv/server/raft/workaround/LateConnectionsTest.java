@@ -1,5 +1,6 @@
 package io.ratiskv.server.raft.workaround;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -21,7 +22,6 @@ import org.apache.ratis.thirdparty.io.netty.util.AsciiString;
 import org.junit.jupiter.api.Test;
 
 class LateConnectionsTest {
-    private static final long TIMEOUT_SECONDS = 30;
 
     private final CompletableFuture<Boolean> settingUp = new CompletableFuture<>();
     private final CompletableFuture<Boolean> shutdownReturned = new CompletableFuture<>();
@@ -39,13 +39,13 @@ class LateConnectionsTest {
         @Override
         public ChannelHandler newHandler(GrpcHttp2ConnectionHandler connection) {
             settingUp.complete(true);
-            commandsWritten.orTimeout(TIMEOUT_SECONDS, SECONDS).join();
+            commandsWritten.orTimeout(TIMEOUT.toSeconds(), SECONDS).join();
             return plaintext.newHandler(connection);
         }
 
         @Override
         public void close() {
-            shutdownReturned.orTimeout(TIMEOUT_SECONDS, SECONDS).join();
+            shutdownReturned.orTimeout(TIMEOUT.toSeconds(), SECONDS).join();
         }
     }
 
@@ -62,16 +62,16 @@ class LateConnectionsTest {
                 .start();
         try (Socket peer = new Socket(InetAddress.getLoopbackAddress(), grpc.getPort())) {
             peer.getOutputStream().write("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n\0\0\0\4\0\0\0\0\0".getBytes(US_ASCII));
-            settingUp.get(TIMEOUT_SECONDS, SECONDS);
+            settingUp.get(TIMEOUT.toSeconds(), SECONDS);
 
             grpc.shutdownNow();
             shutdownReturned.complete(true);
             boss.execute(() -> commandsWritten.complete(true));
 
-            assertThat(grpc.awaitTermination(TIMEOUT_SECONDS, SECONDS)).isTrue();
+            assertThat(grpc.awaitTermination(TIMEOUT.toSeconds(), SECONDS)).isTrue();
         } finally {
-            boss.shutdownGracefully(0, 0, SECONDS).await(TIMEOUT_SECONDS, SECONDS);
-            worker.shutdownGracefully(0, 0, SECONDS).await(TIMEOUT_SECONDS, SECONDS);
+            boss.shutdownGracefully(0, 0, SECONDS).await(TIMEOUT.toSeconds(), SECONDS);
+            worker.shutdownGracefully(0, 0, SECONDS).await(TIMEOUT.toSeconds(), SECONDS);
         }
     }
 }

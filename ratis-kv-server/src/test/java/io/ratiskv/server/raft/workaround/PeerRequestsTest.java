@@ -1,5 +1,6 @@
 package io.ratiskv.server.raft.workaround;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -31,7 +32,6 @@ import org.junit.jupiter.api.Test;
  * Before a Ratis that appends and votes as the test wants. Its log holds entries up to 9, all of them on disk at first.
  */
 class PeerRequestsTest {
-    private static final long TIMEOUT_SECONDS = 30;
     private static final long SLOW = 1;
     private static final long TERM = 4;
 
@@ -85,8 +85,8 @@ class PeerRequestsTest {
         CompletableFuture<Void> second = CompletableFuture.runAsync(() -> append(2));
         awaitWaiting(second);
         goOn.countDown();
-        second.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
-        first.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+        second.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+        first.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         assertThat(done).filteredOn(step -> step.startsWith("appended")).containsExactly("appended 1", "appended 2");
     }
 
@@ -96,8 +96,8 @@ class PeerRequestsTest {
         CompletableFuture<Void> vote = CompletableFuture.runAsync(this::vote);
         awaitWaiting(vote);
         goOn.countDown();
-        vote.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
-        append.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+        vote.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+        append.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         assertThat(done).startsWith("appended 1", "voted");
     }
 
@@ -107,7 +107,7 @@ class PeerRequestsTest {
         assertThat(guarded.appendEntriesAsync(AppendEntriesRequestProto.getDefaultInstance()))
                 .isCompleted();
         goOn.countDown();
-        append.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+        append.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     }
 
     @Test
@@ -128,7 +128,7 @@ class PeerRequestsTest {
         CompletableFuture<AppendEntriesReplyProto> reply = append(9);
         assertThat(reply).isNotDone();
         syncedEnd = 9;
-        await().atMost(TIMEOUT_SECONDS, TimeUnit.SECONDS).until(reply::isDone);
+        await().until(reply::isDone);
         assertThat(reply).isCompleted();
     }
 
@@ -160,8 +160,8 @@ class PeerRequestsTest {
         CompletableFuture<Void> election = CompletableFuture.runAsync(this::startElection);
         awaitWaiting(election);
         goOn.countDown();
-        election.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
-        append.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+        election.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+        append.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         assertThat(done).containsExactly("appended 1", "startLeaderElection");
     }
 
@@ -206,13 +206,13 @@ class PeerRequestsTest {
 
     private CompletableFuture<Void> slowAppend() throws InterruptedException {
         CompletableFuture<Void> append = CompletableFuture.runAsync(() -> append(SLOW));
-        assertThat(appending.await(TIMEOUT_SECONDS, TimeUnit.SECONDS)).isTrue();
+        assertThat(appending.await(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
         return append;
     }
 
     /** Waits until it is queued; without a queue it would finish shortly. */
     private void awaitWaiting(CompletableFuture<Void> other) {
-        await().atMost(TIMEOUT_SECONDS, TimeUnit.SECONDS).until(() -> requests.isAwaited() || other.isDone());
+        await().until(() -> requests.isAwaited() || other.isDone());
     }
 
     private CompletableFuture<AppendEntriesReplyProto> append(long index) {
@@ -298,7 +298,7 @@ class PeerRequestsTest {
         long index = request.getEntries(0).getIndex();
         if (index == SLOW) {
             appending.countDown();
-            assertThat(goOn.await(TIMEOUT_SECONDS, TimeUnit.SECONDS)).isTrue();
+            assertThat(goOn.await(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
         }
         done.add("appended " + index);
         AppendEntriesReplyProto reply =

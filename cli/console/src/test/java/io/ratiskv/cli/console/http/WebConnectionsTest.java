@@ -1,5 +1,6 @@
 package io.ratiskv.cli.console.http;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -7,7 +8,6 @@ import static org.awaitility.Awaitility.await;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
@@ -54,7 +54,7 @@ final class WebConnectionsTest {
                 + "GET /second HTTP/1.1\r\nHost: h\r\n\r\nGET /third HTTP/1.1\r\nHost: h\r\nConnection: close\r\n\r\n");
 
         assertThat(text(browser)).containsSubsequence("\"/a b hi\"", "HTTP/1.1 200", "\"/second \"", "\"/third \"");
-        WebRequest first = requests.poll(10, TimeUnit.SECONDS);
+        WebRequest first = requests.poll(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         assertThat(first.query()).containsEntry("x", "ü");
         assertThat(first.header("host")).isEqualTo("h");
         assertThat(first.peer()).isEqualTo("127.0.0.1");
@@ -107,7 +107,7 @@ final class WebConnectionsTest {
     @Test
     void an_http_1_0_client_gets_events_without_chunked_encoding() throws Exception {
         Socket proxy = call("GET /events HTTP/1.0\r\n\r\n");
-        await().atMost(Duration.ofMinutes(1)).until(events::hasSubscribers);
+        await().until(events::hasSubscribers);
         events.submit("data: 1\n\n");
         events.close();
         assertThat(text(proxy)).doesNotContain("chunked").endsWith("\r\n\r\ndata: 1\n\n");
@@ -128,7 +128,7 @@ final class WebConnectionsTest {
     private Socket call(String words) throws IOException {
         Socket browser = new Socket(InetAddress.getLoopbackAddress(), port.port());
         browsers.add(browser);
-        browser.setSoTimeout(30_000);
+        browser.setSoTimeout((int) TIMEOUT.toMillis());
         browser.getOutputStream().write(words.getBytes(UTF_8));
         return browser;
     }

@@ -6,7 +6,6 @@ import static org.awaitility.Awaitility.await;
 import io.ratiskv.cli.bench.load.Data;
 import io.ratiskv.cli.bench.load.Target;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.Test;
@@ -38,7 +37,7 @@ class ZooKeeperIT {
             Set<Integer> seen = ConcurrentHashMap.newKeySet();
             try (AutoCloseable watch = target.watch(0, seen::add).join()) {
                 target.txn(0, new int[] {7, 300}, new int[] {3, 4}).join();
-                await().atMost(Duration.ofSeconds(5)).until(() -> seen.equals(Set.of(7, 300)));
+                await().until(() -> seen.equals(Set.of(7, 300)));
             }
 
             long version = target.version(0, 7).join();

@@ -1,11 +1,12 @@
 package io.ratiskv.jepsen.system.services;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.http.client.SimpleClientHttpRequestFactory;
 import org.springframework.web.client.RestClient;
@@ -28,7 +29,7 @@ final class Peer {
 
     RestClient.Builder client() {
         SimpleClientHttpRequestFactory requests = new SimpleClientHttpRequestFactory();
-        requests.setReadTimeout(Duration.ofSeconds(30));
+        requests.setReadTimeout(TIMEOUT);
         return RestClient.builder().requestFactory(requests);
     }
 }

@@ -1,5 +1,6 @@
 package io.ratiskv.examples.shop;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -17,7 +18,6 @@ import io.ratiskv.junit.KvCluster;
 import io.ratiskv.testing.tls.TestCertificates;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -48,7 +48,7 @@ class SecuredShopIT {
                 KvClient operator = KvClient.builder()
                         .endpoints(cluster.endpoints())
                         .certificates(member)
-                        .deadline(Duration.ofMinutes(1))
+                        .deadline(TIMEOUT)
                         .build()) {
             secure(operator.accessControl());
             operator.put("stock/apples", "3");
@@ -58,8 +58,7 @@ class SecuredShopIT {
                 Orders orders = shop.getBean(Orders.class);
                 orders.place("1", "apples");
 
-                await().atMost(Duration.ofMinutes(1))
-                        .untilAsserted(() -> assertThat(orders.state("1")).isEqualTo("shipped"));
+                await().untilAsserted(() -> assertThat(orders.state("1")).isEqualTo("shipped"));
                 assertThatThrownBy(() -> shipping.getBean(KvClient.class).get("stock/apples"))
                         .isInstanceOf(PermissionDeniedException.class);
             }

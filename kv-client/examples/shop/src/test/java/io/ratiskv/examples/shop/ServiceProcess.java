@@ -1,5 +1,6 @@
 package io.ratiskv.examples.shop;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.awaitility.Awaitility.await;
 
 import io.ratiskv.client.KvClient;
@@ -12,7 +13,6 @@ import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
@@ -50,7 +50,7 @@ final class ServiceProcess {
 
     /** Waits until the service responds to requests or, if it has no port, consumes messages. */
     void awaitReady(KvClient db) {
-        await().atMost(Duration.ofMinutes(1)).until(() -> {
+        await().atMost(TIMEOUT).until(() -> {
             if (!process.isAlive()) {
                 throw new AssertionError(service.getSimpleName() + " has ended: " + Files.readString(log));
             }
@@ -73,7 +73,7 @@ final class ServiceProcess {
     /** Stops the service gracefully and waits for it to exit. */
     void stop() throws InterruptedException {
         process.destroy();
-        if (!process.waitFor(1, TimeUnit.MINUTES)) {
+        if (!process.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
             throw new AssertionError(service.getSimpleName() + " does not end");
         }
     }

@@ -1,5 +1,6 @@
 package io.ratiskv.examples.shop;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -17,7 +18,6 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -102,12 +102,11 @@ class ShopIT {
             }
             customer.awaitFurther(orders);
             customer.open = false;
-            orders.get(1, TimeUnit.MINUTES);
+            orders.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
 
-            await().atMost(Duration.ofMinutes(1))
-                    .untilAsserted(() -> assertThat(client.scan(Range.prefix("orders/many-"))
-                                    .filter(order -> order.valueText().contains("\"shipped\"")))
-                            .hasSize(customer.placed.get()));
+            await().untilAsserted(() -> assertThat(client.scan(Range.prefix("orders/many-"))
+                            .filter(order -> order.valueText().contains("\"shipped\"")))
+                    .hasSize(customer.placed.get()));
             System.out.printf(
                     "%d orders placed and shipped, none failed; the slowest took %d ms%n",
                     customer.placed.get(), customer.slowestMillis);
@@ -173,14 +172,13 @@ class ShopIT {
 
         void awaitFurther(CompletableFuture<Void> orders) {
             int before = placed.get();
-            await().atMost(Duration.ofMinutes(1)).until(() -> orders.isDone() || placed.get() > before + 10);
+            await().until(() -> orders.isDone() || placed.get() > before + 10);
             assertThat(orders).isNotDone();
         }
     }
 
     private static void awaitShipped(Orders orders, String id) {
-        await().atMost(Duration.ofSeconds(30))
-                .untilAsserted(() -> assertThat(orders.state(id)).isEqualTo("shipped"));
+        await().untilAsserted(() -> assertThat(orders.state(id)).isEqualTo("shipped"));
     }
 
     private static ConfigurableApplicationContext start(Class<?> service) {

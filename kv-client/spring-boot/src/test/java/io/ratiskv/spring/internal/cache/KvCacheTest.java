@@ -1,5 +1,6 @@
 package io.ratiskv.spring.internal.cache;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -203,8 +204,8 @@ class KvCacheTest {
         CompletableFuture<String> one = load(cache, bothLoad, 0, 64_001);
         CompletableFuture<String> other = load(cache, bothLoad, 1, 64_000);
 
-        assertThat(one.get(10, TimeUnit.SECONDS)).isEqualTo("needed");
-        assertThat(other.get(10, TimeUnit.SECONDS)).isEqualTo("needed");
+        assertThat(one.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isEqualTo("needed");
+        assertThat(other.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isEqualTo("needed");
     }
 
     private static CompletableFuture<String> load(Cache cache, CyclicBarrier bothLoad, int key, int needed) {

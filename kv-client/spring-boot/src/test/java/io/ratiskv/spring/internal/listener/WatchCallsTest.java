@@ -1,11 +1,11 @@
 package io.ratiskv.spring.internal.listener;
 
+import static io.ratiskv.testing.Timeouts.BEYOND_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.ratiskv.client.WatchItem;
 import io.ratiskv.spring.KvListener;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -28,8 +28,7 @@ class WatchCallsTest {
     void close_waits_for_the_running_listener_call_and_no_further_call_starts() throws Exception {
         Slow bean = new Slow();
         var method = Slow.class.getDeclaredMethod("changed", WatchItem.class);
-        WatchCalls calls =
-                new WatchCalls(new ListenerMethod(bean, method), true, event -> event, Duration.ofMinutes(1));
+        WatchCalls calls = new WatchCalls(new ListenerMethod(bean, method), true, event -> event, BEYOND_TIMEOUT);
         CompletableFuture<Void> items = CompletableFuture.runAsync(() -> {
             calls.told(new WatchItem.Progress(1));
             calls.told(new WatchItem.Progress(2));

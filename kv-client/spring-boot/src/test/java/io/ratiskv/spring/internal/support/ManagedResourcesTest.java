@@ -1,5 +1,6 @@
 package io.ratiskv.spring.internal.support;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -67,7 +68,7 @@ class ManagedResourcesTest {
         AtomicInteger met = new AtomicInteger();
         Supplier<AutoCloseable> open = () -> () -> {
             closing.countDown();
-            if (closing.await(5, TimeUnit.SECONDS)) {
+            if (closing.await(TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
                 met.incrementAndGet();
             }
         };

@@ -1,5 +1,6 @@
 package io.ratiskv.sync.internal.relay;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -16,7 +17,7 @@ final class ReadAheadTest {
     void an_interrupted_job_waits_for_its_read_and_learns_of_its_failure() {
         ReadAhead<Boolean> ahead = ReadAhead.start(() -> {
             try {
-                return response.tryAcquire(1, TimeUnit.MINUTES);
+                return response.tryAcquire(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
             } catch (InterruptedException e) {
                 throw new SQLException("the read has ended", e);
             }

@@ -1,5 +1,6 @@
 package io.ratiskv.client.internal.connection.retry;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
@@ -111,7 +112,7 @@ class ThrottleTest {
         };
         Throttle shared = new Throttle(new Throttling(1.2, Duration.ofSeconds(1)), clock, new Random(1));
         meanwhile.add(
-                () -> assertThat(CompletableFuture.runAsync(shared::enter)).succeedsWithin(Duration.ofSeconds(20)));
+                () -> assertThat(CompletableFuture.runAsync(shared::enter)).succeedsWithin(TIMEOUT));
 
         shared.enter();
 

@@ -1,5 +1,6 @@
 package io.ratiskv.client.internal.connection.threads;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.channel.embedded.EmbeddedChannel;
@@ -58,7 +59,7 @@ class CallbacksTest {
         network.runPendingTasks();
         callbacks.close();
 
-        assertThat(last.await(10, TimeUnit.SECONDS)).isTrue();
+        assertThat(last.await(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
         closed.countDown();
     }
 

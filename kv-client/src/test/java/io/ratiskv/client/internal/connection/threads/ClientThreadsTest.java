@@ -1,5 +1,6 @@
 package io.ratiskv.client.internal.connection.threads;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -23,10 +24,10 @@ final class ClientThreadsTest {
                 listeners.execute(end::acquireUninterruptibly);
             }
             CompletableFuture<String> oneMore = CompletableFuture.supplyAsync(() -> "done", listeners);
-            await().atMost(30, TimeUnit.SECONDS).until(() -> end.getQueueLength() == ClientThreads.POOL_MAX);
+            await().until(() -> end.getQueueLength() == ClientThreads.POOL_MAX);
             assertThat(oneMore).isNotDone();
             end.release();
-            assertThat(oneMore.get(10, TimeUnit.SECONDS)).isEqualTo("done");
+            assertThat(oneMore.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isEqualTo("done");
         } finally {
             end.release(ClientThreads.POOL_MAX);
             threads.close();
@@ -44,7 +45,7 @@ final class ClientThreadsTest {
             try {
                 CompletableFuture<ClassLoader> used = CompletableFuture.supplyAsync(
                         () -> Thread.currentThread().getContextClassLoader(), threads.callbacks(CallbackKind.FUTURE));
-                assertThat(used.get(10, TimeUnit.SECONDS)).isSameAs(application);
+                assertThat(used.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isSameAs(application);
             } finally {
                 threads.close();
             }

@@ -1,5 +1,6 @@
 package io.ratiskv.client.internal.connection.transport;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ratiskv.client.simulation.SimulatedThread;
@@ -58,7 +59,7 @@ class TokensTest {
         try {
             for (int i = 0; i < 20; i++) {
                 tokens.fetch();
-                assertThat(called.tryAcquire(30, TimeUnit.SECONDS))
+                assertThat(called.tryAcquire(TIMEOUT.toSeconds(), TimeUnit.SECONDS))
                         .as("call %d", i)
                         .isTrue();
                 time.run(Tokens.SUPPLIER_TIMEOUT.plusMillis(1).toNanos());
