@@ -32,8 +32,8 @@ import org.jspecify.annotations.Nullable;
  * it, an annotation disables it, or its tags are wrong.
  */
 final class TestSelection {
-    private static final Set<String> UNIT_TAGS = Set.of("extended", "soak");
-    private static final Set<String> INTEGRATION_TAGS = Set.of("smoke", "soak", "shortened");
+    private static final Set<String> UNIT_TAGS = Set.of("extended", "soak", "real-time");
+    private static final Set<String> INTEGRATION_TAGS = Set.of("smoke", "soak", "shortened", "real-time");
     private static final Pattern TAG = Pattern.compile("[@.]Tag\\((?:value = )?\"([^\"]*)\"\\)");
 
     /** The conditions that a supported machine meets: Linux, JDK 21, and an installed server. */
