@@ -1,5 +1,6 @@
 package io.ratiskv.cli;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ratiskv.client.KvClient;
@@ -10,7 +11,6 @@ import io.ratiskv.server.consensus.ReplicatedLog;
 import io.ratiskv.server.raft.RatisMember;
 import io.ratiskv.server.testing.EmbeddedCluster;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -28,7 +28,7 @@ final class StalledLeaderIT {
             cluster.members().forEach(member -> member.parts(new HangingProposal()));
             try (KvClient db = KvClient.builder()
                     .endpoints(cluster.start().endpoints().split(",", -1))
-                    .deadline(Duration.ofSeconds(40))
+                    .deadline(TIMEOUT)
                     .build()) {
                 long before = db.put("key", "before").revision();
                 hangsNext.set(true);

@@ -34,9 +34,9 @@ class AddressChangeIT {
     @Test
     void a_candidate_reaches_a_voter_that_has_moved() {
         RequiredTools.require(Hosts.unavailable());
-        // With the default election timeouts, a busy machine is less likely to move leadership between the steps.
         underLoad(
                 ClusterSpec.named("moved-voter")
+                        .longElectionTimeouts()
                         .setting("storage.min-free-bytes", "0")
                         .hosts(),
                 (cluster, operator) -> {

@@ -54,7 +54,7 @@ class ArchiveIT {
     /** Without root there are no partitions. */
     @Test
     void an_archive_that_is_written_during_faults_restores_random_revisions() throws IOException {
-        ClusterSpec spec = Scenario.spec("archive-faults").proxied(SEED);
+        ClusterSpec spec = Scenario.specForElections("archive-faults").proxied(SEED);
         try (LocalCluster cluster = LocalCluster.start(Hosts.unavailable().isEmpty() ? spec.hosts() : spec);
                 Scenario scenario = new Scenario()) {
             ClusterArchive archive = new ClusterArchive(cluster, Jit.QUICK);
@@ -109,8 +109,8 @@ class ArchiveIT {
     /** The old members are this build, limited to log format 4. */
     @Test
     void a_restore_crosses_an_upgrade_and_the_change_from_log_format_4_to_5() throws IOException {
-        try (LocalCluster cluster =
-                        LocalCluster.prepare(Scenario.spec("archive-upgrade").setting("raft.log-format", "4"));
+        try (LocalCluster cluster = LocalCluster.prepare(
+                        Scenario.specForElections("archive-upgrade").setting("raft.log-format", "4"));
                 Scenario scenario = new Scenario()) {
             Map<Member, ServerCommand> upgraded = new HashMap<>();
             for (Member member : cluster.members()) {

@@ -58,8 +58,8 @@ class CertificateExchangeIT {
     @Test
     void authorities_certificates_and_a_password_are_exchanged_without_a_failed_request() throws Exception {
         ExecutorService writers = Executors.newFixedThreadPool(WRITERS + 1);
-        try (LocalCluster started =
-                        LocalCluster.start(ClusterSpec.named("certificates").secured());
+        try (LocalCluster started = LocalCluster.start(
+                        ClusterSpec.named("certificates").longElectionTimeouts().secured());
                 KvClient client = Identity.of(KvClient.builder())
                         .endpoints(started.endpoints().split(","))
                         .build()) {

@@ -56,7 +56,7 @@ class ForgottenEntriesIT {
     @Tag("soak")
     void an_old_copy_is_detected_when_a_witness_responds_after_the_start() {
         // The witness must not lead, or it would send the missing entries before it is asked.
-        try (LocalCluster cluster = LocalCluster.start(Scenario.spec("late-witness")
+        try (LocalCluster cluster = LocalCluster.start(Scenario.specForElections("late-witness")
                         .setting("n1", "raft.election-timeout-min", "60s")
                         .setting("n1", "raft.election-timeout-max", "120s"));
                 Scenario scenario = new Scenario()) {
@@ -87,8 +87,8 @@ class ForgottenEntriesIT {
     @Test
     @Tag("soak")
     void the_only_member_with_a_lost_committed_entry_rejects_a_snapshot_exits_and_keeps_its_log() throws IOException {
-        try (LocalCluster cluster =
-                        LocalCluster.start(Scenario.spec("only-witness").setting("raft.log-preserved-entries", "0"));
+        try (LocalCluster cluster = LocalCluster.start(
+                        Scenario.specForElections("only-witness").setting("raft.log-preserved-entries", "0"));
                 Scenario scenario = new Scenario()) {
             Member witness = cluster.member("n1");
             Member victim = cluster.member("n2");

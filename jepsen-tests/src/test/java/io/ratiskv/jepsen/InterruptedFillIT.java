@@ -46,10 +46,8 @@ class InterruptedFillIT {
 
     private void start(ClusterSpec spec) {
         // The tests read messages that the logging configuration on their class path omits.
-        cluster = LocalCluster.start(spec.jvm("-Dlogback.configurationFile=logback.xml")
-                .setting("raft.election-timeout-min", "3s")
-                .setting("raft.election-timeout-max", "6s")
-                .setting("raft.log-segment-bytes", "8MiB"));
+        cluster = LocalCluster.start(
+                spec.jvm("-Dlogback.configurationFile=logback.xml").setting("raft.log-segment-bytes", "8MiB"));
         client = scenario.client(cluster);
         filled = cluster.follower();
     }

@@ -31,7 +31,7 @@ class LaggingMemberIT {
     @Test
     @Tag("soak")
     void a_wiped_member_catches_up_after_a_long_absence_under_write_load() {
-        try (LocalCluster cluster = LocalCluster.start(Scenario.spec("wiped-long-away"));
+        try (LocalCluster cluster = LocalCluster.start(Scenario.specForElections("wiped-long-away"));
                 Scenario scenario = new Scenario()) {
             List<KvClient> clients = scenario.clients(cluster, 2);
             Member follower = cluster.follower();

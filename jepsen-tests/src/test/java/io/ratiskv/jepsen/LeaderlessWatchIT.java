@@ -24,8 +24,8 @@ class LeaderlessWatchIT {
     @Test
     void a_member_without_a_leader_ends_its_watch_and_the_client_resumes_without_missing_events()
             throws InterruptedException {
-        try (LocalCluster cluster =
-                        LocalCluster.start(Scenario.spec("leaderless-watch").setting("watch.leaderless", "1s"));
+        try (LocalCluster cluster = LocalCluster.start(
+                        Scenario.specForElections("leaderless-watch").setting("watch.leaderless", "1s"));
                 Scenario scenario = new Scenario()) {
             KvClient client = scenario.client(cluster);
             Member leader = cluster.awaitLeader(TIMEOUT);

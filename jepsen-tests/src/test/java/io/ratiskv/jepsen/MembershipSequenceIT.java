@@ -88,7 +88,7 @@ class MembershipSequenceIT {
     private static void run(int founders, long seed, int steps) throws IOException {
         System.out.println("Founders: " + founders + ". Repeat with -Dmembership.seed=" + seed);
         // Each step starts at most one new member.
-        try (LocalCluster cluster = LocalCluster.prepare(Scenario.spec("membership-sequence-" + founders)
+        try (LocalCluster cluster = LocalCluster.prepare(Scenario.specForElections("membership-sequence-" + founders)
                         .members(3 + steps)
                         .founders(founders));
                 Sequence sequence = new Sequence(cluster, founders, new Random(seed))) {

@@ -25,7 +25,7 @@ class NemesesIT {
     @Test
     @Tag("soak")
     void compaction_succeeds_whichever_member_is_asked_first() {
-        try (LocalCluster cluster = LocalCluster.start(Scenario.spec("nemeses-compact"));
+        try (LocalCluster cluster = LocalCluster.start(Scenario.specForElections("nemeses-compact"));
                 Scenario scenario = new Scenario()) {
             Nemesis compact = Nemeses.of(cluster).named("compact");
             KvClient client = scenario.client(cluster);
@@ -41,13 +41,13 @@ class NemesesIT {
     @Test
     @Tag("soak")
     void every_available_fault_kind_takes_effect_and_is_healed() {
-        tryEach(Scenario.spec("nemeses-all").everyFault(TestSeed.get()), "all");
+        tryEach(Scenario.specForElections("nemeses-all").everyFault(TestSeed.get()), "all");
     }
 
     @Test
     @Tag("soak")
     void a_member_at_another_members_address_is_not_mistaken_for_it() {
-        tryEach(Scenario.spec("nemeses-taken-address").members(5), "taken-address");
+        tryEach(Scenario.specForElections("nemeses-taken-address").members(5), "taken-address");
     }
 
     private static void tryEach(ClusterSpec spec, String faults) {

@@ -23,8 +23,8 @@ class RejectedConnectionsIT {
     @Test
     void a_follower_whose_connections_are_refused_does_not_depose_the_leader() {
         RequiredTools.require(Hosts.unavailable());
-        try (LocalCluster cluster =
-                        LocalCluster.start(Scenario.spec("rejected-connections").hosts());
+        try (LocalCluster cluster = LocalCluster.start(
+                        Scenario.specForElections("rejected-connections").hosts());
                 Scenario scenario = new Scenario()) {
             KvClient client = scenario.client(cluster);
             Member leader = cluster.awaitLeader(TIMEOUT);

@@ -58,8 +58,8 @@ class RevocationRaceIT {
     void no_write_read_or_watch_event_is_permitted_after_an_acknowledged_role_revocation() throws Exception {
         ExecutorService threads = Executors.newCachedThreadPool();
         Queue<Forbidden> forbidden = new ConcurrentLinkedQueue<>();
-        try (LocalCluster cluster =
-                        LocalCluster.start(ClusterSpec.named("revocation").secured());
+        try (LocalCluster cluster = LocalCluster.start(
+                        ClusterSpec.named("revocation").longElectionTimeouts().secured());
                 KvClient admin = Identity.of(KvClient.builder())
                         .endpoints(cluster.endpoints().split(","))
                         .deadline(TIMEOUT)

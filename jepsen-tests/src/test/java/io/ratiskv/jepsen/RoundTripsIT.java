@@ -71,7 +71,7 @@ class RoundTripsIT {
 
     @BeforeAll
     void start(@TempDir Path directory) throws Exception {
-        cluster = EmbeddedCluster.of(directory, 3, "--raft.election-timeout-min=3s", "--raft.election-timeout-max=6s");
+        cluster = EmbeddedCluster.of(directory, 3);
         cluster.members().forEach(member -> member.parts(new Counting(member)));
         cluster.start().members().forEach(EmbeddedMember::awaitReady);
         await().until(() -> logs.values().stream().anyMatch(log -> log.roundTripNanos() >= DISTANCE.toNanos()));

@@ -39,11 +39,14 @@ final class Scenario implements AutoCloseable {
 
     private final List<KvClient> clients = new ArrayList<>();
 
-    /** Members that elect quickly but outlast a busy machine, and keep little in memory. */
+    /** Members that outlast a busy machine without an election, and keep little in memory. */
     static ClusterSpec spec(String name) {
+        return specForElections(name).longElectionTimeouts();
+    }
+
+    /** The same with the default election timeouts, for a test in which they expire, or must not. */
+    static ClusterSpec specForElections(String name) {
         return ClusterSpec.named(name)
-                .setting("raft.election-timeout-min", "700ms")
-                .setting("raft.election-timeout-max", "1400ms")
                 .setting("storage.block-cache-bytes", "8MiB")
                 .setting("storage.write-buffer-bytes", "8MiB")
                 .setting("storage.min-free-bytes", "0");

@@ -18,8 +18,8 @@ class SlowDiskIT {
     @Test
     void a_leader_with_a_slow_disk_is_replaced_without_losing_writes() {
         RequiredTools.require(NativeCode.unavailable());
-        try (LocalCluster cluster =
-                        LocalCluster.start(Scenario.spec("slow-disk").diskFaults());
+        try (LocalCluster cluster = LocalCluster.start(
+                        Scenario.specForElections("slow-disk").diskFaults());
                 Scenario scenario = new Scenario()) {
             List<KvClient> clients = scenario.clients(cluster, 2);
             LedgerWorkload ledger = LedgerWorkload.start("ledger/", clients, 4);
@@ -35,7 +35,7 @@ class SlowDiskIT {
     @Test
     void a_killed_leader_is_replaced_in_at_most_two_terms_although_all_disks_are_slow() {
         RequiredTools.require(NativeCode.unavailable());
-        try (LocalCluster cluster = LocalCluster.start(Scenario.spec("slow-disks")
+        try (LocalCluster cluster = LocalCluster.start(Scenario.specForElections("slow-disks")
                 .diskFaults()
                 .setting("raft.election-timeout-min", "1s")
                 .setting("raft.election-timeout-max", "2s"))) {

@@ -281,8 +281,7 @@ class SpaceIT {
                 .setting("compaction.pressed-retain-time", "1s")
                 .setting("storage.quota-bytes", "0")
                 .setting("storage.min-free-bytes", "0")
-                .setting("raft.election-timeout-min", "2s")
-                .setting("raft.election-timeout-max", "4s");
+                .longElectionTimeouts();
     }
 
     /** Elections on a busy machine are no matter here. */

@@ -1,6 +1,7 @@
 package io.ratiskv.jepsen.cluster;
 
 import io.ratiskv.jepsen.fault.NativeCode;
+import io.ratiskv.testing.Timeouts;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -104,6 +105,12 @@ public final class ClusterSpec {
      */
     public static ClusterSpec named(String name) {
         return new ClusterSpec(name);
+    }
+
+    /** Keeps a busy machine from causing elections. A killed leader is still replaced at once. */
+    public ClusterSpec longElectionTimeouts() {
+        settings.putAll(Timeouts.LONG_ELECTION_TIMEOUTS);
+        return this;
     }
 
     /** Number of members. */

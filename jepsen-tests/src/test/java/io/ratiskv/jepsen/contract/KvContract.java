@@ -41,8 +41,7 @@ abstract class KvContract
     void start() {
         cluster = startCluster(ClusterSpec.named("contract-" + members)
                 .members(members)
-                .setting("raft.election-timeout-min", "700ms")
-                .setting("raft.election-timeout-max", "1400ms")
+                .longElectionTimeouts()
                 .setting("storage.block-cache-bytes", "8MiB")
                 .setting("storage.write-buffer-bytes", "8MiB")
                 .setting("storage.min-free-bytes", "0")

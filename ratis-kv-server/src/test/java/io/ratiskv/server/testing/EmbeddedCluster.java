@@ -1,6 +1,7 @@
 package io.ratiskv.server.testing;
 
 import io.ratiskv.server.runtime.Stops;
+import io.ratiskv.testing.Timeouts;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -9,7 +10,7 @@ import java.util.stream.IntStream;
 
 /** The {@link EmbeddedMember}s that found one cluster. Each has its data in a subdirectory with its name. */
 public record EmbeddedCluster(List<EmbeddedMember> members) implements AutoCloseable {
-    /** Prepares the members n1, n2 and so on. */
+    /** Prepares the members n1, n2 and so on, with long election timeouts unless the settings have others. */
     public static EmbeddedCluster of(Path directory, int size, String... settings) {
         return numberedFrom(1, directory, size, settings);
     }
@@ -23,6 +24,7 @@ public record EmbeddedCluster(List<EmbeddedMember> members) implements AutoClose
             if (size == 1) {
                 member.set("--cluster.founder-wait=0s");
             }
+            Timeouts.LONG_ELECTION_TIMEOUTS.forEach((key, value) -> member.set("--" + key + "=" + value));
             member.set("--cluster.peers=" + cluster.peers()).set(settings);
         }
         return cluster;

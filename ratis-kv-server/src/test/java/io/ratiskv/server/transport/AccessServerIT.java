@@ -41,8 +41,7 @@ class AccessServerIT {
     @BeforeEach
     void start_three_members() throws Exception {
         files = new CertificateDirectory(root.resolve("files"));
-        cluster = EmbeddedCluster.numberedFrom(
-                0, root, MEMBERS, "--raft.election-timeout-min=3s", "--raft.election-timeout-max=6s");
+        cluster = EmbeddedCluster.numberedFrom(0, root, MEMBERS);
         for (EmbeddedMember member : cluster.members()) {
             member.start("--security.certificates=" + files.member(member.id()));
         }

@@ -84,8 +84,9 @@ class AccessChangesIT {
 
     private void run(long seed, int rounds) throws Exception {
         random = new Random(seed);
-        try (LocalCluster prepared =
-                        LocalCluster.prepare(ClusterSpec.named("access-changes").secured());
+        try (LocalCluster prepared = LocalCluster.prepare(ClusterSpec.named("access-changes")
+                        .longElectionTimeouts()
+                        .secured());
                 EmbeddedCluster embedded = new EmbeddedCluster(
                         prepared.members().stream().map(AccessChangesIT::embed).toList());
                 PostgresServer database = PostgresServer.start(0)) {

@@ -64,7 +64,7 @@ class DifferentialIT {
     @BeforeAll
     static void start() {
         Programs.require("etcd", "--version");
-        cluster = LocalCluster.start(ClusterSpec.named("gateway-differential"));
+        cluster = LocalCluster.start(ClusterSpec.named("gateway-differential").longElectionTimeouts());
         member = cluster.follower();
         gatewayProcess = GatewayProcess.start(member);
         etcdProcess = EtcdProcess.start(cluster.directory().resolve("etcd"));

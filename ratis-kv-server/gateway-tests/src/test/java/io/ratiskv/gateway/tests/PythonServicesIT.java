@@ -66,8 +66,9 @@ class PythonServicesIT {
 
     private void run(int rounds) throws Exception {
         Programs.require(Programs.PYTHON, "--version");
-        try (LocalCluster cluster =
-                        LocalCluster.start(ClusterSpec.named("python-services").members(3));
+        try (LocalCluster cluster = LocalCluster.start(ClusterSpec.named("python-services")
+                        .longElectionTimeouts()
+                        .members(3));
                 KvClient db = KvClient.builder()
                         .endpoints(cluster.endpoints().split(","))
                         .deadline(TIMEOUT)
