@@ -12,7 +12,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests when a member that has started has caught up. */
+/** Tests when a member that has started has caught up, in orders of messages that {@link CaughtUpIT} cannot set. */
 class LeaderContactIT {
     private ScriptedGroup group;
     private LeaderContact contact;
@@ -42,6 +42,30 @@ class LeaderContactIT {
         assertThat(contact.hasCaughtUp()).isTrue();
 
         group.append(2, TermIndex.valueOf(2, 3_000), 3_000);
+        assertThat(contact.hasCaughtUp()).isTrue();
+    }
+
+    @Test
+    void a_heartbeat_without_a_previous_entry_sets_the_goal() throws Exception {
+        group.append(1, null, 1);
+        group.append(1, null, 1, entry(1, 0));
+        group.awaitApplied(0);
+        assertThat(contact.hasCaughtUp()).isFalse();
+
+        group.append(1, TermIndex.valueOf(1, 0), 1, entry(1, 1));
+        group.awaitApplied(1);
+        assertThat(contact.hasCaughtUp()).isTrue();
+    }
+
+    @Test
+    void a_later_leader_replaces_the_goal_of_a_deposed_one() throws Exception {
+        group.append(1, null, 0);
+        group.append(2, null, 2, entry(1, 0), entry(2, 1));
+        group.awaitApplied(1);
+        assertThat(contact.hasCaughtUp()).isFalse();
+
+        group.append(2, TermIndex.valueOf(2, 1), 1_000, entry(2, 2));
+        group.awaitApplied(2);
         assertThat(contact.hasCaughtUp()).isTrue();
     }
 

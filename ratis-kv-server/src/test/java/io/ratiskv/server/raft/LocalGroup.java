@@ -46,6 +46,7 @@ final class LocalGroup implements AutoCloseable {
     private final Map<String, RaftParts> parts = new HashMap<>();
     private boolean direct = true;
     private int entriesKept;
+    private boolean onlyN1Stands;
 
     private record Running(DataDirectory directory, RatisMember member) {}
 
@@ -62,7 +63,8 @@ final class LocalGroup implements AutoCloseable {
         List<MemberAddresses> founders =
                 outside.stream().anyMatch(other -> other.id().equals(id)) ? List.of() : members;
         RaftMemberConfig.Bind bind = new RaftMemberConfig.Bind("127.0.0.1", raftPort(id), certificates.get(id), direct);
-        RatisMember member = new RatisSetup(id, founders, bind, ELECTION_TIMEOUT)
+        Duration electionTimeout = onlyN1Stands && !id.equals("n1") ? ScriptedGroup.NO_ELECTIONS : ELECTION_TIMEOUT;
+        RatisMember member = new RatisSetup(id, founders, bind, electionTimeout)
                 .log(new RaftMemberConfig.Log(256 << 10, entriesKept, ENTRY_BYTES_MAX))
                 .parts(parts.getOrDefault(id, RaftParts.STANDARD))
                 .onFault((sentence, cause) -> faults.add(id + ": " + sentence + " " + cause))
@@ -86,6 +88,11 @@ final class LocalGroup implements AutoCloseable {
     /** From its next start on it runs with these. */
     void give(String id, RaftParts own) {
         parts.put(id, own);
+    }
+
+    /** Of the members that start from now on, only n1 stands for election, so it stays the leader. */
+    void electOnlyN1() {
+        onlyN1Stands = true;
     }
 
     /** Leaders that start from now on send everything over gRPC. */

@@ -17,7 +17,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -25,11 +24,11 @@ import java.util.concurrent.TimeUnit;
 import org.apache.ratis.client.impl.ClientProtoUtils;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.CommitInfoProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto.SnapshotChunkProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
-import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
 import org.apache.ratis.protocol.ClientId;
@@ -37,11 +36,14 @@ import org.apache.ratis.protocol.RaftGroupMemberId;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.impl.RatisMessages;
 import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.storage.FileChunkReader;
 import org.apache.ratis.server.storage.FileInfo;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.util.ExitUtils;
+import org.apache.ratis.util.ProtoUtils;
 import org.awaitility.core.ConditionFactory;
 import org.jspecify.annotations.Nullable;
 
@@ -50,6 +52,9 @@ final class ScriptedGroup implements AutoCloseable {
 
     /** An election timeout that does not expire during a test. */
     static final Duration NO_ELECTIONS = Duration.ofMinutes(10);
+
+    private static final RaftPeerId N1 = RaftPeerId.valueOf("n1");
+    private static final String CLIENT_ADDRESS = "127.0.0.1:1";
 
     final List<String> faults = new CopyOnWriteArrayList<>();
     /** Unique, because threads are found by the name of their group. */
@@ -76,7 +81,7 @@ final class ScriptedGroup implements AutoCloseable {
 
     void start(Duration electionTimeout, RaftParts parts) throws IOException {
         List<MemberAddresses> members = List.of("n1", "n2", "n3").stream()
-                .map(id -> new MemberAddresses(id, "127.0.0.1:" + port(id), "127.0.0.1:1"))
+                .map(id -> new MemberAddresses(id, "127.0.0.1:" + port(id), CLIENT_ADDRESS))
                 .toList();
         directory = DataDirectory.open(root.resolve("n1"), cluster, "n1");
         try {
@@ -167,11 +172,7 @@ final class ScriptedGroup implements AutoCloseable {
     LogEntryProto configuration(long term, long index, String... voters) {
         RaftConfigurationProto.Builder configuration = RaftConfigurationProto.newBuilder();
         for (String id : voters) {
-            configuration.addPeers(RaftPeer.newBuilder()
-                    .setId(id)
-                    .setAddress("127.0.0.1:" + port(id))
-                    .build()
-                    .getRaftPeerProto());
+            configuration.addPeers(peer(id).getRaftPeerProto());
         }
         return LogEntryProto.newBuilder()
                 .setTerm(term)
@@ -180,18 +181,18 @@ final class ScriptedGroup implements AutoCloseable {
                 .build();
     }
 
-    /** A request of n2 as the leader of a term; a heartbeat if it has no entries. */
+    /**
+     * A request of n2 as the leader of a term; a heartbeat if it has no entries.
+     *
+     * @param commit the leader's commit index; the field {@code leaderCommit} is at most the end of the request
+     */
     AppendEntriesRequestProto appendRequest(
             long term, @Nullable TermIndex previous, long commit, LogEntryProto... entries) {
-        AppendEntriesRequestProto.Builder request = AppendEntriesRequestProto.newBuilder()
-                .setServerRequest(from("n2"))
-                .setLeaderTerm(term)
-                .setLeaderCommit(commit)
-                .addAllEntries(Arrays.asList(entries));
-        if (previous != null) {
-            request.setPreviousLog(previous.toProto());
-        }
-        return request.build();
+        List<CommitInfoProto> commits = List.of(
+                ProtoUtils.toCommitInfoProto(peer("n2"), commit),
+                ProtoUtils.toCommitInfoProto(peer("n1"), RaftLog.INVALID_LOG_INDEX),
+                ProtoUtils.toCommitInfoProto(peer("n3"), RaftLog.INVALID_LOG_INDEX));
+        return RatisMessages.appendRequest(memberId("n2"), N1, term, previous, commits, List.of(entries));
     }
 
     AppendEntriesReplyProto append(long term, @Nullable TermIndex previous, long commit, LogEntryProto... entries)
@@ -209,10 +210,7 @@ final class ScriptedGroup implements AutoCloseable {
     }
 
     RequestVoteRequestProto.Builder voteRequest(String candidate, long term, TermIndex lastEntry) {
-        return RequestVoteRequestProto.newBuilder()
-                .setServerRequest(from(candidate))
-                .setCandidateTerm(term)
-                .setCandidateLastEntry(lastEntry.toProto());
+        return RatisMessages.voteRequest(memberId(candidate), N1, term, lastEntry).toBuilder();
     }
 
     /** The chunks in which n2, as the leader of a term, sends a snapshot: one for each file. */
@@ -241,7 +239,7 @@ final class ScriptedGroup implements AutoCloseable {
         for (FileInfo file : files) {
             try (FileChunkReader reader = FileChunkReader.newInstance(file, sender.relativize(file.getPath()))) {
                 chunks.add(InstallSnapshotRequestProto.newBuilder()
-                        .setServerRequest(from("n2"))
+                        .setServerRequest(ClientProtoUtils.toRaftRpcRequestProtoBuilder(memberId("n2"), N1))
                         .setLeaderTerm(term)
                         .setLastRaftConfigurationLogEntryProto(configuration)
                         .setSnapshotChunk(SnapshotChunkProto.newBuilder()
@@ -256,9 +254,15 @@ final class ScriptedGroup implements AutoCloseable {
         return chunks;
     }
 
-    private RaftRpcRequestProto.Builder from(String sender) {
-        return ClientProtoUtils.toRaftRpcRequestProtoBuilder(
-                RaftGroupMemberId.valueOf(RaftPeerId.valueOf(sender), DataDirectory.groupId(cluster)),
-                RaftPeerId.valueOf("n1"));
+    private RaftPeer peer(String id) {
+        return RaftPeer.newBuilder()
+                .setId(id)
+                .setAddress("127.0.0.1:" + port(id))
+                .setClientAddress(CLIENT_ADDRESS)
+                .build();
+    }
+
+    private RaftGroupMemberId memberId(String id) {
+        return RaftGroupMemberId.valueOf(RaftPeerId.valueOf(id), DataDirectory.groupId(cluster));
     }
 }

@@ -2,8 +2,9 @@ package io.ratiskv.server.raft.workaround;
 
 import java.io.IOException;
 import java.time.Duration;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongPredicate;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.CommitInfoProto;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.util.function.CheckedSupplier;
@@ -13,13 +14,15 @@ import org.jspecify.annotations.Nullable;
  * Records what this member hears from its leader. Ratis 3.3.0 also counts a granted pre-vote and the end of a sync as a
  * message from the leader, and ignores the commit index of a request that does not match the log.
  *
- * <p>Tests: {@code VoteGuardIT}, {@code LeaderContactIT}. Can go when Ratis does neither.
+ * <p>Tests: {@code VoteGuardIT}, {@code CaughtUpIT}, {@code LeaderContactIT}. Can go when Ratis does neither.
  *
  * <p>Thread: any.
  */
 public final class LeaderContact {
     private final RaftServer.Division division;
-    private final AtomicReference<@Nullable TermIndex> first = new AtomicReference<>();
+    /** The term of a leader, and the first commit index that it announced. Guarded by {@code this}. */
+    private @Nullable TermIndex goal;
+
     private volatile long heardNanos = System.nanoTime();
 
     private volatile LongPredicate ownRateExceeds = bytesPerSecond -> false;
@@ -49,19 +52,31 @@ public final class LeaderContact {
         announced(division.getInfo().getCurrentTerm(), -1);
     }
 
-    /** Notes the commit index of a leader. */
-    void announced(long term, long commitIndex) {
-        if (first.get() == null && term >= division.getInfo().getCurrentTerm()) {
-            first.compareAndSet(null, TermIndex.valueOf(term, commitIndex));
+    /**
+     * Notes the commit index of a request's sender. The field {@code leaderCommit} does not tell it, because Ratis
+     * lowers that to the end of the request.
+     */
+    void announced(AppendEntriesRequestProto request) {
+        for (CommitInfoProto member : request.getCommitInfosList()) {
+            if (member.getServer().getId().equals(request.getServerRequest().getRequestorId())) {
+                announced(request.getLeaderTerm(), member.getCommitIndex());
+            }
+        }
+    }
+
+    /** A later leader replaces a goal that is not reached yet, which may have come from a deposed leader. */
+    private synchronized void announced(long term, long commitIndex) {
+        boolean isNews = goal == null || (term > goal.getTerm() && !hasCaughtUp());
+        if (isNews && term >= division.getInfo().getCurrentTerm()) {
+            goal = TermIndex.valueOf(term, commitIndex);
         }
     }
 
     /**
-     * Whether this member has applied the first commit index that it was told since its start. A new leader does not
-     * know what is committed, so an entry of that leader's term is required too. Once true, it stays true.
+     * Whether this member has applied the first commit index that its leader announced. A new leader does not know what
+     * is committed, so an entry of that leader's term is required too. Once true, it stays true.
      */
-    public boolean hasCaughtUp() {
-        TermIndex goal = first.get();
+    public synchronized boolean hasCaughtUp() {
         TermIndex applied = division.getStateMachine().getLastAppliedTermIndex();
         return goal != null && applied != null && applied.compareTo(goal) >= 0;
     }

@@ -65,7 +65,7 @@ public final class RaftGuards implements PeerRequests.Handler {
     public CompletableFuture<AppendEntriesReplyProto> append(AppendEntriesRequestProto request) throws IOException {
         Guards all = guards.get();
         all.commits().check(request);
-        all.leader().announced(request.getLeaderTerm(), request.getLeaderCommit());
+        all.leader().announced(request);
         return all.leader().handle(request.getLeaderTerm(), () -> all.appends().append(request));
     }
 

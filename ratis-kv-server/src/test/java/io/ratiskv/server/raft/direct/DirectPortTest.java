@@ -81,7 +81,7 @@ class DirectPortTest {
     void stop() throws InterruptedException {
         diskStandsStill.countDown();
         grpc.shutdownNow();
-        assertThat(grpc.awaitTermination((int) TIMEOUT.toMillis(), TimeUnit.MILLISECONDS))
+        assertThat(grpc.awaitTermination(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS))
                 .isTrue();
     }
 
@@ -249,7 +249,7 @@ class DirectPortTest {
             for (Socket leader : leaders) {
                 leader.getOutputStream().write(Wire.frame(Purpose.HEARTBEATS.greeting()));
             }
-            assertThat(grpc.shutdownNow().awaitTermination((int) TIMEOUT.toMillis(), TimeUnit.MILLISECONDS))
+            assertThat(grpc.shutdownNow().awaitTermination(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS))
                     .isTrue();
         } finally {
             for (Socket leader : leaders) {
@@ -316,7 +316,7 @@ class DirectPortTest {
         }
         if (index == SLOW) {
             try {
-                interrupted.complete(!diskStandsStill.await((int) TIMEOUT.toMillis(), TimeUnit.MILLISECONDS));
+                interrupted.complete(!diskStandsStill.await(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS));
             } catch (InterruptedException e) {
                 interrupted.complete(true);
             }
