@@ -71,8 +71,11 @@ final class ApiUse {
 
     private final Map<Path, Source> sources = new HashMap<>();
 
-    /** @param options name the product as the class path, and the helpers as the source path */
-    ApiUse(Collection<Path> roots, List<String> options) throws IOException {
+    /**
+     * @param options name the product as the class path, and the helpers as the source path
+     * @param includesSoak whether soak tests get a fingerprint
+     */
+    ApiUse(Collection<Path> roots, List<String> options, boolean includesSoak) throws IOException {
         JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
         DiagnosticCollector<JavaFileObject> diagnostics = new DiagnosticCollector<>();
         List<String> all = new ArrayList<>(options);
@@ -92,7 +95,10 @@ final class ApiUse {
             task.analyze();
             for (CompilationUnitTree unit : List.copyOf(units)) {
                 scan(unit, Trees.instance(task));
-                addFingerprints(unit, task);
+                addFingerprints(
+                        unit,
+                        Trees.instance(task),
+                        new Fingerprints(Trees.instance(task), task.getElements(), includesSoak));
             }
         }
         for (Diagnostic<? extends JavaFileObject> diagnostic : diagnostics.getDiagnostics()) {
@@ -153,13 +159,12 @@ final class ApiUse {
         return source(test).fingerprints;
     }
 
-    private void addFingerprints(CompilationUnitTree unit, JavacTask task) {
-        Trees trees = Trees.instance(task);
+    private void addFingerprints(CompilationUnitTree unit, Trees trees, Fingerprints fingerprints) {
         for (Tree declaration : unit.getTypeDecls()) {
             if (trees.getElement(trees.getPath(unit, declaration)) instanceof TypeElement type
                     && type.getSimpleName().toString().endsWith("IT")
                     && !type.getModifiers().contains(Modifier.ABSTRACT)) {
-                source(fileOf(unit)).fingerprints.putAll(new Fingerprints(trees, task.getElements()).of(type));
+                source(fileOf(unit)).fingerprints.putAll(fingerprints.of(type));
             }
         }
     }

@@ -26,6 +26,9 @@ public final class BehaviorCheck {
         List<Release> releases = Release.parse(Files.readString(checkout.resolve("deploy/release/releases.txt")));
         Collections.reverse(releases);
         RepeatedTests repeated = new RepeatedTests();
+        if (words.isEmpty() || words.get(0).equals("all")) {
+            ReleasedTests.recordCheckout(checkout, repeated, test -> isRequested(test, words));
+        }
         for (Release release : releases) {
             if (!words.isEmpty() && !List.of("all", release.version()).contains(words.get(0))) {
                 continue;
@@ -53,7 +56,7 @@ public final class BehaviorCheck {
             System.err.println("Restore the released behavior, or correct deploy/release/releases.txt.");
             System.exit(1);
         } else if (tests == 0 && !isDryRun) {
-            System.err.println("No selected test matches " + words + "; --list prints the selection.");
+            System.err.println("No test has run: " + words + " matches none, or only those that are left out above.");
             System.exit(2);
         }
     }

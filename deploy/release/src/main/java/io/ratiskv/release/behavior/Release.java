@@ -13,6 +13,9 @@ import java.util.function.Predicate;
  * @param exclusions why a test that the compiler selects does not test the behavior of programs
  */
 record Release(String version, String commit, Map<String, String> differences, Map<String, String> exclusions) {
+    /** The working tree, which is newer than all releases. */
+    static final Release CHECKOUT = new Release("checkout", "", Map.of(), Map.of());
+
     static List<Release> parse(String text) {
         List<Release> releases = new ArrayList<>();
         // An entry continues on the lines that are indented.

@@ -42,7 +42,7 @@ final class ReleasedTests {
             throws IOException, InterruptedException {
         this.checkout = checkout;
         this.work = checkout.resolve("target/released").resolve(release.version());
-        this.tree = work.resolve("tree");
+        this.tree = release.equals(Release.CHECKOUT) ? checkout : work.resolve("tree");
         this.isDryRun = isDryRun;
         this.release = release;
         this.repeated = repeated;
@@ -55,7 +55,8 @@ final class ReleasedTests {
                 # Hard links, because tests compare these paths with those that the kernel reports.
                 cp -al cli/target "$1/tree/cli/target"
                 """, "extract", work.toString(), release.commit());
-        if (!succeeds(extract.directory(checkout.toFile()).inheritIO())) {
+        if (!tree.equals(checkout)
+                && !succeeds(extract.directory(checkout.toFile()).inheritIO())) {
             throw new IOException("cannot extract release " + release.version() + "; fetch the complete Git history");
         }
         this.current = MavenModule.allOf(checkout);
@@ -71,6 +72,35 @@ final class ReleasedTests {
                 .map(MavenModule::name)
                 .findFirst()
                 .orElse(name);
+    }
+
+    /** Records the tests and examples that the checkout runs in CI or in another step of the soak tier. */
+    static void recordCheckout(Path checkout, RepeatedTests repeated, Predicate<String> isRequested)
+            throws IOException, InterruptedException {
+        ReleasedTests today = new ReleasedTests(checkout, Release.CHECKOUT, repeated, true);
+        for (MavenModule module : today.current) {
+            List<Path> tests = new ArrayList<>();
+            for (Path file : files(module.testDirectories("java"), ".*IT\\.java")) {
+                if (isRequested.test(nameOf(module, file))) {
+                    tests.add(file);
+                }
+                // An example runs only if a test names its script.
+                for (MatchResult script :
+                        MavenModule.matches(Files.readString(file), "\"(kv-client/examples/[^/]+)/run\"")) {
+                    String example = script.group(1);
+                    repeated.add(Release.CHECKOUT, example, example, Map.of("run", today.fingerprint(example)));
+                }
+            }
+            if (!tests.isEmpty() && !module.name().startsWith("deploy")) {
+                ApiUse use = new ApiUse(tests, today.compilerOptions(module), true);
+                tests.forEach(file ->
+                        repeated.add(Release.CHECKOUT, module.name(), module.artifact(), use.fingerprints(file)));
+            }
+        }
+    }
+
+    private static String nameOf(MavenModule module, Path file) {
+        return module.name() + " " + file.getFileName().toString().replace(".java", "");
     }
 
     /** Returns whether each test has passed, by {@code MODULE CLASS#METHOD}. An example is {@code MODULE run}. */
@@ -91,7 +121,7 @@ final class ReleasedTests {
         List<Path> sources = files(module.testDirectories("java"), ".*(?<!Test|-info)\\.java");
         Map<String, Path> tests = new TreeMap<>();
         for (Path file : sources) {
-            String test = module.name() + " " + file.getFileName().toString().replace(".java", "");
+            String test = nameOf(module, file);
             if (!test.endsWith("IT") || !isRequested.test(test)) {
                 continue;
             }
@@ -109,7 +139,7 @@ final class ReleasedTests {
         if (tests.isEmpty()) {
             return;
         }
-        ApiUse use = new ApiUse(sources, compilerOptions(module));
+        ApiUse use = new ApiUse(sources, compilerOptions(module), false);
         tests.entrySet().removeIf(test -> !isRunnable(test.getKey(), List.of(test.getValue()), use));
         List<String> omitted = new ArrayList<>();
         tests.entrySet().removeIf(test -> {
@@ -160,7 +190,7 @@ final class ReleasedTests {
         }
         for (String test : tests.keySet()) {
             if (lines.stream().noneMatch(line -> (module.name() + " " + line).startsWith(test))) {
-                leaveOut(test, "has only soak tests, or is abstract");
+                leaveOut(test, "is disabled on this machine");
             }
         }
     }
@@ -182,7 +212,7 @@ final class ReleasedTests {
                 .orElseThrow();
         List<Path> programs = files(List.of(tree.resolve(example)), ".*\\.java");
         if (!programs.isEmpty()) {
-            ApiUse use = new ApiUse(programs, compilerOptions(module));
+            ApiUse use = new ApiUse(programs, compilerOptions(module), false);
             if (!isRunnable(test, programs, use)) {
                 return;
             }
@@ -212,8 +242,12 @@ final class ReleasedTests {
 
     /** Prints the decision. */
     private static boolean isNeeded(String test, int methods, int repetitions) {
-        if (methods > 0 && repetitions == methods) {
-            leaveOut(test, "is the same in a later release");
+        if (repetitions == methods) {
+            leaveOut(
+                    test,
+                    methods == 0
+                            ? "has only soak tests, or is abstract"
+                            : "is the same in this checkout or a later release");
             return false;
         }
         System.out.println("selected  " + test + ": " + (methods - repetitions) + " of " + methods + " tests");

@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Finds the tests that need not run because a later release runs the same test. It must see the releases from the
- * newest to the oldest, and only the classes that can run.
+ * Finds the tests that need not run because the checkout or a later release runs the same test. It must see the
+ * releases from the newest to the oldest, and only the classes that can run.
  */
 final class RepeatedTests {
     private record Key(String artifact, String fingerprint) {}

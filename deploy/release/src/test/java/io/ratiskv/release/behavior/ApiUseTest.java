@@ -80,7 +80,8 @@ class ApiUseTest {
     private ApiUse analyze(Path test) throws IOException {
         return new ApiUse(
                 List.of(test),
-                List.of("-proc:none", "-classpath", product.toString(), "-sourcepath", tests.toString()));
+                List.of("-proc:none", "-classpath", product.toString(), "-sourcepath", tests.toString()),
+                false);
     }
 
     private static Path write(Path root, String subpackage, String name, String body) throws IOException {
