@@ -333,7 +333,7 @@ public final class KvClientBuilder {
         return BlockingKvClient.over(settings());
     }
 
-    private ClientSettings settings() {
+    ClientSettings settings() {
         check(!endpoints.isEmpty(), "endpoints", "at least one host:port is needed");
         Durations.checkedDeadline(deadline);
         Durations.within("connectTimeout", connectTimeout, Duration.ofMillis(1), Duration.ofHours(1));

@@ -1,5 +1,9 @@
 package io.ratiskv.client;
 
+import static io.ratiskv.client.TestClients.retrying;
+import static io.ratiskv.client.TestClients.stepped;
+import static io.ratiskv.client.TestClients.untimed;
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -8,6 +12,7 @@ import io.ratiskv.client.fake.FakeMember;
 import io.ratiskv.client.fake.FakeMember.Action;
 import io.ratiskv.client.fake.FakeStore;
 import io.ratiskv.client.fake.SilentHost;
+import io.ratiskv.client.fake.SteppedTime;
 import io.ratiskv.protocol.BackupClosed;
 import io.ratiskv.protocol.BackupFile;
 import io.ratiskv.protocol.BackupManifest;
@@ -23,13 +28,12 @@ import io.ratiskv.protocol.Response;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.FutureTask;
 import java.util.zip.CRC32C;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -48,7 +52,6 @@ class BackupTest {
         member.close();
     }
 
-    @Tag("extended")
     @Test
     void a_slow_backup_is_requested_again_with_the_same_id() throws IOException {
         member.knowsLeader("n1");
@@ -58,9 +61,15 @@ class BackupTest {
                 ? Action.LOSE_REQUEST
                 : BackupTest::answered);
         Path file = directory.resolve("b");
-        try (KvClient db = client()) {
-            assertThat(db.admin().backup(file, member.address(), this::report).bytes())
-                    .isEqualTo(CONTENT.length);
+        SteppedTime time = SteppedTime.stopped();
+        try (KvClient db = stepped(untimed(member).deadline(TIMEOUT), time)) {
+            FutureTask<Backup> backup = new FutureTask<>(() -> db.admin().backup(file, member.address(), this::report));
+            new Thread(backup).start();
+            Awaitility.await().until(() -> !requests().isEmpty());
+
+            time.advance(TIMEOUT);
+
+            assertThat(backup).succeedsWithin(TIMEOUT).returns((long) CONTENT.length, Backup::bytes);
         }
 
         assertThat(BackupFiles.verify(file, progress -> {}).revision()).isEqualTo(7);
@@ -76,9 +85,7 @@ class BackupTest {
         member.script(request -> BackupTest::answered);
         // The request for the list of members may go to the silent one, and then moves on after an attempt timeout.
         try (SilentHost silent = SilentHost.start();
-                KvClient db = TwoMembers.untimed(member)
-                        .attemptTimeout(Duration.ofMillis(500))
-                        .build()) {
+                KvClient db = retrying(member).build()) {
             member.members(listed("n1", silent.address()), listed("n2", member.address()));
             // By chance the silent one would be asked first each second time.
             for (int i = 0; i < 5; i++) {
@@ -164,10 +171,7 @@ class BackupTest {
     }
 
     private KvClient client() {
-        return KvClient.builder()
-                .endpoints(member.address())
-                .deadline(Duration.ofSeconds(2))
-                .build();
+        return untimed(member).build();
     }
 
     private void report(BackupProgress progress) {

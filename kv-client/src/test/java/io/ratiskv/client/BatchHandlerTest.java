@@ -16,6 +16,12 @@ import org.junit.jupiter.api.Test;
 class BatchHandlerTest extends QueueFixture {
     private static final Consume FOUR = Consume.from("jobs").batch(4, Duration.ofMinutes(1));
 
+    /** The end of the longest batch wait must not satisfy this wait. */
+    @Override
+    void awaitEmpty() {
+        eventually().atMost(FOUR.batchWait().minusSeconds(5)).until(() -> store.messages("jobs"), List::isEmpty);
+    }
+
     private void write(List<ReceivedMessage> messages, Transaction tx) {
         handled.add(
                 String.join("", messages.stream().map(ReceivedMessage::bodyText).toList()));

@@ -1,5 +1,6 @@
 package io.ratiskv.client;
 
+import static io.ratiskv.client.TestClients.untimed;
 import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -32,10 +33,7 @@ class BatchedReadsTest {
     private final KvClient db = client().build();
 
     private KvClientBuilder client() {
-        return KvClient.builder()
-                .endpoints(member.address())
-                .attemptTimeout(Duration.ofSeconds(20))
-                .deadline(TIMEOUT);
+        return untimed(member);
     }
 
     @AfterEach

@@ -1,5 +1,6 @@
 package io.ratiskv.client;
 
+import static io.ratiskv.client.TestClients.untimed;
 import static io.ratiskv.testing.Timeouts.BEYOND_TIMEOUT;
 import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -31,9 +32,7 @@ class CallersCodeTest {
 
     private KvClientBuilder client() {
         // By name: it has to be looked up.
-        return KvClient.builder()
-                .endpoints(member.address().replace("127.0.0.1", "localhost"))
-                .deadline(TIMEOUT);
+        return untimed().endpoints(member.address().replace("127.0.0.1", "localhost"));
     }
 
     @Test

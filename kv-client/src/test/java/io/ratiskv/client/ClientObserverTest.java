@@ -1,5 +1,6 @@
 package io.ratiskv.client;
 
+import static io.ratiskv.client.TestClients.untimed;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.entry;
@@ -22,7 +23,7 @@ class ClientObserverTest extends QueueFixture {
 
     private final List<String> seen = new CopyOnWriteArrayList<>();
 
-    private final KvClient observed = builder(one).observer(new Observer()).build();
+    private final KvClient observed = untimed(one).observer(new Observer()).build();
 
     private final class Observer implements ClientObserver {
         @Override

@@ -1,5 +1,8 @@
 package io.ratiskv.client;
 
+import static io.ratiskv.client.TestClients.retrying;
+import static io.ratiskv.client.TestClients.stepped;
+import static io.ratiskv.client.TestClients.untimed;
 import static io.ratiskv.testing.Timeouts.BEYOND_TIMEOUT;
 import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -9,11 +12,13 @@ import static org.awaitility.Awaitility.await;
 import io.ratiskv.client.fake.FakeMember;
 import io.ratiskv.client.fake.FakeMember.Action;
 import io.ratiskv.client.fake.FakeStore;
+import io.ratiskv.client.fake.SteppedTime;
 import io.ratiskv.protocol.Request.BodyCase;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -28,11 +33,8 @@ class CloseTest {
     private final FakeStore store = new FakeStore();
     private final FakeMember member = FakeMember.start(store);
     private final String name = "close-test-" + COUNT.incrementAndGet();
-    private final KvClient db = KvClient.builder()
-            .endpoints(member.address())
-            .name(name)
-            .deadline(TIMEOUT)
-            .build();
+    private final SteppedTime time = SteppedTime.stopped(name);
+    private final KvClient db = stepped(retrying(member).name(name), time);
 
     @AfterEach
     void close() {
@@ -92,7 +94,7 @@ class CloseTest {
         db.put("a", "1");
         member.pause();
         CompletableFuture<PutResult> put = db.async().put("a", "2");
-        CompletableFuture<Void> closing = CompletableFuture.runAsync(() -> db.close(Duration.ofSeconds(10)));
+        CompletableFuture<Void> closing = CompletableFuture.runAsync(() -> db.close(BEYOND_TIMEOUT));
         await().until(this::takesNoCalls);
         member.resume();
         assertThat(put.join().revision()).isGreaterThan(0);
@@ -106,15 +108,25 @@ class CloseTest {
         member.next(BodyCase.PUT, Action.LOSE_REQUEST);
         CompletableFuture<PutResult> put = db.async().put("guarded", "mine");
         await().until(() -> member.seen(BodyCase.PUT).size() == 1);
-        db.close(BEYOND_TIMEOUT);
-        assertThat(put).isCompleted();
+        CompletableFuture<Void> closing = CompletableFuture.runAsync(() -> db.close(BEYOND_TIMEOUT));
+        await().until(this::takesNoCalls);
+        time.start();
+
+        assertThat(closing).succeedsWithin(TIMEOUT);
+        assertThat(put).succeedsWithin(TIMEOUT);
+        await().until(() -> !member.seen(BodyCase.LEASE_REVOKE).isEmpty());
         List<BodyCase> order =
                 member.seen().stream().map(request -> request.getBodyCase()).toList();
         assertThat(order.indexOf(BodyCase.LEASE_REVOKE)).isGreaterThan(order.lastIndexOf(BodyCase.PUT));
     }
 
+    /** A call that is still accepted may get no response. */
     private boolean takesNoCalls() {
-        return db.async().get("a").handle((value, closed) -> closed != null).join();
+        return db.async()
+                .get("a")
+                .handle((value, closed) -> closed != null)
+                .completeOnTimeout(false, 50, TimeUnit.MILLISECONDS)
+                .join();
     }
 
     @Test
@@ -129,6 +141,7 @@ class CloseTest {
         assertThat(member.seen(BodyCase.LEASE_REVOKE)).hasSize(1);
         assertThat(closing).isNotDone();
         member.script(request -> Action.SERVE);
+        time.start();
         open.join();
         closing.join();
     }
@@ -142,6 +155,7 @@ class CloseTest {
         CompletableFuture<?> get = db.async().withDeadline(BEYOND_TIMEOUT).get("a");
         await().until(() -> store.applied() == 2);
 
+        time.start();
         db.close(Duration.ofMillis(50));
 
         assertThatThrownBy(put::join).cause().isInstanceOfSatisfying(ClientClosedException.class, e -> {
@@ -158,12 +172,7 @@ class CloseTest {
 
     @Test
     void close_fails_writes_and_resolve_calls_that_wait_for_each_other() {
-        try (KvClient named = KvClient.builder()
-                .endpoints(member.address())
-                .name(name)
-                .identity("i")
-                .deadline(BEYOND_TIMEOUT)
-                .build()) {
+        try (KvClient named = untimed(member).name(name).identity("i").build()) {
             named.put("a", "1");
             RequestId id = new RequestId("i", 1, 1, 7);
             // A write without a response, a takeover that waits for it, and a write that waits for the takeover.
@@ -172,6 +181,8 @@ class CloseTest {
             open.add(named.async().put("a", "2"));
             open.add(named.async().resolve(id));
             await().until(() -> !member.seen(BodyCase.RESOLVE).isEmpty());
+            // This response follows the one that starts the takeover.
+            named.get("a");
             open.add(named.async().put("a", "3"));
             open.add(named.async().unresolved());
             open.add(named.async().resolve(id));

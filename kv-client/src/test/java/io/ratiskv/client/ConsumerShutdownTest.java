@@ -1,5 +1,6 @@
 package io.ratiskv.client;
 
+import static io.ratiskv.testing.Timeouts.BEYOND_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -21,7 +22,7 @@ class ConsumerShutdownTest extends QueueFixture {
         Semaphore mayEnd = new Semaphore(0);
         ConsumeHandle old = queues.consume(Consume.from("jobs").prefetch(8), (message, tx) -> mayEnd.acquire());
         eventually().until(mayEnd::hasQueuedThreads);
-        Thread closing = new Thread(() -> old.close(Duration.ofMinutes(1)));
+        Thread closing = new Thread(() -> old.close(BEYOND_TIMEOUT));
         closing.start();
         try {
             send("sent meanwhile");

@@ -1,5 +1,6 @@
 package io.ratiskv.client;
 
+import static io.ratiskv.client.TestClients.untimed;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -45,7 +46,7 @@ class ConsumerTest extends QueueFixture {
 
     @Test
     void closing_the_client_interrupts_a_handler_that_does_not_end_and_keeps_its_message() {
-        KvClient other = builder(one).build();
+        KvClient other = untimed(one).build();
         send("a");
         CountDownLatch begun = new CountDownLatch(1);
         other.queues().consume(Consume.from("jobs"), (message, tx) -> {

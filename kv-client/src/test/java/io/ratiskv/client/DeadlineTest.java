@@ -1,13 +1,15 @@
 package io.ratiskv.client;
 
+import static io.ratiskv.client.TestClients.stepped;
+import static io.ratiskv.client.TestClients.untimed;
 import static io.ratiskv.testing.Timeouts.BEYOND_TIMEOUT;
-import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.ratiskv.client.fake.FakeMember;
 import io.ratiskv.client.fake.FakeStore;
+import io.ratiskv.client.fake.SteppedTime;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -51,22 +53,22 @@ class DeadlineTest {
         return calls;
     }
 
-    private static void assertEachEndsInTime(KvClient db, String endpoint) {
+    private static void assertEachEndsInTime(KvClient db, SteppedTime time, String endpoint) {
         everyCall(db, endpoint).entrySet().stream().toList().parallelStream().forEach(entry -> {
             String name = entry.getKey();
             Duration inTime = DEADLINE.plus(LATE_MAX);
             List<Duration> took = new ArrayList<>();
             do {
-                took.add(assertFails(name, entry.getValue()));
+                took.add(assertFails(name, time, entry.getValue()));
             } while (took.size() < TRIES && took.get(took.size() - 1).compareTo(inTime) >= 0);
             assertThat(took).as(name).anySatisfy(one -> assertThat(one).isLessThan(inTime));
         });
     }
 
-    private static Duration assertFails(String name, Callable<?> call) {
-        long start = System.nanoTime();
+    private static Duration assertFails(String name, SteppedTime time, Callable<?> call) {
+        long start = time.nanoTime();
         Throwable thrown = catchThrowable(call::call);
-        Duration took = Duration.ofNanos(System.nanoTime() - start);
+        Duration took = Duration.ofNanos(time.nanoTime() - start);
         Throwable failure = thrown instanceof CompletionException wrapped ? wrapped.getCause() : thrown;
         assertThat(failure)
                 .as(name)
@@ -85,23 +87,22 @@ class DeadlineTest {
                 .identity("i")
                 .deadline(DEADLINE)
                 .build()) {
-            var put = db.async().withDeadline(TIMEOUT).put("a", "1");
+            var put = db.async().withDeadline(BEYOND_TIMEOUT).put("a", "1");
 
             assertThatThrownBy(db::unresolved).isInstanceOf(UnavailableException.class);
 
             assertThat(put).isNotDone();
+            db.close(Duration.ZERO);
         }
     }
 
     @Test
     void calls_end_by_their_deadline_when_every_endpoint_is_down() throws IOException {
         List<String> dead = List.of(deadEndpoint(), deadEndpoint());
-        try (KvClient db = KvClient.builder()
-                .endpoints(dead)
-                .identity("i")
-                .deadline(DEADLINE)
-                .build()) {
-            assertEachEndsInTime(db, dead.get(0));
+        SteppedTime time = SteppedTime.running();
+        try (KvClient db =
+                stepped(KvClient.builder().endpoints(dead).identity("i").deadline(DEADLINE), time)) {
+            assertEachEndsInTime(db, time, dead.get(0));
             assertThatThrownBy(() -> db.put("a", "1"))
                     .isInstanceOfSatisfying(
                             UnavailableException.class,
@@ -118,25 +119,29 @@ class DeadlineTest {
                 FakeMember two = FakeMember.start(new FakeStore())) {
             one.pause();
             two.pause();
-            try (KvClient db = KvClient.builder()
-                    .endpoints(one.address(), two.address())
-                    .identity("i")
-                    .deadline(DEADLINE)
-                    .attemptTimeout(Duration.ofMillis(100))
-                    .build()) {
-                assertEachEndsInTime(db, one.address());
+            SteppedTime time = SteppedTime.running();
+            try (KvClient db = stepped(
+                    KvClient.builder()
+                            .endpoints(one.address(), two.address())
+                            .identity("i")
+                            .deadline(DEADLINE)
+                            .attemptTimeout(Duration.ofMillis(100)),
+                    time)) {
+                assertEachEndsInTime(db, time, one.address());
             }
         }
     }
 
     @Test
     void calls_end_by_their_deadline_when_the_host_does_not_exist() {
-        try (KvClient db = KvClient.builder()
-                .endpoints("no-such-host.invalid:7101")
-                .identity("i")
-                .deadline(DEADLINE)
-                .build()) {
-            assertEachEndsInTime(db, "no-such-host.invalid:7101");
+        SteppedTime time = SteppedTime.running();
+        try (KvClient db = stepped(
+                KvClient.builder()
+                        .endpoints("no-such-host.invalid:7101")
+                        .identity("i")
+                        .deadline(DEADLINE),
+                time)) {
+            assertEachEndsInTime(db, time, "no-such-host.invalid:7101");
             assertThatThrownBy(() -> db.get("a")).hasMessageContaining("no-such-host.invalid");
         }
     }
@@ -159,10 +164,8 @@ class DeadlineTest {
             });
             server.setDaemon(true);
             server.start();
-            try (KvClient db = KvClient.builder()
-                    .endpoints("127.0.0.1:" + http.getLocalPort())
-                    .deadline(BEYOND_TIMEOUT)
-                    .build()) {
+            try (KvClient db =
+                    untimed().endpoints("127.0.0.1:" + http.getLocalPort()).build()) {
                 assertThatThrownBy(() -> db.get("a")).isInstanceOf(ProtocolMismatchException.class);
             }
         }

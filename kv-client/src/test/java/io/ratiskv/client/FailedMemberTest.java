@@ -1,11 +1,13 @@
 package io.ratiskv.client;
 
+import static io.ratiskv.client.TestClients.retrying;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.ratiskv.client.fake.FakeMember;
 import io.ratiskv.client.fake.FakeMember.Action;
 import io.ratiskv.client.fake.FakeStore;
+import io.ratiskv.client.fake.SteppedTime;
 import io.ratiskv.protocol.ErrorCode;
 import io.ratiskv.protocol.Request.BodyCase;
 import io.ratiskv.protocol.Welcome;
@@ -24,11 +26,13 @@ class FailedMemberTest extends HistoryFixture {
     private final FakeStore store = new FakeStore();
     private final FakeMember failing = member(store, history("aaaa"));
     private final FakeMember healthy = member(store, history("aaaa"));
+    private final SteppedTime time = SteppedTime.stopped();
 
     @Test
     void a_write_leaves_a_former_leader_that_holds_it_and_responds_to_other_requests() {
-        KvClient db = client(failing, healthy);
+        KvClient db = client(retrying(failing, healthy), time);
         db.put("a", "1");
+        time.start();
         failing.behind(true).script(request -> Action.LOSE_REQUEST);
 
         CompletableFuture<PutResult> put = db.async().put("a", "2");
@@ -42,13 +46,16 @@ class FailedMemberTest extends HistoryFixture {
 
     @Test
     void a_write_keeps_asking_the_others_for_a_new_leader_and_is_not_repeated_to_a_frozen_one() {
-        KvClient db = client(TwoMembers.builder(failing, healthy).attemptTimeout(Duration.ofMillis(50)));
+        KvClient db = client(retrying(failing, healthy), time);
         healthy.behind(true).script(request -> Action.notLeader(failing.address()));
         db.put("a", "1");
         failing.pause();
+        // Its last response is older than the next request.
+        time.advance(Duration.ofMillis(1));
         Action hint = Action.notLeader(failing.address());
         healthy.next(BodyCase.PUT, hint, hint, hint, hint);
 
+        time.start();
         db.put("b", "2");
 
         failing.resume();
@@ -61,7 +68,8 @@ class FailedMemberTest extends HistoryFixture {
 
     @Test
     void reads_avoid_a_nearest_member_that_is_behind_until_it_has_caught_up() {
-        KvClient db = client(TwoMembers.builder(healthy).nearest(failing.address()));
+        KvClient db = client(retrying(healthy).nearest(failing.address()), time);
+        time.start();
         failing.behind(true).script(request -> Action.error(ErrorCode.UNAVAILABLE));
         await().until(() -> !failing.seen(BodyCase.RANGE).isEmpty() || asksFailing(db));
 
@@ -82,7 +90,7 @@ class FailedMemberTest extends HistoryFixture {
     @ValueSource(booleans = {true, false})
     void a_watch_and_a_long_poll_move_to_a_listed_member_without_waiting_for_their_timeouts(boolean frozen)
             throws InterruptedException {
-        KvClient db = client(failing);
+        KvClient db = client(retrying(failing), time);
         db.queues().define(QueueSpec.of("jobs"));
         failing.script(request -> request.hasTake() ? Action.LOSE_REQUEST : Action.SERVE);
         try (WatchStream watch = db.watch(Watch.key("a").progressEvery(Duration.ofHours(1)))) {
@@ -97,20 +105,25 @@ class FailedMemberTest extends HistoryFixture {
                 failing.behind(true);
             }
 
+            time.start();
             await().until(() -> healthy.watches().open() == 1);
-            assertThat(healthy.seen(BodyCase.TAKE)).isNotEmpty();
+            // The long poll gets the time of one backoff, but not that of its timeout.
+            time.stop();
+            time.advance(Duration.ofMillis(250));
+            await().until(() -> !healthy.seen(BodyCase.TAKE).isEmpty());
         }
     }
 
     @Tag("extended")
     @Test
     void a_watch_stays_while_no_member_can_serve() throws InterruptedException {
-        KvClient db = client(failing);
+        KvClient db = client(retrying(failing), time);
         try (WatchStream watch = db.watch(Watch.key("a"))) {
             WatchItems.begun(watch);
             healthy.behind(true);
             failing.behind(true).announce(history("aaaa", failing.address(), healthy.address()));
 
+            time.start();
             await().until(() -> healthy.seen(BodyCase.STATUS).size() >= 3);
 
             assertThat(healthy.seen(BodyCase.WATCH)).isEmpty();
@@ -146,7 +159,7 @@ class FailedMemberTest extends HistoryFixture {
         healthy.close();
         Welcome.Builder welcome =
                 Welcome.newBuilder().setVersion(1).setTopology(history("aaaa", healthy.address(), other.address()));
-        KvClient db = client(failing.welcome(welcome.setMemberId("n1")));
+        KvClient db = client(retrying(failing.welcome(welcome.setMemberId("n1"))), time);
         db.put("a", "1");
         welcome.setTopology(history(nextHistory, healthy.address(), other.address()));
         AtomicReference<DataOutputStream> first = new AtomicReference<>();
@@ -154,6 +167,7 @@ class FailedMemberTest extends HistoryFixture {
             first.compareAndSet(null, out);
             (out.equals(first.get()) ? Action.error(ErrorCode.NO_LEADER) : Action.SERVE).run(member, request, out);
         });
+        time.start();
         return db;
     }
 }

@@ -1,5 +1,6 @@
 package io.ratiskv.client;
 
+import static io.ratiskv.client.TestClients.untimed;
 import static io.ratiskv.testing.Timeouts.BEYOND_TIMEOUT;
 import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -21,8 +22,7 @@ import org.junit.jupiter.api.Test;
 class FailingApplicationCodeTest {
 
     private final FakeMember member = FakeMember.start(new FakeStore());
-    private final KvClientBuilder client =
-            KvClient.builder().endpoints(member.address()).deadline(TIMEOUT);
+    private final KvClientBuilder client = untimed(member);
     private final IOException failure = new IOException("not JSON");
 
     @AfterEach

@@ -1,5 +1,6 @@
 package io.ratiskv.client;
 
+import static io.ratiskv.client.TestClients.untimed;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -7,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 import io.ratiskv.client.fake.FakeMember;
 import io.ratiskv.client.fake.FakeMember.Action;
 import io.ratiskv.client.fake.FakeStore;
+import io.ratiskv.client.fake.SteppedTime;
 import io.ratiskv.protocol.ErrorCode;
 import io.ratiskv.protocol.Request;
 import io.ratiskv.protocol.Welcome;
@@ -24,7 +26,8 @@ class FollowedMembersTest extends HistoryFixture {
     void an_idle_client_survives_the_replacement_of_all_members() {
         first.announce(history("aaaa", first.address(), second.address()));
         second.announce(history("aaaa", first.address(), second.address()));
-        KvClient db = client(first);
+        SteppedTime time = SteppedTime.running();
+        KvClient db = client(untimed(first), time);
         db.get("k");
 
         first.close();
@@ -35,6 +38,7 @@ class FollowedMembersTest extends HistoryFixture {
             second.announce(history("aaaa", third.address()));
             return !third.callers().isEmpty();
         });
+        assertThat(time.elapsed()).as("before it pings an idle connection").isLessThan(Duration.ofSeconds(15));
         second.close();
 
         assertThat(read(db, "k")).isEqualTo("1");
@@ -52,9 +56,10 @@ class FollowedMembersTest extends HistoryFixture {
         first.close();
         third.close();
 
-        assertThatThrownBy(() -> db.withDeadline(Duration.ofSeconds(1)).get("k"))
+        await().untilAsserted(() -> assertThatThrownBy(
+                        () -> db.withDeadline(Duration.ofSeconds(1)).get("k"))
                 .isInstanceOf(UnavailableException.class)
-                .hasMessageContainingAll(first.address(), third.address());
+                .hasMessageContainingAll(first.address(), third.address()));
         assertThat(second.callers()).isEmpty();
     }
 
@@ -63,7 +68,7 @@ class FollowedMembersTest extends HistoryFixture {
         second.pause();
         first.announce(history("aaaa", second.address()));
         first.next(Request.BodyCase.RANGE, Action.SERVE, Action.error(ErrorCode.NO_LEADER));
-        Kv db = client(TwoMembers.untimed(first)).withConsistency(Consistency.LOCAL);
+        Kv db = client(untimed(first)).withConsistency(Consistency.LOCAL);
 
         for (int i = 0; i < 10; i++) {
             assertThat(read(db, "k")).isEqualTo("1");
@@ -75,7 +80,7 @@ class FollowedMembersTest extends HistoryFixture {
         second.close();
         first.welcome(Welcome.newBuilder().setVersion(1).setClusterId("ours"));
         first.announce(history("aaaa", second.address()));
-        KvClient db = client(TwoMembers.untimed(first));
+        KvClient db = client(untimed(first));
         db.get("k");
         first.welcome(Welcome.newBuilder().setVersion(1).setClusterId("theirs"));
         first.breakConnections();

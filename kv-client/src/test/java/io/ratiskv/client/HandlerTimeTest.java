@@ -1,5 +1,6 @@
 package io.ratiskv.client;
 
+import static io.ratiskv.client.TestClients.untimed;
 import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -118,7 +119,7 @@ class HandlerTimeTest extends QueueFixture {
             }
         });
         try {
-            eventually().until(() -> handled.size() == 1);
+            eventually().until(socket::hasQueuedThreads);
             store.timeOut("hangs");
             awaitEmpty();
             assertThat(consumer.trouble().orElseThrow())
@@ -130,7 +131,9 @@ class HandlerTimeTest extends QueueFixture {
         } finally {
             socket.release();
         }
-        eventually().until(consumer::trouble, Optional::isEmpty);
+        // The report would also expire within a wait for its end.
+        eventually().until(() -> queues.consumers().get(0).abandonedHandlers() == 0);
+        assertThat(consumer.trouble()).isEmpty();
         assertThat(settlements(Kind.DONE)).hasSize(2);
         assertThat(value("effect/hangs0")).isEmpty();
     }
@@ -151,12 +154,25 @@ class HandlerTimeTest extends QueueFixture {
         ConsumeHandle consumer = queues.consume(consume, (message, tx) -> {});
         eventually().until(store::consumers, List::isEmpty);
         assertThat(consumer.trouble()).containsInstanceOf(ConsumerStalledException.class);
-        assertThat(settlements(Kind.EXTEND)).isNotEmpty();
 
         saturated.set(false);
         queued.forEach(Runnable::run);
         awaitEmpty();
         assertThat(consumer.trouble()).isEmpty();
+    }
+
+    @Test
+    void a_message_that_waits_in_the_client_is_extended() {
+        shortenHandlerTime();
+        send("a");
+
+        // If the second half of the handler time falls into a pause, the message is released before its extension.
+        eventually().until(() -> {
+            try (Deliveries neverPolled = queues.take(Consume.from("jobs"))) {
+                eventually().until(store::consumers, List::isEmpty);
+            }
+            return !settlements(Kind.EXTEND).isEmpty();
+        });
     }
 
     @Test

@@ -1,11 +1,14 @@
 package io.ratiskv.client;
 
+import static io.ratiskv.client.TestClients.retrying;
+import static io.ratiskv.client.TestClients.untimed;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.ratiskv.client.fake.FakeMember;
 import io.ratiskv.client.fake.FakeStore;
+import io.ratiskv.client.fake.SteppedTime;
 import io.ratiskv.protocol.ErrorCode;
 import io.ratiskv.protocol.Request;
 import io.ratiskv.protocol.Topology;
@@ -25,7 +28,8 @@ class HistoryChoiceTest extends HistoryFixture {
     void a_new_client_refuses_to_choose_between_two_histories_with_leaders() {
         FakeMember a = member(storeA, history("aaaa"));
         FakeMember b = member(storeB, history("bbbb"));
-        KvClient db = client(a, b);
+        SteppedTime time = SteppedTime.stopped();
+        KvClient db = client(untimed(a, b), time);
 
         assertThatThrownBy(() -> db.get("k"))
                 .isInstanceOf(WrongClusterException.class)
@@ -36,12 +40,15 @@ class HistoryChoiceTest extends HistoryFixture {
         assertThat(db.admin().status(b.address()).memberId()).isEqualTo(b.address());
 
         b.close();
+        time.start();
         await().ignoreExceptions().until(() -> read(db, "k").equals("a"));
     }
 
     @Test
     void a_new_client_ignores_a_history_without_a_leader() {
-        KvClient db = client(member(storeB, history("bbbb").setHasLeader(false)), member(storeA, history("aaaa")));
+        KvClient db = client(
+                untimed(member(storeB, history("bbbb").setHasLeader(false)), member(storeA, history("aaaa"))),
+                SteppedTime.stopped());
 
         for (int i = 0; i < 10; i++) {
             assertThat(read(db.withConsistency(Consistency.LOCAL), "k")).isEqualTo("a");
@@ -55,7 +62,7 @@ class HistoryChoiceTest extends HistoryFixture {
         dead.close();
         paused.pause();
 
-        assertThat(read(client(TwoMembers.untimed(member(storeA, history("aaaa")), dead, paused)), "k"))
+        assertThat(read(client(untimed(member(storeA, history("aaaa")), dead, paused)), "k"))
                 .isEqualTo("a");
     }
 
@@ -105,7 +112,7 @@ class HistoryChoiceTest extends HistoryFixture {
     void a_client_leaves_a_history_whose_connections_are_open_but_silent() {
         FakeMember first = member(storeA, history("aaaa"));
         FakeMember crashed = member(storeA, history("aaaa"));
-        KvClient db = client(first, crashed);
+        KvClient db = client(retrying(first, crashed));
         db.get("k");
         crashed.pause();
         replace(first, storeB, history("bbbb"));

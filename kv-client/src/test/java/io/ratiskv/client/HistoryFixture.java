@@ -1,9 +1,12 @@
 package io.ratiskv.client;
 
+import static io.ratiskv.client.TestClients.stepped;
+import static io.ratiskv.client.TestClients.untimed;
 import static org.awaitility.Awaitility.await;
 
 import io.ratiskv.client.fake.FakeMember;
 import io.ratiskv.client.fake.FakeStore;
+import io.ratiskv.client.fake.SteppedTime;
 import io.ratiskv.protocol.Topology;
 import java.net.InetAddress;
 import java.time.Duration;
@@ -51,11 +54,16 @@ abstract class HistoryFixture {
     }
 
     KvClient client(FakeMember... endpoints) {
-        return client(TwoMembers.builder(endpoints));
+        return client(untimed(endpoints));
     }
 
+    /** The choice of a history has fixed time limits, which a pause must not end. */
     KvClient client(KvClientBuilder builder) {
-        KvClient client = builder.build();
+        return client(builder, SteppedTime.running());
+    }
+
+    KvClient client(KvClientBuilder builder, SteppedTime time) {
+        KvClient client = stepped(builder, time);
         clients.add(client);
         return client;
     }

@@ -1,6 +1,8 @@
 package io.ratiskv.client;
 
-import static io.ratiskv.testing.Timeouts.TIMEOUT;
+import static io.ratiskv.client.TestClients.retrying;
+import static io.ratiskv.client.TestClients.stepped;
+import static io.ratiskv.client.TestClients.untimed;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -25,12 +27,7 @@ import org.junit.jupiter.api.Test;
 class KvClientTest {
     private final FakeStore store = new FakeStore();
     private final FakeMember member = FakeMember.start(store);
-    private final KvClient db = KvClient.builder()
-            .endpoints(member.address())
-            .deadline(TIMEOUT)
-            // Tests count requests, which a pause of this process must not repeat.
-            .attemptTimeout(Duration.ofSeconds(10))
-            .build();
+    private final KvClient db = untimed(member).build();
 
     @AfterEach
     void close() {
@@ -107,13 +104,13 @@ class KvClientTest {
     void a_refusal_that_arrives_after_the_write_was_repeated_is_not_an_unknown_outcome() {
         FakeMember.Action refuse = FakeMember.Action.error(ErrorCode.UNSUPPORTED_COMMAND);
         member.next(Request.BodyCase.TXN, FakeMember.Action.LOSE_REQUEST, (slow, repeated, out) -> {
-            slow.next(Request.BodyCase.TXN, refuse, refuse, refuse); // A pause causes further repetitions.
+            slow.script(request ->
+                    request.hasTxn() ? refuse : FakeMember.Action.SERVE); // A pause causes further repetitions.
             refuse.run(slow, slow.seen(Request.BodyCase.TXN).get(0), out);
             refuse.run(slow, repeated, out);
         });
 
-        try (KvClient repeating =
-                KvClient.builder().endpoints(member.address()).deadline(TIMEOUT).build()) {
+        try (KvClient repeating = stepped(retrying(member))) {
             assertThatThrownBy(() -> repeating.add("a", 1)).isInstanceOf(ProtocolMismatchException.class);
         }
     }
@@ -280,18 +277,12 @@ class KvClientTest {
         for (int i = 0; i < 20; i++) {
             db.put("k" + (char) ('a' + i), "v".repeat(1_000));
         }
-        try (KvClient modest = KvClient.builder()
-                .endpoints(member.address())
-                .rangeBytesMax(4_000)
-                .build()) {
+        try (KvClient modest = untimed(member).rangeBytesMax(4_000).build()) {
             assertThat(modest.scan(Range.prefix("k")).count()).isEqualTo(20);
             assertThat(modest.async().page(Range.prefix("k")).join().more()).isTrue();
             assertThatThrownBy(() -> modest.range(Range.prefix("k"))).isInstanceOf(TooLargeException.class);
         }
-        try (KvClient tiny = KvClient.builder()
-                .endpoints(member.address())
-                .rangeBytesMax(500)
-                .build()) {
+        try (KvClient tiny = untimed(member).rangeBytesMax(500).build()) {
             assertThatThrownBy(() -> tiny.scan(Range.prefix("k")).count()).isInstanceOf(TooLargeException.class);
         }
     }

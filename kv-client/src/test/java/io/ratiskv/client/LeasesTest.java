@@ -1,5 +1,7 @@
 package io.ratiskv.client;
 
+import static io.ratiskv.client.TestClients.stepped;
+import static io.ratiskv.client.TestClients.untimed;
 import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -8,6 +10,7 @@ import static org.awaitility.Awaitility.await;
 import io.ratiskv.client.fake.FakeMember;
 import io.ratiskv.client.fake.FakeMember.Action;
 import io.ratiskv.client.fake.FakeStore;
+import io.ratiskv.client.fake.SteppedTime;
 import io.ratiskv.protocol.Error;
 import io.ratiskv.protocol.ErrorCode;
 import io.ratiskv.protocol.Request;
@@ -28,7 +31,8 @@ class LeasesTest {
 
     private final FakeStore store = new FakeStore();
     private final FakeMember member = FakeMember.start(store);
-    private final KvClient db = TwoMembers.untimed(member).build();
+    private final SteppedTime time = SteppedTime.running();
+    private final KvClient db = stepped(untimed(member), time);
 
     @AfterEach
     void close() {
@@ -158,7 +162,7 @@ class LeasesTest {
     void a_keep_alive_is_sent_while_unanswered_requests_fill_the_connection() {
         member.welcome(Welcome.newBuilder().setVersion(1).setInFlightMax(128));
         member.script(request -> request.hasRange() ? FakeMember.Action.LOSE_REQUEST : FakeMember.Action.SERVE);
-        KvClient client = TwoMembers.untimed(member).build();
+        KvClient client = untimed(member).build();
         try {
             long id = client.leases().grantOnce(LONG);
             for (int i = 0; i < 128; i++) {
@@ -185,6 +189,8 @@ class LeasesTest {
         Lease abandoned = db.leases().grant(LONG);
         abandoned.abandon();
         long once = db.leases().grantOnce(LONG);
+        // Closing waits for the revocations only briefly.
+        time.stop();
         db.close();
         assertThat(store.leases().ids()).containsExactly(abandoned.id(), once);
         assertThat(kept.state()).isEqualTo(Lease.State.CLOSED);

@@ -1,5 +1,7 @@
 package io.ratiskv.client;
 
+import static io.ratiskv.client.TestClients.stepped;
+import static io.ratiskv.client.TestClients.untimed;
 import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -7,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.protobuf.ByteString;
 import io.ratiskv.client.fake.FakeMember;
 import io.ratiskv.client.fake.FakeStore;
+import io.ratiskv.client.fake.SteppedTime;
 import io.ratiskv.protocol.Error;
 import io.ratiskv.protocol.ErrorCode;
 import io.ratiskv.protocol.LoginResponse;
@@ -32,7 +35,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -97,8 +99,7 @@ class LoginTest {
     @Test
     void the_password_is_fetched_again_on_reconnect() {
         AtomicInteger logins = new AtomicInteger();
-        KvClientBuilder builder = TwoMembers.builder(member)
-                .connectTimeout(Duration.ofSeconds(20))
+        KvClientBuilder builder = untimed(member)
                 .trust(directory.resolve("ca.crt"))
                 .login("ann", () -> logins.incrementAndGet() == 1 ? "pencil" : "crayon");
         try (KvClient db = builder.build()) {
@@ -111,29 +112,28 @@ class LoginTest {
     }
 
     /** On a busy machine that has only just begun to run a program, the hash takes seconds. */
-    @Tag("extended")
     @Test
     void a_slow_password_supplier_does_not_cause_a_connect_timeout() {
-        Duration connectTimeout = Duration.ofSeconds(2);
+        SteppedTime time = SteppedTime.stopped();
         AtomicInteger logins = new AtomicInteger();
         // The timeout passes once while the password is fetched, and again before the member responds to the proof.
         member.script(request -> {
             if (request.hasLogin() && logins.get() == 1) {
-                LockSupport.parkNanos(Duration.ofMillis(500).toNanos());
+                time.advance(Duration.ofMillis(500));
             }
             return request.hasLogin() ? this::login : FakeMember.Action.SERVE;
         });
-        KvClientBuilder builder = TwoMembers.builder(member)
-                .connectTimeout(connectTimeout)
+        KvClientBuilder builder = untimed(member)
+                .connectTimeout(TIMEOUT)
                 .trust(directory.resolve("ca.crt"))
                 .login("ann", () -> {
                     logins.incrementAndGet();
-                    LockSupport.parkNanos(
-                            connectTimeout.multipliedBy(2).minusMillis(400).toNanos());
+                    time.advance(TIMEOUT);
+                    time.advance(TIMEOUT.minusMillis(400));
                     return "pencil";
                 });
-        try (KvClient db = builder.build()) {
-            db.put("greeting", "hello");
+        try (KvClient db = stepped(builder, time)) {
+            assertThat(db.async().put("greeting", "hello")).succeedsWithin(TIMEOUT);
         }
         assertThat(logins).hasValue(1);
     }
@@ -145,8 +145,7 @@ class LoginTest {
         CompletableFuture<Thread> asking = new CompletableFuture<>();
         CompletableFuture<Void> closed = new CompletableFuture<>();
         List<Throwable> uncaught = new CopyOnWriteArrayList<>();
-        KvClient db = TwoMembers.builder(member)
-                .connectTimeout(Duration.ofSeconds(20))
+        KvClient db = untimed(member)
                 .trust(directory.resolve("ca.crt"))
                 .login("ann", () -> {
                     Thread.currentThread().setUncaughtExceptionHandler((thread, e) -> uncaught.add(e));
@@ -185,7 +184,7 @@ class LoginTest {
 
     @Test
     void a_failure_of_the_password_supplier_is_reported_in_the_exception() {
-        KvClientBuilder builder = TwoMembers.builder(member)
+        KvClientBuilder builder = untimed(member)
                 .trust(directory.resolve("ca.crt"))
                 .login("ann", () -> {
                     throw new IllegalStateException("the vault is sealed");
@@ -209,10 +208,8 @@ class LoginTest {
         member.script(request -> request.hasLogin()
                 ? (served, login, out) -> served.answer(out, login, scram(""))
                 : FakeMember.Action.SERVE);
-        try (KvClient db = TwoMembers.builder(member)
-                .certificates(directory)
-                .onBehalfOf("ann")
-                .build()) {
+        try (KvClient db =
+                untimed(member).certificates(directory).onBehalfOf("ann").build()) {
             db.put("greeting", "hello");
         }
         assertThat(member.seen().get(0).getLogin().getOnBehalfOf()).isEqualTo("ann");
@@ -220,7 +217,7 @@ class LoginTest {
     }
 
     private KvClientBuilder client(String password) {
-        return TwoMembers.builder(member).trust(directory.resolve("ca.crt")).login("ann", () -> password);
+        return untimed(member).trust(directory.resolve("ca.crt")).login("ann", () -> password);
     }
 
     /** As a member does it. */

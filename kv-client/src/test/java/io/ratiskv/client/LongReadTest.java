@@ -1,5 +1,9 @@
 package io.ratiskv.client;
 
+import static io.ratiskv.client.TestClients.retrying;
+import static io.ratiskv.client.TestClients.stepped;
+import static io.ratiskv.client.TestClients.untimed;
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -25,7 +29,7 @@ import org.junit.jupiter.api.Test;
 
 /** A read that reports progress runs once, and redundant attempts are cancelled. */
 class LongReadTest {
-    private static final Duration TIMEOUT = Duration.ofSeconds(60);
+
     private static final Range COUNT = Range.prefix("k").withCountOnly();
 
     /** Every attempt of a read that a member has received; the test responds to them. */
@@ -68,8 +72,7 @@ class LongReadTest {
 
     @Test
     void progress_reports_do_not_count_towards_the_response_size_limit() throws Exception {
-        try (KvClient db =
-                client(one).attemptTimeout(TIMEOUT).rangeBytesMax(1_024).build()) {
+        try (KvClient db = untimed(one).rangeBytesMax(1_024).build()) {
             CompletableFuture<RangeResult> count = db.async().range(COUNT);
             Copy copy = copy(0);
             for (int i = 0; i < 1_000; i++) {
@@ -84,14 +87,14 @@ class LongReadTest {
 
     @Test
     void the_attempt_that_reports_progress_is_kept_and_the_other_attempt_is_cancelled() throws Exception {
-        try (KvClient db = client(one, two).build()) {
+        try (KvClient db = stepped(retrying(one, two))) {
             CompletableFuture<RangeResult> count = db.async().range(COUNT);
             Copy first = copy(0);
             Copy second = copy(1);
 
             first.progress();
 
-            await().atMost(TIMEOUT).until(second::isCancelled);
+            await().until(second::isCancelled);
             first.finish(7);
             assertThat(count.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS).count()).hasValue(7);
         }
@@ -100,22 +103,20 @@ class LongReadTest {
     @Tag("extended")
     @Test
     void a_read_that_stalls_after_some_progress_is_retried_only_on_another_member() throws Exception {
-        try (KvClient db =
-                client(one, two).attemptTimeout(Duration.ofMillis(100)).build()) {
+        try (KvClient db = stepped(retrying(one, two))) {
             CompletableFuture<RangeResult> count = db.async().range(COUNT);
             Copy stalled = copy(0);
             stalled.progress();
             FakeMember other = stalled.member() == one ? two : one;
             // Copies that were sent before the progress arrived are cancelled.
-            await().atMost(TIMEOUT)
-                    .until(() -> running(other).size() >= 2
-                            && running(stalled.member()).equals(List.of(stalled)));
+            await().until(() ->
+                    running(other).size() >= 2 && running(stalled.member()).equals(List.of(stalled)));
             Copy overtaking = running(other).get(1);
 
             overtaking.progress();
             overtaking.progress();
 
-            await().atMost(TIMEOUT).until(stalled::isCancelled);
+            await().until(stalled::isCancelled);
             overtaking.finish(7);
             assertThat(count.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS).count()).hasValue(7);
         }
@@ -123,20 +124,20 @@ class LongReadTest {
 
     @Test
     void a_read_that_the_caller_abandons_is_cancelled() {
-        try (KvClient db = client(one).attemptTimeout(TIMEOUT).build()) {
+        try (KvClient db = untimed(one).build()) {
             CompletableFuture<RangeResult> count = db.async().range(COUNT);
             Copy copy = copy(0);
 
             count.cancel(false);
 
-            await().atMost(TIMEOUT).until(copy::isCancelled);
+            await().until(copy::isCancelled);
         }
     }
 
     @Test
     void an_older_member_is_sent_no_cancellation() {
         one.welcome(Welcome.newBuilder().setVersion(1));
-        try (KvClient db = client(one).build()) {
+        try (KvClient db = stepped(untimed(one))) {
             db.get("connected");
             assertThatThrownBy(() -> db.withDeadline(Duration.ofMillis(200)).range(COUNT))
                     .isInstanceOf(UnavailableException.class);
@@ -154,7 +155,7 @@ class LongReadTest {
     }
 
     private Copy copy(int number) {
-        await().atMost(TIMEOUT).until(() -> copies.size() > number);
+        await().until(() -> copies.size() > number);
         return copies.get(number);
     }
 
@@ -168,10 +169,5 @@ class LongReadTest {
                     }
                     return request.getRange().getCountOnly() ? hold : Action.SERVE;
                 });
-    }
-
-    private static KvClientBuilder client(FakeMember... members) {
-        // Beyond what a test waits for: a read is also cancelled at its deadline.
-        return TwoMembers.builder(members).deadline(TIMEOUT.multipliedBy(3));
     }
 }

@@ -1,5 +1,8 @@
 package io.ratiskv.client;
 
+import static io.ratiskv.client.TestClients.retrying;
+import static io.ratiskv.client.TestClients.stepped;
+import static io.ratiskv.client.TestClients.untimed;
 import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -40,7 +43,7 @@ class MembershipChangeTest {
     @Test
     void a_change_has_an_unknown_outcome_if_the_cluster_becomes_unavailable() {
         try (FakeMember member = FakeMember.start(new FakeStore());
-                KvClient db = KvClient.builder().endpoints(member.address()).build()) {
+                KvClient db = untimed(member).build()) {
             member.next(BodyCase.MEMBERSHIP, STARTED, Action.errorUntilAfterTheDeadline(ErrorCode.UNAVAILABLE));
 
             assertThatExceptionOfType(UnavailableException.class)
@@ -54,7 +57,7 @@ class MembershipChangeTest {
     @Test
     void an_overload_after_the_start_of_a_change_keeps_its_type_and_has_an_unknown_outcome() {
         try (FakeMember member = FakeMember.start(new FakeStore());
-                KvClient db = KvClient.builder().endpoints(member.address()).build()) {
+                KvClient db = untimed(member).build()) {
             member.next(BodyCase.MEMBERSHIP, STARTED, Action.errorUntilAfterTheDeadline(ErrorCode.OVERLOADED));
 
             assertThatExceptionOfType(OverloadedException.class)
@@ -68,11 +71,7 @@ class MembershipChangeTest {
     @Test
     void an_overload_after_a_lost_response_has_an_unknown_outcome() {
         try (FakeMember member = FakeMember.start(new FakeStore());
-                KvClient db = KvClient.builder()
-                        .endpoints(member.address())
-                        .deadline(Duration.ofSeconds(3))
-                        .attemptTimeout(Duration.ofMillis(100))
-                        .build()) {
+                KvClient db = stepped(retrying(member).deadline(Duration.ofSeconds(3)))) {
             member.next(
                     BodyCase.MEMBERSHIP, DO_AND_LOSE_ANSWER, Action.errorUntilAfterTheDeadline(ErrorCode.OVERLOADED));
 
@@ -85,7 +84,7 @@ class MembershipChangeTest {
     @Test
     void a_denial_has_an_unknown_outcome_only_after_the_start_of_a_change() {
         try (FakeMember member = FakeMember.start(new FakeStore());
-                KvClient db = KvClient.builder().endpoints(member.address()).build()) {
+                KvClient db = untimed(member).build()) {
             Action denied = Action.error(ErrorCode.PERMISSION_DENIED);
             member.next(BodyCase.MEMBERSHIP, denied, STARTED, denied);
 
@@ -102,7 +101,7 @@ class MembershipChangeTest {
     @Test
     void a_refusal_after_the_start_of_a_change_keeps_its_reason_and_has_an_unknown_outcome() {
         try (FakeMember member = FakeMember.start(new FakeStore());
-                KvClient db = KvClient.builder().endpoints(member.address()).build()) {
+                KvClient db = untimed(member).build()) {
             Error.Builder ofAnotherOperator = Error.newBuilder()
                     .setCode(ErrorCode.MEMBERSHIP_REFUSED)
                     .setField("in-progress")
@@ -120,7 +119,7 @@ class MembershipChangeTest {
     @Test
     void a_change_has_an_unknown_outcome_if_the_caller_is_interrupted() {
         try (FakeMember member = FakeMember.start(new FakeStore());
-                KvClient db = KvClient.builder().endpoints(member.address()).build()) {
+                KvClient db = untimed(member).build()) {
             member.script(request -> request.hasMembership() ? STARTED : Action.SERVE);
             Thread caller = Thread.currentThread();
             AtomicBoolean interrupted = new AtomicBoolean();
@@ -144,7 +143,7 @@ class MembershipChangeTest {
             member.script(request -> request.hasMembership() ? STARTED : Action.SERVE);
             CompletableFuture<MembershipProgress> started = new CompletableFuture<>();
             CompletableFuture<Boolean> change;
-            try (KvClient db = KvClient.builder().endpoints(member.address()).build()) {
+            try (KvClient db = untimed(member).build()) {
                 change = db.async().admin().change(MembershipChange.remove("n4"), started::complete);
                 assertThat(started).succeedsWithin(TIMEOUT);
             }
@@ -162,7 +161,7 @@ class MembershipChangeTest {
     @Test
     void a_change_that_cannot_be_encoded_fails_instead_of_hanging() {
         try (FakeMember member = FakeMember.start(new FakeStore());
-                KvClient db = KvClient.builder().endpoints(member.address()).build()) {
+                KvClient db = untimed(member).build()) {
             MembershipChange nowhere = new MembershipChange(MembershipChange.Kind.ADD, new Member("n4", null, null));
             assertThat(db.async().admin().change(nowhere, step -> {}))
                     .failsWithin(TIMEOUT)
@@ -174,11 +173,7 @@ class MembershipChangeTest {
     @Test
     void a_change_whose_first_response_was_lost_still_returns_true() {
         try (FakeMember member = FakeMember.start(new FakeStore());
-                KvClient db = KvClient.builder()
-                        .endpoints(member.address())
-                        .deadline(TIMEOUT)
-                        .attemptTimeout(Duration.ofMillis(100))
-                        .build()) {
+                KvClient db = retrying(member).build()) {
             AtomicBoolean asked = new AtomicBoolean();
             member.script(request ->
                     !request.hasMembership() ? Action.SERVE : asked.getAndSet(true) ? DONE : DO_AND_LOSE_ANSWER);

@@ -1,5 +1,6 @@
 package io.ratiskv.client;
 
+import static io.ratiskv.client.TestClients.untimed;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -215,7 +216,7 @@ class MessageHandlerTest extends QueueFixture {
         awaitEmpty();
 
         assertThat(handled).containsExactly("a", "a");
-        assertThat(interrupted.getCount()).isZero();
+        await().until(() -> interrupted.getCount() == 0);
         assertThat(store.consumers()).hasSize(1).doesNotContainAnyElementsOf(before);
     }
 
@@ -253,7 +254,7 @@ class MessageHandlerTest extends QueueFixture {
     void handlers_run_on_the_executor_of_the_client_if_it_has_one() {
         ExecutorService own = Executors.newSingleThreadExecutor(task -> new Thread(task, "application"));
         send("a");
-        try (KvClient other = builder(one).executor(own).build()) {
+        try (KvClient other = untimed(one).executor(own).build()) {
             other.queues()
                     .consume(
                             Consume.from("jobs"),

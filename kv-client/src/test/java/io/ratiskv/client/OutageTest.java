@@ -1,5 +1,7 @@
 package io.ratiskv.client;
 
+import static io.ratiskv.client.TestClients.stepped;
+import static io.ratiskv.client.TestClients.untimed;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -20,10 +22,7 @@ class OutageTest {
     private static final int KEYS = 300;
 
     private final FakeMember member = FakeMember.start(new FakeStore());
-    private final KvClient db = KvClient.builder()
-            .endpoints(member.address())
-            .attemptTimeout(Duration.ofMillis(100))
-            .build();
+    private final KvClient db = stepped(untimed(member));
 
     @BeforeEach
     void fill() {

@@ -1,5 +1,6 @@
 package io.ratiskv.client;
 
+import static io.ratiskv.client.TestClients.untimed;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
@@ -16,6 +17,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 
 /** A cluster is rebuilt under its name, and gives the old revisions and session ids to other writes and clients. */
@@ -30,9 +32,18 @@ class RebuiltClusterTest extends HistoryFixture {
     @Test
     void a_near_cache_does_not_confirm_a_value_by_a_repeated_revision() {
         db.put("k", "old");
-        try (NearCache cache = NearCache.of(db, KeyRange.all()).linearizable().build()) {
+        // The watch of the cache would report the rebuild too, and cause another reset.
+        AtomicBoolean rebuilding = new AtomicBoolean();
+        KvClient reader = client(untimed(old).executor(listener -> {
+            if (!rebuilding.get()) {
+                listener.run();
+            }
+        }));
+        try (NearCache cache =
+                NearCache.of(reader, KeyRange.all()).linearizable().build()) {
             await().until(() ->
                     cache.get("k").entry().isPresent() && cache.statistics().entries() == 1);
+            rebuilding.set(true);
             rebuild(storeWith("k", "new"));
 
             assertThat(cache.get("k").entry().orElseThrow().valueText()).isEqualTo("new");
@@ -104,7 +115,7 @@ class RebuiltClusterTest extends HistoryFixture {
     @Test
     void a_write_in_flight_is_not_sent_again_and_its_outcome_stays_unknown() {
         old.next(Request.BodyCase.PUT, Action.LOSE_ANSWER);
-        KvClient patient = client(TwoMembers.untimed(old));
+        KvClient patient = client(untimed(old));
         CompletableFuture<PutResult> write = patient.async().put(Put.of("k", "in flight"));
         await().until(() -> old.seen(Request.BodyCase.PUT).size() == 1);
         FakeMember rebuilt = rebuild(new FakeStore());
@@ -180,7 +191,7 @@ class RebuiltClusterTest extends HistoryFixture {
 
     @Test
     void a_local_read_does_not_wait_for_a_revision_of_the_old_cluster() {
-        KvClient near = client(TwoMembers.builder(old).nearest(old.address()).consistency(Consistency.LOCAL));
+        KvClient near = client(untimed(old).nearest(old.address()).consistency(Consistency.LOCAL));
         near.put("k", "old");
         near.get("k");
         FakeMember rebuilt = rebuild(new FakeStore());

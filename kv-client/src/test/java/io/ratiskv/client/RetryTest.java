@@ -1,11 +1,14 @@
 package io.ratiskv.client;
 
+import static io.ratiskv.client.TestClients.retrying;
+import static io.ratiskv.client.TestClients.stepped;
+import static io.ratiskv.client.TestClients.untimed;
 import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.ratiskv.client.fake.FakeMember;
 import io.ratiskv.client.fake.FakeMember.Action;
+import io.ratiskv.client.fake.SteppedTime;
 import io.ratiskv.protocol.Error;
 import io.ratiskv.protocol.ErrorCode;
 import io.ratiskv.protocol.Request;
@@ -23,13 +26,6 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Despite network faults, a write is applied once and its caller learns the outcome in time. */
 class RetryTest extends LeaderAndFollower {
-    /** Where silence of a member decides, and not that of a busy machine. */
-    private static final Duration LONG_ATTEMPT = Duration.ofMillis(500);
-
-    /** Does not retry merely because the machine is slow; for tests that count requests. */
-    private KvClientBuilder longDeadline(FakeMember... members) {
-        return builder(members).attemptTimeout(Duration.ofSeconds(10));
-    }
 
     /** Ways for the first copy of a write to go wrong. */
     @SuppressWarnings("ImmutableEnumChecker") // the actions are functions without state
@@ -60,7 +56,7 @@ class RetryTest extends LeaderAndFollower {
     @ParameterizedTest
     @EnumSource
     void a_write_is_applied_once_when_its_first_attempts_fail(Mishap mishap) {
-        try (KvClient db = builder(leader).build()) {
+        try (KvClient db = retrying(leader).build()) {
             leader.next(BodyCase.PUT, mishap.action, mishap.action);
 
             PutResult result = db.put("a", "1");
@@ -78,7 +74,7 @@ class RetryTest extends LeaderAndFollower {
     @ParameterizedTest
     @EnumSource
     void only_one_session_is_opened_when_the_first_attempt_fails(Mishap mishap) {
-        try (KvClient db = builder(leader).build()) {
+        try (KvClient db = retrying(leader).build()) {
             leader.next(BodyCase.OPEN_SESSION, mishap.action);
 
             db.put("a", "1");
@@ -90,7 +86,7 @@ class RetryTest extends LeaderAndFollower {
     @ParameterizedTest
     @EnumSource
     void a_read_succeeds_when_its_first_attempt_fails(Mishap mishap) {
-        try (KvClient db = builder(leader, follower).build()) {
+        try (KvClient db = retrying(leader, follower).build()) {
             leader.next(BodyCase.RANGE, mishap.action);
 
             assertThat(db.get("a")).isEmpty();
@@ -100,7 +96,7 @@ class RetryTest extends LeaderAndFollower {
     @Test
     void the_client_follows_a_leader_hint_to_a_member_that_was_not_configured() {
         follower.script(request -> Action.notLeader(leader.address()));
-        try (KvClient db = longDeadline(follower).build()) {
+        try (KvClient db = untimed(follower).build()) {
             db.put("a", "1");
             db.put("b", "2");
 
@@ -115,7 +111,7 @@ class RetryTest extends LeaderAndFollower {
         follower.welcome(Welcome.newBuilder()
                 .setVersion(1)
                 .setLeader(io.ratiskv.protocol.LeaderHint.newBuilder().setClientAddress(leader.address())));
-        try (KvClient db = longDeadline(follower).build()) {
+        try (KvClient db = untimed(follower).build()) {
             db.get("a");
             db.put("a", "1");
 
@@ -123,12 +119,11 @@ class RetryTest extends LeaderAndFollower {
         }
     }
 
-    @Tag("extended")
     @Test
     void only_the_leader_is_retried_if_it_loses_a_response_but_still_serves_others() {
         follower.script(request -> Action.notLeader(leader.address()));
-        try (KvClient db =
-                builder(leader, follower).attemptTimeout(LONG_ATTEMPT).build()) {
+        SteppedTime time = SteppedTime.stopped();
+        try (KvClient db = stepped(retrying(leader, follower), time)) {
             db.put("a", "1");
             int asked = follower.seen(BodyCase.PUT).size();
             leader.next(BodyCase.PUT, Action.LOSE_ANSWER, Action.LOSE_ANSWER);
@@ -136,6 +131,7 @@ class RetryTest extends LeaderAndFollower {
             CompletableFuture<PutResult> put = db.async().put("b", "2");
             while (!put.isDone()) {
                 db.get("a");
+                time.advance(TestClients.ATTEMPT.dividedBy(4));
             }
 
             assertThat(put.join().revision()).isPositive();
@@ -149,8 +145,7 @@ class RetryTest extends LeaderAndFollower {
     void circular_leader_hints_do_not_cause_a_busy_loop() {
         leader.script(request -> Action.notLeader(follower.address()));
         follower.script(request -> Action.notLeader(leader.address()));
-        try (KvClient db =
-                builder(leader, follower).deadline(Duration.ofMillis(1_500)).build()) {
+        try (KvClient db = stepped(untimed(leader, follower).deadline(Duration.ofMillis(1_500)))) {
             assertThatThrownBy(() -> db.put("a", "1")).isInstanceOfSatisfying(UnavailableException.class, e -> {
                 assertThat(e.outcome()).isEqualTo(Outcome.NOT_APPLIED);
                 assertThat(e.tried())
@@ -166,7 +161,7 @@ class RetryTest extends LeaderAndFollower {
         leader.next(
                 BodyCase.PUT,
                 Action.error(Error.newBuilder().setCode(ErrorCode.OVERLOADED).setRetryAfterMs(300)));
-        try (KvClient db = builder(leader).build()) {
+        try (KvClient db = untimed(leader).build()) {
             long start = System.nanoTime();
             db.put("a", "1");
             assertThat(Duration.ofNanos(System.nanoTime() - start)).isGreaterThan(Duration.ofMillis(300));
@@ -176,12 +171,10 @@ class RetryTest extends LeaderAndFollower {
     @ParameterizedTest
     @EnumSource(names = {"SHUTTING_DOWN", "UNAVAILABLE", "NO_LEADER"})
     void retry_after_of_an_unavailable_or_stopping_member_is_ignored_while_another_member_serves(ErrorCode code) {
-        try (KvClient db = longDeadline(leader, follower).build()) {
+        try (KvClient db = untimed(leader, follower).build()) {
             db.put("a", "1");
             assertThat(leader.seen(BodyCase.PUT)).as("it leads").hasSize(1);
-            // Asked to come back in a minute, which is beyond the deadline: waiting here would be failing.
-            leader.script(
-                    request -> Action.error(Error.newBuilder().setCode(code).setRetryAfterMs(60_000)));
+            leader.script(request -> Action.errorUntilAfterTheDeadline(code));
 
             db.put("a", "2");
 
@@ -194,7 +187,7 @@ class RetryTest extends LeaderAndFollower {
         leader.next(
                 BodyCase.RANGE,
                 Action.error(Error.newBuilder().setCode(ErrorCode.SHUTTING_DOWN).setRetryAfterMs(300)));
-        try (KvClient db = longDeadline(leader).build()) {
+        try (KvClient db = untimed(leader).build()) {
             long start = System.nanoTime();
             db.get("a");
             assertThat(Duration.ofNanos(System.nanoTime() - start)).isGreaterThanOrEqualTo(Duration.ofMillis(300));
@@ -206,7 +199,7 @@ class RetryTest extends LeaderAndFollower {
         leader.script(request -> request.hasOpenSession()
                 ? Action.SERVE
                 : Action.error(Error.newBuilder().setCode(ErrorCode.OVERLOADED).setRetryAfterMs(7_200_000)));
-        try (KvClient db = TwoMembers.untimed(leader).build()) {
+        try (KvClient db = untimed(leader).build()) {
             assertThatThrownBy(() -> db.put("a", "1")).isInstanceOfSatisfying(OverloadedException.class, e -> {
                 assertThat(e.retryAfter()).isEqualTo(Duration.ofHours(2));
                 assertThat(e.outcome()).isEqualTo(Outcome.NOT_APPLIED);
@@ -217,7 +210,7 @@ class RetryTest extends LeaderAndFollower {
 
     @Test
     void overload_retries_are_limited_by_the_retry_budget() {
-        try (KvClient db = longDeadline(leader).withoutThrottling().build()) {
+        try (KvClient db = untimed(leader).withoutThrottling().build()) {
             db.put("a", "1");
             leader.script(request -> request.hasPut() ? Action.error(ErrorCode.OVERLOADED) : Action.SERVE);
 
@@ -245,14 +238,14 @@ class RetryTest extends LeaderAndFollower {
                 .setActual(900)
                 .build();
         Action soon = Action.error(noSpace.toBuilder().setRetryAfterMs(100));
-        Action afterTheDeadline = Action.error(noSpace.toBuilder().setRetryAfterMs(60_000));
+        Action afterTheDeadline = Action.error(noSpace.toBuilder().setRetryAfterMs(7_200_000));
         leader.next(BodyCase.PUT, soon, soon, afterTheDeadline);
-        try (KvClient db = longDeadline(leader).build()) {
+        try (KvClient db = untimed(leader).build()) {
             assertThatThrownBy(() -> db.put("a", "1")).isInstanceOfSatisfying(OutOfSpaceException.class, e -> {
                 assertThat(e.setting()).isEqualTo("storage.quota-bytes");
                 assertThat(e.limitBytes()).isEqualTo(800);
                 assertThat(e.actualBytes()).isEqualTo(900);
-                assertThat(e.retryAfter()).isEqualTo(Duration.ofMinutes(1));
+                assertThat(e.retryAfter()).isEqualTo(Duration.ofHours(2));
                 assertThat(e.outcome()).isEqualTo(Outcome.NOT_APPLIED);
             });
             assertThat(leader.seen(BodyCase.PUT)).hasSize(3);
@@ -272,7 +265,7 @@ class RetryTest extends LeaderAndFollower {
     void a_bounded_read_retries_until_a_member_is_fresh_enough() {
         follower.script(request ->
                 Action.error(Error.newBuilder().setCode(ErrorCode.STALE_READ).setActual(700)));
-        try (KvClient db = builder(follower, leader).build()) {
+        try (KvClient db = stepped(untimed(follower, leader))) {
             Kv bounded = db.withConsistency(Consistency.bounded(Duration.ofMillis(100)));
             for (int i = 0; i < 4; i++) {
                 assertThat(bounded.get("a")).isEmpty();
@@ -287,7 +280,7 @@ class RetryTest extends LeaderAndFollower {
 
     @Test
     void local_reads_are_load_balanced_and_linearizable_reads_go_to_one_member() {
-        try (KvClient db = longDeadline(leader, follower).build()) {
+        try (KvClient db = untimed(leader, follower).build()) {
             db.put("a", "1");
             for (int i = 0; i < 6; i++) {
                 db.get("a");
@@ -304,11 +297,11 @@ class RetryTest extends LeaderAndFollower {
 
     @Test
     void a_read_carries_the_minimum_revision_and_the_deadline_of_its_view() {
-        try (KvClient db = builder(leader).build()) {
+        try (KvClient db = untimed(leader).build()) {
             db.withMinRevision(1).withDeadline(TIMEOUT).get("a");
             Request request = leader.seen(BodyCase.RANGE).get(0);
             assertThat(request.getRange().getMinRevision()).isEqualTo(1);
-            assertThat(request.getDeadlineMs()).isBetween(1, 20_000);
+            assertThat(request.getDeadlineMs()).isBetween(1, (int) TIMEOUT.toMillis());
         }
     }
 
@@ -319,7 +312,7 @@ class RetryTest extends LeaderAndFollower {
                 .setKeyBytesMax(8)
                 .setFrameBytesMax(1_000)
                 .setTxnOperationsMax(2));
-        try (KvClient db = builder(leader).build()) {
+        try (KvClient db = untimed(leader).build()) {
             assertThatThrownBy(() -> db.put("123456789", "1")).isInstanceOfSatisfying(TooLargeException.class, e -> {
                 assertThat(e.field()).isEqualTo("put.key");
                 assertThat(e.limit()).isEqualTo(8);

@@ -1,13 +1,17 @@
 package io.ratiskv.client;
 
+import static io.ratiskv.client.TestClients.stepped;
+import static io.ratiskv.client.TestClients.untimed;
+import static io.ratiskv.testing.Timeouts.BEYOND_TIMEOUT;
 import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.ratiskv.client.fake.FakeMember;
 import io.ratiskv.client.fake.FakeMember.Action;
 import io.ratiskv.client.fake.FakeStore;
+import io.ratiskv.client.fake.SteppedTime;
 import io.ratiskv.protocol.Request.BodyCase;
-import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -16,19 +20,21 @@ import org.junit.jupiter.api.Test;
 class SessionCloserTest {
     private final FakeStore store = new FakeStore();
     private final FakeMember member = FakeMember.start(store);
+    private final SteppedTime time = SteppedTime.stopped();
 
     @AfterEach
     void close() {
         member.close();
     }
 
-    private KvClientBuilder client() {
-        return KvClient.builder().endpoints(member.address()).deadline(TIMEOUT);
+    /** Closing waits for the member only briefly. */
+    private KvClient client(KvClientBuilder builder) {
+        return stepped(builder, time);
     }
 
     @Test
     void closing_an_anonymous_client_closes_its_session() {
-        KvClient db = client().build();
+        KvClient db = client(untimed(member));
         db.put("a", "1");
         assertThat(store.sessions().open()).isEqualTo(1);
 
@@ -39,7 +45,7 @@ class SessionCloserTest {
 
     @Test
     void closing_a_named_client_keeps_its_session() {
-        KvClient db = client().identity("i").build();
+        KvClient db = client(untimed(member).identity("i"));
         db.put("a", "1");
 
         db.close();
@@ -50,7 +56,7 @@ class SessionCloserTest {
 
     @Test
     void a_client_that_never_wrote_sends_no_close_session_request() {
-        KvClient db = client().build();
+        KvClient db = client(untimed(member));
         db.get("a");
 
         db.close();
@@ -60,12 +66,14 @@ class SessionCloserTest {
 
     @Test
     void a_lost_close_session_response_does_not_block_close() {
-        KvClient db = client().build();
+        KvClient db = client(untimed(member));
         db.put("a", "1");
         member.script(request -> request.hasCloseSession() ? Action.LOSE_ANSWER : Action.SERVE);
 
-        assertThat(CompletableFuture.runAsync(() -> db.close(Duration.ofMinutes(10))))
-                .succeedsWithin(TIMEOUT);
-        assertThat(store.sessions().open()).isZero();
+        CompletableFuture<Void> closing = CompletableFuture.runAsync(() -> db.close(BEYOND_TIMEOUT));
+        await().until(() -> store.sessions().open() == 0);
+        time.start();
+
+        assertThat(closing).succeedsWithin(TIMEOUT);
     }
 }

@@ -1,6 +1,7 @@
 package io.ratiskv.client;
 
-import static io.ratiskv.testing.Timeouts.TIMEOUT;
+import static io.ratiskv.client.TestClients.retrying;
+import static io.ratiskv.client.TestClients.stepped;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
@@ -21,12 +22,7 @@ abstract class SessionFixture {
     }
 
     KvClient open(String identity) {
-        return KvClient.builder()
-                .endpoints(member.address())
-                .identity(identity)
-                .deadline(TIMEOUT)
-                .attemptTimeout(Duration.ofMillis(100))
-                .build();
+        return stepped(retrying(member).identity(identity));
     }
 
     /** A put of which the caller cannot know what became. */

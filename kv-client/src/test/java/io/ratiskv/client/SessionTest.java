@@ -1,16 +1,19 @@
 package io.ratiskv.client;
 
+import static io.ratiskv.client.TestClients.stepped;
+import static io.ratiskv.client.TestClients.untimed;
 import static io.ratiskv.testing.Timeouts.BEYOND_TIMEOUT;
-import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.awaitility.Awaitility.await;
 
 import io.ratiskv.client.fake.FakeMember.Action;
+import io.ratiskv.client.fake.SteppedTime;
 import io.ratiskv.client.internal.support.Durations;
 import io.ratiskv.protocol.Error;
 import io.ratiskv.protocol.ErrorCode;
+import io.ratiskv.protocol.Request;
 import io.ratiskv.protocol.Request.BodyCase;
 import io.ratiskv.protocol.Welcome;
 import java.io.IOException;
@@ -64,12 +67,7 @@ class SessionTest extends SessionFixture {
     void thousands_of_queued_writes_all_fail_after_a_permanent_error() {
         store.sessions().window(1);
         member.welcome(Welcome.newBuilder().setVersion(1).setClusterId("ours"));
-        try (KvClient db = KvClient.builder()
-                .endpoints(member.address())
-                .inFlightMax(20_000)
-                .deadline(BEYOND_TIMEOUT)
-                .attemptTimeout(BEYOND_TIMEOUT)
-                .build()) {
+        try (KvClient db = untimed(member).inFlightMax(20_000).build()) {
             db.put("session", "open");
             CountDownLatch gone = new CountDownLatch(1);
             member.script(request -> (serving, refused, out) -> {
@@ -91,7 +89,7 @@ class SessionTest extends SessionFixture {
 
     @Test
     void a_session_that_has_expired_is_reopened_for_a_write_that_was_never_sent() {
-        try (KvClient db = open("i")) {
+        try (KvClient db = untimed(member).identity("i").build()) {
             db.put("a", "1");
             store.sessions().expireAll();
             db.put("a", "2");
@@ -105,7 +103,7 @@ class SessionTest extends SessionFixture {
         try (KvClient db = open("i")) {
             db.put("a", "1");
             member.script(request -> {
-                if (!request.hasPut()) {
+                if (!writes(request, "2")) {
                     return Action.SERVE;
                 }
                 return (m, r, out) -> {
@@ -126,8 +124,8 @@ class SessionTest extends SessionFixture {
 
     @Test
     void a_second_client_with_the_same_identity_fences_the_first_which_can_still_read() {
-        try (KvClient first = open("i");
-                KvClient second = open("i")) {
+        try (KvClient first = untimed(member).identity("i").build();
+                KvClient second = untimed(member).identity("i").build()) {
             first.put("a", "1");
             second.put("a", "2");
 
@@ -148,6 +146,9 @@ class SessionTest extends SessionFixture {
                 KvClient second = open("i")) {
             first.put("a", "1");
             member.script(request -> {
+                if (!writes(request, "3")) {
+                    return Action.SERVE;
+                }
                 member.script(later -> Action.SERVE);
                 second.async().put("a", "2").join();
                 return Action.LOSE_REQUEST;
@@ -166,11 +167,13 @@ class SessionTest extends SessionFixture {
         try (KvClient first = open("i");
                 KvClient second = open("i")) {
             first.put("a", "1");
-            member.script(request -> (m, r, out) -> {
-                member.script(later -> Action.SERVE);
-                store.serve(r);
-                second.async().put("b", "2").join();
-            });
+            member.script(request -> !writes(request, "3")
+                    ? Action.SERVE
+                    : (m, r, out) -> {
+                        member.script(later -> Action.SERVE);
+                        store.serve(r);
+                        second.async().put("b", "2").join();
+                    });
             assertThat(first.put("a", "3").revision())
                     .isEqualTo(second.get("a").orElseThrow().modRevision());
             assertThat(store.applied()).isEqualTo(3);
@@ -179,7 +182,7 @@ class SessionTest extends SessionFixture {
 
     @Test
     void an_anonymous_session_ends_with_its_client_and_a_named_one_does_not() {
-        try (KvClient anonymous = KvClient.builder().endpoints(member.address()).build();
+        try (KvClient anonymous = stepped(untimed(member), SteppedTime.stopped());
                 KvClient named = open("i")) {
             anonymous.put("a", "1");
             named.put("a", "2");
@@ -190,7 +193,7 @@ class SessionTest extends SessionFixture {
 
     @Test
     void an_anonymous_session_requests_a_retention_longer_than_the_maximum_deadline() {
-        KvClientBuilder builder = KvClient.builder().endpoints(member.address()).deadline(TIMEOUT);
+        KvClientBuilder builder = untimed(member);
         try (KvClient anonymous = builder.build();
                 KvClient chosen = builder.sessionRetention(Duration.ofDays(2)).build();
                 KvClient named = open("i")) {
@@ -204,5 +207,10 @@ class SessionTest extends SessionFixture {
                 .as("in each copy of the question")
                 .containsOnly(KvClientBuilder.RANDOM_IDENTITY_RETENTION, Duration.ofDays(2), Duration.ZERO);
         assertThat(KvClientBuilder.RANDOM_IDENTITY_RETENTION).isGreaterThan(Durations.DEADLINE_MAX);
+    }
+
+    /** A copy of an earlier request can still arrive after its call has returned. */
+    private static boolean writes(Request request, String value) {
+        return request.getPut().getValue().toStringUtf8().equals(value);
     }
 }

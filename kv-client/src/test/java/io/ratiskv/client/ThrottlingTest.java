@@ -1,6 +1,6 @@
 package io.ratiskv.client;
 
-import static io.ratiskv.testing.Timeouts.TIMEOUT;
+import static io.ratiskv.client.TestClients.untimed;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -31,17 +31,12 @@ class ThrottlingTest {
 
     /** Counts over so long that a slow machine is not taken for one whose members have recovered. */
     private KvClientBuilder builder() {
-        return KvClient.builder()
-                .endpoints(leader.address())
-                .deadline(TIMEOUT)
-                .attemptTimeout(Duration.ofSeconds(10))
-                .throttling(new Throttling(1.2, LONG));
+        return untimed(leader).throttling(new Throttling(1.2, LONG));
     }
 
     private void refuse(BodyCase what) {
-        leader.script(request -> request.getBodyCase() == what
-                ? Action.error(Error.newBuilder().setCode(ErrorCode.OVERLOADED).setRetryAfterMs(30_000))
-                : Action.SERVE);
+        leader.script(request ->
+                request.getBodyCase() == what ? Action.errorUntilAfterTheDeadline(ErrorCode.OVERLOADED) : Action.SERVE);
     }
 
     @Test
@@ -51,7 +46,7 @@ class ThrottlingTest {
             for (int i = 0; i < CALLS; i++) {
                 assertThatThrownBy(() -> db.put("a", "1")).isInstanceOfSatisfying(OverloadedException.class, e -> {
                     assertThat(e.outcome()).isEqualTo(Outcome.NOT_APPLIED);
-                    assertThat(e.retryAfter()).isEqualTo(Duration.ofSeconds(30));
+                    assertThat(e.retryAfter()).isEqualTo(Duration.ofHours(2));
                     assertThat(e.getStackTrace()).as("of the caller").isNotEmpty();
                 });
             }

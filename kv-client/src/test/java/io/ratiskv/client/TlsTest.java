@@ -1,5 +1,7 @@
 package io.ratiskv.client;
 
+import static io.ratiskv.client.TestClients.stepped;
+import static io.ratiskv.client.TestClients.untimed;
 import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -7,10 +9,14 @@ import static org.awaitility.Awaitility.await;
 
 import io.ratiskv.client.fake.FakeMember;
 import io.ratiskv.client.fake.FakeStore;
+import io.ratiskv.client.fake.SteppedTime;
 import io.ratiskv.protocol.Request;
+import io.ratiskv.protocol.Response;
 import io.ratiskv.protocol.tls.LiveCertificates;
 import io.ratiskv.protocol.tls.LiveCertificates.Callers;
 import io.ratiskv.testing.tls.TestCertificates;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
 import java.io.IOException;
 import java.net.ServerSocket;
 import java.net.Socket;
@@ -21,7 +27,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import javax.net.ssl.SSLContext;
-import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -47,9 +52,9 @@ class TlsTest {
     @Test
     void a_client_is_identified_by_its_certificate_and_is_anonymous_without_one() throws IOException {
         FakeMember member = member(MEMBERS, 0);
-        try (KvClient ann = builder(member).certificates(user("ann")).build();
+        try (KvClient ann = untimed(member).certificates(user("ann")).build();
                 KvClient somebody =
-                        builder(member).trust(user("bob").resolve("ca.crt")).build()) {
+                        untimed(member).trust(user("bob").resolve("ca.crt")).build()) {
             ann.put("greeting", "hello");
             assertThat(somebody.get("greeting").orElseThrow().valueText()).isEqualTo("hello");
         }
@@ -72,21 +77,21 @@ class TlsTest {
         FakeMember member = member(MEMBERS, 0);
         KeyStore both = keyStore("ann", "bob");
         KeyStores trust = KeyStores.trusting(both);
-        try (KvClient bob = builder(member)
+        try (KvClient bob = untimed(member)
                         .keyStores(trust.withKey(both, "bob", "secret".toCharArray()))
                         .build();
-                KvClient somebody = builder(member).keyStores(trust).build()) {
+                KvClient somebody = untimed(member).keyStores(trust).build()) {
             bob.put("greeting", "hello");
             assertThat(somebody.get("greeting")).isPresent();
         }
         assertThat(member.callers()).containsExactly("bob", "");
 
-        assertThatThrownBy(builder(member).keyStores(trust.withKey(both, "secret".toCharArray()))::build)
+        assertThatThrownBy(untimed(member).keyStores(trust.withKey(both, "secret".toCharArray()))::build)
                 .isInstanceOf(InvalidArgumentException.class)
                 .hasMessageContaining("several private keys");
-        assertThatThrownBy(builder(member).keyStores(trust.withKey(both, "ann", "wrong".toCharArray()))::build)
+        assertThatThrownBy(untimed(member).keyStores(trust.withKey(both, "ann", "wrong".toCharArray()))::build)
                 .hasMessageContaining("password of the key");
-        assertThatThrownBy(builder(member).keyStores(trust).certificates(user("ann"))::build)
+        assertThatThrownBy(untimed(member).keyStores(trust).certificates(user("ann"))::build)
                 .hasMessageContaining("cannot be combined");
     }
 
@@ -98,61 +103,63 @@ class TlsTest {
         assertRefused(member(Duration.ofDays(-1), "127.0.0.1"), "has expired");
     }
 
-    @Tag("extended")
     @Test
     void a_late_handshake_leaves_the_full_timeout_for_the_welcome_message() throws Exception {
-        Duration timeout = Duration.ofSeconds(2);
+        SteppedTime time = SteppedTime.stopped();
         SSLContext context = MEMBERS.localMember("n1").ordinaryContext(MEMBERS);
         try (ServerSocket port = context.getServerSocketFactory().createServerSocket(0);
-                AutoCloseable client = caller(port, timeout)) {
-            Duration waited =
-                    await().ignoreExceptions() // On a busy machine a handshake does not get through in the time that is
-                            // left.
-                            .until(() -> waitedAfterLateHandshake(port, timeout.dividedBy(2)), any -> true);
+                AutoCloseable client = caller(port, time);
+                Socket late = port.accept()) {
+            time.advance(TIMEOUT.dividedBy(2));
+            Request hello = Request.parseFrom(frame(late));
 
-            assertThat(waited).isGreaterThanOrEqualTo(timeout);
+            time.advance(TIMEOUT.minusMillis(1));
+            Response.Builder welcome = Response.newBuilder().setRequestId(hello.getRequestId());
+            welcome.getWelcomeBuilder().setVersion(1);
+            byte[] bytes = welcome.build().toByteArray();
+            DataOutputStream out = new DataOutputStream(late.getOutputStream());
+            out.writeInt(bytes.length);
+            out.write(bytes);
+
+            assertThat(Request.parseFrom(frame(late)).hasRange()).isTrue();
         }
     }
 
-    /** From before the response to the handshake until the client disconnects. */
-    private static Duration waitedAfterLateHandshake(ServerSocket port, Duration late) throws Exception {
-        try (SSLSocket socket = (SSLSocket) port.accept()) {
-            Thread.sleep(late.toMillis()); // The delay is what is tested; nothing is waited for.
-            long answered = System.nanoTime();
-            socket.startHandshake();
-            try {
-                socket.getInputStream().readAllBytes();
-            } catch (IOException reset) {
-                assertThat(reset).hasMessageContaining("reset");
-            }
-            return Duration.ofNanos(System.nanoTime() - answered);
-        }
+    private static byte[] frame(Socket socket) throws IOException {
+        DataInputStream in = new DataInputStream(socket.getInputStream());
+        return in.readNBytes(in.readInt());
     }
 
-    @Tag("extended")
     @Test
     void a_connection_that_times_out_during_the_handshake_is_reset() throws Exception {
+        SteppedTime time = SteppedTime.stopped();
         try (ServerSocket port = new ServerSocket(0);
-                AutoCloseable client = caller(port, Duration.ofSeconds(1));
+                AutoCloseable client = caller(port, time);
                 Socket silent = port.accept()) {
+            assertThat(silent.getInputStream().read())
+                    .as("the start of the handshake")
+                    .isNotNegative();
+
+            time.advance(TIMEOUT);
+
             assertThatThrownBy(() -> silent.getInputStream().readAllBytes()).hasMessageContaining("reset");
         }
     }
 
-    /** A client that tries to reach this port until it is closed. */
-    private AutoCloseable caller(ServerSocket port, Duration connectTimeout) throws IOException {
-        KvClient db = KvClient.builder()
-                .endpoints("127.0.0.1:" + port.getLocalPort())
-                .certificates(user("ann"))
-                .connectTimeout(connectTimeout)
-                .deadline(TIMEOUT)
-                .build();
+    /** A client that tries to reach this port until it is closed, with {@code TIMEOUT} as its connect timeout. */
+    private AutoCloseable caller(ServerSocket port, SteppedTime time) throws IOException {
+        KvClient db = stepped(
+                untimed()
+                        .endpoints("127.0.0.1:" + port.getLocalPort())
+                        .certificates(user("ann"))
+                        .connectTimeout(TIMEOUT),
+                time);
         db.async().get("a");
         return () -> db.close(Duration.ZERO);
     }
 
     private void assertRefused(FakeMember member, String... reason) throws IOException {
-        try (KvClient db = TwoMembers.untimed(member).certificates(user("ann")).build()) {
+        try (KvClient db = untimed(member).certificates(user("ann")).build()) {
             assertThatThrownBy(() -> db.get("a"))
                     .isInstanceOf(TlsException.class)
                     .hasMessageStartingWith(member.address() + " ")
@@ -168,14 +175,14 @@ class TlsTest {
     @Test
     void a_member_that_requires_tls_or_rejects_the_client_certificate_causes_a_specific_error() throws IOException {
         FakeMember member = member(MEMBERS, 0);
-        try (KvClient plain = builder(member).build()) {
+        try (KvClient plain = untimed(member).build()) {
             assertThatThrownBy(() -> plain.get("a"))
                     .isInstanceOf(ProtocolMismatchException.class)
                     .hasMessageContaining("it wants TLS: build the client with certificates");
         }
         Path untrusted = user("ann");
         OTHERS.user("ann").writeOwn(untrusted);
-        try (KvClient db = builder(member).certificates(untrusted).build()) {
+        try (KvClient db = untimed(member).certificates(untrusted).build()) {
             assertThatThrownBy(() -> db.get("a"))
                     .isInstanceOf(PermissionDeniedException.class)
                     .hasMessageContaining("refuses this client's certificate");
@@ -191,7 +198,7 @@ class TlsTest {
             member(OTHERS, served.port());
             throw new IOException("gone");
         });
-        try (KvClient db = builder(member).certificates(user("ann")).build()) {
+        try (KvClient db = untimed(member).certificates(user("ann")).build()) {
             assertThatThrownBy(() -> db.put("a", "1"))
                     .isInstanceOf(OutcomeUnknownException.class)
                     .hasRootCauseInstanceOf(TlsException.class);
@@ -203,7 +210,7 @@ class TlsTest {
     @Test
     void a_watch_resumes_after_a_period_in_which_no_member_is_trusted() throws Exception {
         FakeMember member = member(MEMBERS, 0);
-        try (KvClient db = builder(member).certificates(user("ann")).build();
+        try (KvClient db = untimed(member).certificates(user("ann")).build();
                 WatchStream watch = db.watch(Watch.of(KeyRange.all()).fromSnapshot())) {
             assertThat(watch.next()).isInstanceOf(WatchItem.Snapshot.class); // It is open before anything changes.
             long revision = db.put("a", "1").revision();
@@ -241,11 +248,6 @@ class TlsTest {
         assertThatThrownBy(() -> builder.trust(directory.resolve("nowhere")).build())
                 .isInstanceOf(InvalidArgumentException.class)
                 .hasMessageContaining("nowhere");
-    }
-
-    private static KvClientBuilder builder(FakeMember member) {
-        // The first handshake of a process can take long on a busy machine.
-        return TwoMembers.builder(member).connectTimeout(Duration.ofSeconds(20));
     }
 
     /** What a user of the cluster has. */

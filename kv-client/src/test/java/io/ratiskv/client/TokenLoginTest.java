@@ -1,5 +1,6 @@
 package io.ratiskv.client;
 
+import static io.ratiskv.client.TestClients.untimed;
 import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -172,7 +173,7 @@ class TokenLoginTest {
     void a_missing_file_or_one_with_other_text_fails_the_call_and_is_not_sent() throws IOException {
         Path file = directory.resolve("token");
         try (KvClient db = client().tokenFile(file).build()) {
-            assertThat(db.async().withDeadline(TIMEOUT.multipliedBy(2)).txn(Txn.of(Put.of("a", "1")), "once"))
+            assertThat(db.async().txn(Txn.of(Put.of("a", "1")), "once"))
                     .failsWithin(TIMEOUT)
                     .withThrowableThat()
                     .withCauseInstanceOf(PermissionDeniedException.class);
@@ -212,13 +213,7 @@ class TokenLoginTest {
     }
 
     private KvClientBuilder client() {
-        return KvClient.builder()
-                .endpoints(member.address())
-                .deadline(TIMEOUT)
-                .connectTimeout(TIMEOUT)
-                .attemptTimeout(TIMEOUT)
-                .trust(directory.resolve("ca.crt"))
-                .token(() -> token);
+        return untimed(member).trust(directory.resolve("ca.crt")).token(() -> token);
     }
 
     private List<String> presented() {

@@ -1,5 +1,6 @@
 package io.ratiskv.client;
 
+import static io.ratiskv.client.TestClients.untimed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ratiskv.client.fake.FakeMember;
@@ -17,10 +18,7 @@ class TraceParentTest {
     void reads_and_writes_carry_the_trace_parent_of_the_caller() {
         ThreadLocal<String> current = new ThreadLocal<>();
         try (FakeMember member = FakeMember.start(new FakeStore());
-                KvClient db = KvClient.builder()
-                        .endpoints(member.address())
-                        .traceParent(current::get)
-                        .build()) {
+                KvClient db = untimed(member).traceParent(current::get).build()) {
             current.set(TRACE);
             db.put("a", "1");
             db.get("a");
@@ -37,10 +35,7 @@ class TraceParentTest {
     void requests_sent_from_other_threads_carry_the_trace_parent_of_the_caller() {
         ThreadLocal<String> current = new ThreadLocal<>();
         try (FakeMember member = FakeMember.start(new FakeStore());
-                KvClient db = KvClient.builder()
-                        .endpoints(member.address())
-                        .traceParent(current::get)
-                        .build()) {
+                KvClient db = untimed(member).traceParent(current::get).build()) {
             member.script(request -> request.hasMembership()
                     ? (asked, question, out) -> asked.answer(
                             out,
@@ -69,7 +64,7 @@ class TraceParentTest {
     @Test
     void requests_carry_no_trace_parent_by_default() {
         try (FakeMember member = FakeMember.start(new FakeStore());
-                KvClient db = KvClient.builder().endpoints(member.address()).build()) {
+                KvClient db = untimed(member).build()) {
             db.put("a", "1");
             assertThat(member.seen())
                     .allSatisfy(request -> assertThat(request.getTraceParent()).isEmpty());

@@ -1,5 +1,6 @@
 package io.ratiskv.client;
 
+import static io.ratiskv.client.TestClients.untimed;
 import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -34,8 +35,7 @@ import org.junit.jupiter.api.Test;
 class TransactTest {
     private final FakeStore store = new FakeStore();
     private final FakeMember member = FakeMember.start(store);
-    private final KvClient db =
-            KvClient.builder().endpoints(member.address()).deadline(TIMEOUT).build();
+    private final KvClient db = untimed(member).build();
 
     @AfterEach
     void close() {

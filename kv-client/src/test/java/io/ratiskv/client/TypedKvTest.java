@@ -1,5 +1,6 @@
 package io.ratiskv.client;
 
+import static io.ratiskv.client.TestClients.untimed;
 import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -20,8 +21,7 @@ import org.junit.jupiter.api.Test;
 class TypedKvTest {
 
     private final FakeMember member = FakeMember.start(new FakeStore());
-    private final KvClient db =
-            KvClient.builder().endpoints(member.address()).deadline(TIMEOUT).build();
+    private final KvClient db = untimed(member).build();
     private final TypedKv<String, Long> numbers =
             db.view(Codec.TEXT, Codec.DECIMAL).withPrefix("n/");
 

@@ -1,5 +1,6 @@
 package io.ratiskv.client;
 
+import static io.ratiskv.client.TestClients.untimed;
 import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -26,8 +27,7 @@ class UnfinishedBodyTest {
     private static final Executor SLOW = CompletableFuture.delayedExecutor(30, TimeUnit.MILLISECONDS);
 
     private final FakeMember member = FakeMember.start(new FakeStore());
-    private final KvClient db =
-            KvClient.builder().endpoints(member.address()).deadline(TIMEOUT).build();
+    private final KvClient db = untimed(member).build();
     private final TypedKv<String, Long> numbers =
             db.view(Codec.TEXT, Codec.DECIMAL).withPrefix("n/");
 
@@ -61,7 +61,7 @@ class UnfinishedBodyTest {
     @Test
     void a_returned_stage_that_depends_on_the_commit_does_not_delay_it() {
         CompletableFuture<String> afterCommit = new CompletableFuture<>();
-        assertThat(db.async().withDeadline(Duration.ofMinutes(5)).transact(tx -> {
+        assertThat(db.async().transact(tx -> {
                     tx.add("n/a", 1);
                     return tx.getAsync("b").thenCompose(found -> afterCommit);
                 }))
@@ -70,6 +70,7 @@ class UnfinishedBodyTest {
     }
 
     @Tag("extended")
+    @Tag("real-time")
     @Test
     void a_returned_stage_that_blocks_until_the_commit_does_not_fail_it() {
         CompletableFuture<String> afterCommit = new CompletableFuture<>();

@@ -63,8 +63,9 @@ class UnknownOutcomeTest extends SessionFixture {
         try (KvClient db = open("i")) {
             db.unresolved();
             List<Action> left = new ArrayList<>(List.of(mishap));
-            member.script(request ->
-                    left.isEmpty() ? Action.errorUntilAfterTheDeadline(ErrorCode.NO_LEADER) : left.remove(0));
+            member.script(request -> !request.hasPut()
+                    ? Action.SERVE
+                    : left.isEmpty() ? Action.errorUntilAfterTheDeadline(ErrorCode.NO_LEADER) : left.remove(0));
 
             assertThatThrownBy(() -> db.withDeadline(Duration.ofSeconds(2)).put("a", "1"))
                     .isInstanceOf(OutcomeUnknownException.class);
@@ -106,10 +107,12 @@ class UnknownOutcomeTest extends SessionFixture {
     void a_read_only_transaction_is_retried_when_its_session_expires() {
         try (KvClient db = open("i")) {
             db.put("a", "1");
-            member.script(request -> (m, r, out) -> {
-                store.sessions().expireAll();
-                member.script(later -> Action.SERVE);
-            });
+            member.script(request -> !request.hasTxn()
+                    ? Action.SERVE
+                    : (m, r, out) -> {
+                        store.sessions().expireAll();
+                        member.script(later -> Action.SERVE);
+                    });
             assertThat(db.txn(Txn.of(Range.key("a"))).get(0)).isPresent();
         }
     }

@@ -1,6 +1,6 @@
 package io.ratiskv.client;
 
-import static io.ratiskv.testing.Timeouts.TIMEOUT;
+import static io.ratiskv.client.TestClients.untimed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ratiskv.client.fake.FakeMember;
@@ -22,11 +22,8 @@ class VirtualThreadsTest {
     void virtual_threads_beyond_the_in_flight_limit_wait_and_all_succeed() throws Exception {
         FakeStore store = new FakeStore();
         try (FakeMember member = FakeMember.start(store);
-                KvClient db = KvClient.builder()
-                        .endpoints(member.address())
-                        .inFlightMax(16)
-                        .deadline(TIMEOUT)
-                        .build()) {
+                KvClient db = untimed(member).inFlightMax(16).build()) {
+
             // By reflection: this compiles for Java 17.
             ExecutorService threads = (ExecutorService)
                     Executors.class.getMethod("newVirtualThreadPerTaskExecutor").invoke(null);

@@ -1,7 +1,8 @@
 package io.ratiskv.client;
 
-import static io.ratiskv.testing.Timeouts.TIMEOUT;
+import static io.ratiskv.client.TestClients.untimed;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.ratiskv.client.fake.FakeMember;
 import io.ratiskv.client.fake.FakeStore;
@@ -15,15 +16,8 @@ class WatchDisconnectsIT {
         FakeStore store = new FakeStore();
         try (FakeMember one = FakeMember.start(store);
                 FakeMember two = FakeMember.start(store);
-                KvClient client = KvClient.builder()
-                        .endpoints(one.address(), two.address())
-                        .name("disconnects")
-                        .deadline(TIMEOUT)
-                        .build();
-                KvClient writer = KvClient.builder()
-                        .endpoints(one.address(), two.address())
-                        .deadline(TIMEOUT)
-                        .build();
+                KvClient client = untimed(one, two).name("disconnects").build();
+                KvClient writer = untimed(one, two).build();
                 WatchStream watch = client.watch(Watch.key("a"))) {
             WatchItems.begun(watch);
             int threads = 0;
@@ -37,7 +31,7 @@ class WatchDisconnectsIT {
                 }
             }
             assertThat(threads()).isPositive().isLessThanOrEqualTo(threads);
-            assertThat(one.watches().open() + two.watches().open()).isLessThanOrEqualTo(1);
+            await().until(() -> one.watches().open() + two.watches().open() <= 1);
         }
     }
 

@@ -1,6 +1,7 @@
 package io.ratiskv.client;
 
-import static io.ratiskv.testing.Timeouts.TIMEOUT;
+import static io.ratiskv.client.TestClients.untimed;
+import static io.ratiskv.testing.Timeouts.BEYOND_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -23,14 +24,13 @@ import org.junit.jupiter.api.Test;
 
 /** Watches by callback and as a publisher. */
 class WatchFacesTest {
+    /** Has no periodic progress marks, because the tests count items. */
+    private static final Watch QUIET = Watch.key("a").progressEvery(BEYOND_TIMEOUT);
+
     private final FakeStore store = new FakeStore();
     private final FakeMember member = FakeMember.start(store);
     private final ExecutorService single = Executors.newSingleThreadExecutor(task -> new Thread(task, "the-only-one"));
-    private final KvClient db = KvClient.builder()
-            .endpoints(member.address())
-            .deadline(TIMEOUT)
-            .executor(single)
-            .build();
+    private final KvClient db = untimed(member).executor(single).build();
 
     @AfterEach
     void close() {
@@ -78,7 +78,7 @@ class WatchFacesTest {
                 assertThat(db.scan(Range.prefix("copy/")).count()).isPositive();
             }
         });
-        try (WatchHandle watch = db.watch(Watch.key("a"), copying)) {
+        try (WatchHandle watch = db.watch(QUIET, copying)) {
             await().until(() -> copying.items.size() == 1);
             for (int i = 0; i < 50; i++) {
                 db.put("a", "" + i);
@@ -92,13 +92,9 @@ class WatchFacesTest {
 
     @Test
     void a_listener_can_call_the_client_even_with_a_direct_executor() {
-        try (KvClient direct = KvClient.builder()
-                .endpoints(member.address())
-                .deadline(TIMEOUT)
-                .executor(Runnable::run)
-                .build()) {
+        try (KvClient direct = untimed(member).executor(Runnable::run).build()) {
             Recorder reading = new Recorder(item -> direct.get("a"));
-            try (WatchHandle watch = direct.watch(Watch.key("a"), reading)) {
+            try (WatchHandle watch = direct.watch(QUIET, reading)) {
                 await().untilAsserted(() ->
                         assertThat(reading.items).as("" + reading.ends).hasSize(1));
                 direct.put("a", "1");
@@ -115,7 +111,7 @@ class WatchFacesTest {
         for (int i = 0; i < 100; i++) {
             db.put("a", "v".repeat(100));
         }
-        try (WatchHandle watch = db.watch(Watch.key("a").from(before + 1).window(500), slow)) {
+        try (WatchHandle watch = db.watch(QUIET.from(before + 1).window(500), slow)) {
             await().until(() -> member.watches().windowUsedMax() >= 500);
             assertThat(member.watches().windowUsedMax()).isLessThan(1_000);
             go.countDown();
@@ -138,7 +134,7 @@ class WatchFacesTest {
         Recorder failing = new Recorder(item -> {
             throw mine;
         });
-        try (WatchHandle watch = db.watch(Watch.key("a"), failing)) {
+        try (WatchHandle watch = db.watch(QUIET, failing)) {
             await().until(() -> !failing.ends.isEmpty());
             db.put("a", "1");
         }
@@ -151,8 +147,8 @@ class WatchFacesTest {
     void a_listener_is_notified_once_when_its_watch_fails_or_its_client_closes() {
         Recorder refused = new Recorder(item -> {});
         Recorder open = new Recorder(item -> {});
-        WatchHandle future = db.watch(Watch.key("a").from(store.revision() + 9), refused);
-        WatchHandle untilTheEnd = db.watch(Watch.key("a"), open);
+        WatchHandle future = db.watch(QUIET.from(store.revision() + 9), refused);
+        WatchHandle untilTheEnd = db.watch(QUIET, open);
         await().until(() -> !refused.ends.isEmpty() && !open.items.isEmpty());
         assertThat(refused.ends.get(0)).get().isInstanceOf(FutureRevisionException.class);
 
@@ -170,7 +166,7 @@ class WatchFacesTest {
     void a_listener_can_close_the_client() {
         Recorder[] recorder = new Recorder[1];
         recorder[0] = new Recorder(item -> db.close());
-        db.watch(Watch.key("a"), recorder[0]);
+        db.watch(QUIET, recorder[0]);
         await().until(() -> !recorder[0].ends.isEmpty());
         assertThat(recorder[0].items).hasSize(1);
     }
@@ -214,7 +210,7 @@ class WatchFacesTest {
             db.put("a", "" + i);
         }
         Subscriber subscriber = new Subscriber();
-        db.publish(Watch.key("a").from(before + 1)).subscribe(subscriber);
+        db.publish(QUIET.from(before + 1)).subscribe(subscriber);
         await().until(() -> member.watches().open() == 1);
         assertThat(subscriber.items).isEmpty();
         subscriber.subscription.request(3);
@@ -239,7 +235,7 @@ class WatchFacesTest {
     @Test
     void a_subscriber_gets_no_error_on_a_reconnect_but_gets_one_when_the_client_closes() {
         Subscriber subscriber = new Subscriber();
-        db.publish(Watch.key("a")).subscribe(subscriber);
+        db.publish(QUIET).subscribe(subscriber);
         subscriber.subscription.request(Long.MAX_VALUE);
         await().until(() -> subscriber.items.size() == 1);
         member.watches().cut();
@@ -256,11 +252,8 @@ class WatchFacesTest {
     @Test
     void an_invalid_request_in_on_subscribe_is_signalled_after_on_subscribe_returns() {
         List<String> order = new CopyOnWriteArrayList<>();
-        try (KvClient direct = KvClient.builder()
-                .endpoints(member.address())
-                .executor(Runnable::run)
-                .build()) {
-            direct.publish(Watch.key("a")).subscribe(new Flow.Subscriber<>() {
+        try (KvClient direct = untimed(member).executor(Runnable::run).build()) {
+            direct.publish(QUIET).subscribe(new Flow.Subscriber<>() {
                 @Override
                 public void onSubscribe(Flow.Subscription subscription) {
                     subscription.request(0);
@@ -289,7 +282,7 @@ class WatchFacesTest {
 
     @Test
     void each_subscriber_has_its_own_watch_which_an_invalid_request_ends() {
-        Flow.Publisher<WatchItem> publisher = db.publish(Watch.key("a"));
+        Flow.Publisher<WatchItem> publisher = db.publish(QUIET);
         Subscriber good = new Subscriber();
         Subscriber wrong = new Subscriber();
         publisher.subscribe(good);
@@ -318,7 +311,7 @@ class WatchFacesTest {
             set.countDown();
         });
         set.await();
-        db.publish(Watch.key("a")).subscribe(new Flow.Subscriber<>() {
+        db.publish(QUIET).subscribe(new Flow.Subscriber<>() {
             @Override
             public void onSubscribe(Flow.Subscription subscription) {
                 subscription.request(5);

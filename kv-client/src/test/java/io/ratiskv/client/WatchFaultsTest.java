@@ -1,6 +1,6 @@
 package io.ratiskv.client;
 
-import static io.ratiskv.testing.Timeouts.TIMEOUT;
+import static io.ratiskv.client.TestClients.untimed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ratiskv.client.fake.FakeMember;
@@ -40,14 +40,9 @@ class WatchFaultsTest {
         try (FakeMember one = FakeMember.start(store);
                 FakeMember two = FakeMember.start(store);
                 FakeMember well = FakeMember.start(store);
-                KvClient writer = KvClient.builder()
-                        .endpoints(well.address())
-                        .deadline(TIMEOUT)
-                        .build();
-                KvClient reader = KvClient.builder()
-                        .endpoints(one.address(), two.address())
-                        .attemptTimeout(Duration.ofMillis(40))
-                        .build()) {
+                KvClient writer = untimed(well).build();
+                KvClient reader =
+                        untimed(one, two).attemptTimeout(Duration.ofMillis(40)).build()) {
             for (int i = 0; i < 5; i++) {
                 write(writer, random);
             }

@@ -1,9 +1,11 @@
 package io.ratiskv.client;
 
+import static io.ratiskv.client.TestClients.retrying;
+import static io.ratiskv.client.TestClients.stepped;
+import static io.ratiskv.client.TestClients.untimed;
 import static io.ratiskv.client.WatchItems.begun;
 import static io.ratiskv.client.WatchItems.next;
 import static io.ratiskv.client.WatchItems.text;
-import static io.ratiskv.testing.Timeouts.BEYOND_TIMEOUT;
 import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -11,6 +13,7 @@ import static org.awaitility.Awaitility.await;
 import io.ratiskv.client.fake.FakeMember;
 import io.ratiskv.client.fake.FakeMember.Action;
 import io.ratiskv.client.fake.FakeWatches.Fate;
+import io.ratiskv.client.fake.SteppedTime;
 import io.ratiskv.protocol.ErrorCode;
 import io.ratiskv.protocol.Request.BodyCase;
 import io.ratiskv.protocol.WatchResponse;
@@ -195,7 +198,8 @@ class WatchResumptionTest extends TwoMembers {
         one.script(request -> request.hasWatch() ? Action.error(ErrorCode.TOO_MANY_WATCHES) : Action.SERVE);
         for (Action silence : List.of(Action.BREAK, Action.LOSE_REQUEST)) {
             two.next(BodyCase.WATCH, silence);
-            try (WatchStream watch = db.watch(Watch.key("a"))) {
+            try (KvClient client = retrying(one, two).build();
+                    WatchStream watch = client.watch(Watch.key("a"))) {
                 begun(watch);
             }
         }
@@ -218,14 +222,20 @@ class WatchResumptionTest extends TwoMembers {
 
     @Test
     void a_watch_fails_over_from_an_unresponsive_member() throws InterruptedException {
-        try (WatchStream watch = db.watch(Watch.key("a").progressEvery(Duration.ofMillis(100)))) {
+        SteppedTime time = SteppedTime.stopped();
+        try (KvClient client = stepped(untimed(one, two), time);
+                WatchStream watch = client.watch(Watch.key("a"))) {
             begun(watch);
             FakeMember silent = one.watches().open() > 0 ? one : two;
             FakeMember other = silent == one ? two : one;
             silent.pause();
-            await().until(() -> other.watches().open() == 1);
-            other.script(request -> Action.SERVE);
-            db.put("a", "1");
+            await().until(() -> {
+                time.advance(Duration.ofSeconds(3));
+                return other.watches().open() == 1;
+            });
+            try (KvClient writer = untimed(other).build()) {
+                writer.put("a", "1");
+            }
             assertThat(next(watch, 1)).hasSize(1);
             silent.resume();
             // The member learns that the watch was abandoned.
@@ -243,7 +253,8 @@ class WatchResumptionTest extends TwoMembers {
                 return request.hasWatchControl() && opened.get() == 1 ? Action.LOSE_REQUEST : Action.SERVE;
             });
         }
-        try (WatchStream watch = db.watch(Watch.key("a").progressEvery(Duration.ofMillis(100)))) {
+        try (KvClient client = retrying(one, two).build();
+                WatchStream watch = client.watch(Watch.key("a").progressEvery(Duration.ofMillis(100)))) {
             begun(watch);
 
             watch.requestProgress();
@@ -260,7 +271,7 @@ class WatchResumptionTest extends TwoMembers {
     void the_watches_of_many_clients_are_spread_across_the_members() throws InterruptedException {
         List<KvClient> clients = new ArrayList<>();
         for (int i = 0; i < 20; i++) {
-            KvClient client = builder(one, two).build();
+            KvClient client = untimed(one, two).build();
             clients.add(client);
             begun(client.watch(Watch.key("a")));
         }
@@ -280,7 +291,7 @@ class WatchResumptionTest extends TwoMembers {
                 return sends ? Fate.SEND : Fate.STALL;
             });
         }
-        try (KvClient both = builder(one, two).build();
+        try (KvClient both = untimed(one, two).build();
                 WatchStream watch = both.watch(Watch.key("a").progressEvery(Duration.ofMillis(100)))) {
             begun(watch);
             db.put("a", "1");
@@ -296,8 +307,7 @@ class WatchResumptionTest extends TwoMembers {
                     request.hasWatch() && cancelled.getAndIncrement() == 0 ? WatchItems.CANCELED : Action.SERVE);
         }
         // It resumes because the member closed it, not because a response was overdue.
-        try (KvClient longDeadline =
-                        builder(one, two).attemptTimeout(BEYOND_TIMEOUT).build();
+        try (KvClient longDeadline = untimed(one, two).build();
                 WatchStream watch = longDeadline.watch(Watch.key("a"))) {
             assertThat(watch.poll(TIMEOUT)).isPresent();
             db.put("a", "1");

@@ -1,9 +1,11 @@
 package io.ratiskv.client;
 
+import static io.ratiskv.client.TestClients.untimed;
 import static io.ratiskv.client.WatchItems.begun;
 import static io.ratiskv.client.WatchItems.next;
 import static io.ratiskv.client.WatchItems.text;
 import static io.ratiskv.client.WatchItems.texts;
+import static io.ratiskv.testing.Timeouts.BEYOND_TIMEOUT;
 import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -284,7 +286,7 @@ class WatchTest extends TwoMembers {
                         .welcome(io.ratiskv.protocol.Welcome.newBuilder()
                                 .setVersion(1)
                                 .setInFlightMax(1));
-                KvClient client = TwoMembers.untimed(small).build()) {
+                KvClient client = untimed(small).build()) {
             small.watches().script(frame -> FakeWatches.Fate.STALL);
             client.watch(Watch.key("a"));
             await().until(() -> small.watches().open() == 1);
@@ -300,7 +302,7 @@ class WatchTest extends TwoMembers {
                         .welcome(io.ratiskv.protocol.Welcome.newBuilder()
                                 .setVersion(1)
                                 .setInFlightMax(1));
-                KvClient client = builder(small).inFlightMax(1).build();
+                KvClient client = untimed(small).inFlightMax(1).build();
                 WatchStream a = client.watch(Watch.key("a"));
                 WatchStream b = client.watch(Watch.key("b"))) {
             begun(a);
@@ -341,7 +343,7 @@ class WatchTest extends TwoMembers {
 
     @Test
     void a_watch_stays_usable_after_an_interrupt() throws InterruptedException {
-        try (WatchStream watch = db.watch(Watch.key("a"))) {
+        try (WatchStream watch = db.watch(Watch.key("a").progressEvery(BEYOND_TIMEOUT))) {
             begun(watch);
             Thread.currentThread().interrupt();
             assertThatThrownBy(watch::next).isInstanceOf(InterruptedException.class);
@@ -353,7 +355,7 @@ class WatchTest extends TwoMembers {
 
     @Test
     void a_closed_watch_notifies_waiting_callers() throws InterruptedException {
-        WatchStream watch = db.watch(Watch.key("a"));
+        WatchStream watch = db.watch(Watch.key("a").progressEvery(BEYOND_TIMEOUT));
         begun(watch);
         CompletableFuture<WatchItem> waiting = CompletableFuture.supplyAsync(() -> {
             try {
@@ -424,7 +426,7 @@ class WatchTest extends TwoMembers {
     void a_watch_closed_before_it_is_created_sends_no_second_cancel_if_the_member_only_ends_it() {
         CompletableFuture<Boolean> cancelled = new CompletableFuture<>();
         try (FakeMember member = FakeMember.start(store);
-                KvClient client = builder(member).build()) {
+                KvClient client = untimed(member).build()) {
             member.next(
                     BodyCase.WATCH,
                     (at, request, out) -> CompletableFuture.runAsync(() -> {
@@ -465,7 +467,7 @@ class WatchTest extends TwoMembers {
 
     @Test
     void poll_returns_empty_when_no_event_arrives() throws InterruptedException {
-        try (WatchStream watch = db.watch(Watch.key("a"))) {
+        try (WatchStream watch = db.watch(Watch.key("a").progressEvery(BEYOND_TIMEOUT))) {
             begun(watch);
             assertThat(watch.poll(Duration.ofMillis(20))).isEqualTo(Optional.empty());
         }

@@ -1,7 +1,6 @@
 package io.ratiskv.client.cache;
 
-import static io.ratiskv.testing.Timeouts.BEYOND_TIMEOUT;
-import static io.ratiskv.testing.Timeouts.TIMEOUT;
+import static io.ratiskv.client.TestClients.untimed;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -26,7 +25,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
@@ -59,10 +57,7 @@ class NearCacheTest {
     }
 
     private static KvClient client(FakeMember... members) {
-        return KvClient.builder()
-                .endpoints(List.of(members).stream().map(FakeMember::address).toList())
-                .deadline(TIMEOUT)
-                .build();
+        return untimed(members).build();
     }
 
     private NearCacheBuilder cache() {
@@ -146,14 +141,7 @@ class NearCacheTest {
         writer.put("k1", "old");
         CountDownLatch read = new CountDownLatch(1);
         CountDownLatch overtaken = new CountDownLatch(1);
-        try (KvClient longDeadline = KvClient.builder()
-                        .endpoints(member.address())
-                        .deadline(TIMEOUT)
-                        .attemptTimeout(BEYOND_TIMEOUT)
-                        .build();
-                NearCache cache = NearCache.of(longDeadline, KeyRange.prefix("k"))
-                        .maxAge(LONG)
-                        .build()) {
+        try (NearCache cache = cache().build()) {
             // Nothing is kept from now on.
             cache.close();
             member.next(Request.BodyCase.RANGE, (serving, request, out) -> {
@@ -242,7 +230,7 @@ class NearCacheTest {
                             return isNew;
                         });
             }
-            assertThat(cache.statistics().hits()).isPositive();
+            await().until(() -> !cache.get("k1").asked());
         }
     }
 

@@ -25,6 +25,7 @@ import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
@@ -116,6 +117,7 @@ public final class FakeMember implements AutoCloseable {
     private volatile boolean tunnelsOverloaded;
     private volatile boolean behind;
     private final FakeWatches watches;
+    private final CompletableFuture<Boolean> portReleased = new CompletableFuture<>();
     private final List<Request> seen = new CopyOnWriteArrayList<>();
     private final List<String> callers = new CopyOnWriteArrayList<>();
     private volatile String leaderId = "";
@@ -284,6 +286,8 @@ public final class FakeMember implements AutoCloseable {
     public void close() {
         resume();
         closeQuietly(socket);
+        // The port accepts connections, and cannot be bound again, until the pending accept has returned.
+        portReleased.join();
         breakConnections();
     }
 
@@ -302,6 +306,8 @@ public final class FakeMember implements AutoCloseable {
             }
         } catch (IOException closed) {
             closeQuietly(socket);
+        } finally {
+            portReleased.complete(true);
         }
     }
 

@@ -5,11 +5,12 @@ import io.ratiskv.client.Consistency;
 import io.ratiskv.client.internal.cluster.CallOptions;
 import io.ratiskv.client.internal.cluster.Cluster;
 import io.ratiskv.client.internal.connection.ConnectedCluster;
+import java.net.InetAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** Connects to a fake member with timeouts that outlast any test, so that only a {@link ManualClock} matters. */
+/** Connects to a fake member in stopped time, so that only a {@link ManualClock} matters. */
 public final class UntimedCluster {
     public static final Duration TIMEOUT = Duration.ofHours(1);
     public static final CallOptions OPTIONS =
@@ -18,7 +19,7 @@ public final class UntimedCluster {
     private UntimedCluster() {}
 
     public static Cluster connect(FakeMember member, int inFlightMax) {
-        return new ConnectedCluster(new ClientSettings(
+        ClientSettings settings = new ClientSettings(
                 List.of(member.address()),
                 "test",
                 Optional.empty(),
@@ -32,6 +33,7 @@ public final class UntimedCluster {
                 1 << 20,
                 Optional.empty(),
                 Optional.empty(),
-                Optional.empty()));
+                Optional.empty());
+        return new ConnectedCluster(settings, InetAddress::getAllByName, TIMEOUT, SteppedTime::stopped);
     }
 }

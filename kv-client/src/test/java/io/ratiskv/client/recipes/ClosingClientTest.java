@@ -1,5 +1,7 @@
 package io.ratiskv.client.recipes;
 
+import static io.ratiskv.client.TestClients.stepped;
+import static io.ratiskv.client.TestClients.untimed;
 import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -10,6 +12,7 @@ import io.ratiskv.client.KvClient;
 import io.ratiskv.client.Lease;
 import io.ratiskv.client.fake.FakeMember;
 import io.ratiskv.client.fake.FakeStore;
+import io.ratiskv.client.fake.SteppedTime;
 import io.ratiskv.protocol.Request.BodyCase;
 import java.time.Duration;
 import java.util.EnumSet;
@@ -19,7 +22,6 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Closing a client releases what is not in use, and nothing under which a thread may still work. */
@@ -28,7 +30,8 @@ class ClosingClientTest {
 
     private final FakeStore store = new FakeStore();
     private final FakeMember member = FakeMember.start(store);
-    private final KvClient db = KvClient.builder().endpoints(member.address()).build();
+    private final SteppedTime time = SteppedTime.running();
+    private final KvClient db = stepped(untimed(member), time);
     private final FencedLock lock = FencedLock.of(db, "lock", LONG);
     private final CompletableFuture<Boolean> working = new CompletableFuture<>();
     private final CompletableFuture<Boolean> finish = new CompletableFuture<>();
@@ -146,10 +149,9 @@ class ClosingClientTest {
         assertThat(store.leases().ids()).hasSize(2);
     }
 
-    @Tag("extended")
     @Test
     void a_lease_in_use_is_reported_as_closed_and_renewed_while_close_waits() {
-        Lease lease = db.leases().grant(Duration.ofSeconds(9));
+        Lease lease = db.leases().grant(LONG);
         List<Lease.State> states = new CopyOnWriteArrayList<>();
         lease.onStateAtOnce(states::add);
         lease.onClientClose(() -> finish.isDone() ? Lease.Use.NONE : Lease.Use.ENDING);
@@ -158,6 +160,7 @@ class ClosingClientTest {
 
         await().until(() -> lease.state() == Lease.State.CLOSED);
         int renewals = member.seen(BodyCase.LEASE_KEEP_ALIVE).size();
+        time.advance(LONG.dividedBy(3));
         await().until(() -> member.seen(BodyCase.LEASE_KEEP_ALIVE).size() > renewals);
         finish.complete(true);
         assertThat(closing).succeedsWithin(TIMEOUT);

@@ -109,7 +109,7 @@ class HeldTaskTest {
             alices.onState(state -> {
                 if (state == Lease.State.AT_RISK) {
                     before.add(interrupted
-                            .completeOnTimeout(false, 5, TimeUnit.SECONDS)
+                            .completeOnTimeout(false, TIMEOUT.toSeconds(), TimeUnit.SECONDS)
                             .join());
                 }
             });

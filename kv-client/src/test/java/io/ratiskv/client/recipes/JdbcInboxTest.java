@@ -1,5 +1,6 @@
 package io.ratiskv.client.recipes;
 
+import static io.ratiskv.testing.Timeouts.BEYOND_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -28,7 +29,8 @@ import org.junit.jupiter.api.Test;
 class JdbcInboxTest {
     private static final AtomicInteger COUNT = new AtomicInteger();
 
-    private final String url = "jdbc:h2:mem:inbox" + COUNT.incrementAndGet() + ";DB_CLOSE_DELAY=-1;LOCK_TIMEOUT=20000";
+    private final String url = "jdbc:h2:mem:inbox" + COUNT.incrementAndGet() + ";DB_CLOSE_DELAY=-1;LOCK_TIMEOUT="
+            + BEYOND_TIMEOUT.toMillis();
     private final JdbcInbox inbox = JdbcInbox.inTable("inbox");
     private Connection keepsItOpen;
 

@@ -1,5 +1,6 @@
 package io.ratiskv.client.recipes;
 
+import static io.ratiskv.testing.Timeouts.BEYOND_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
@@ -101,7 +102,7 @@ class LinearizableRecipesTest {
         DoubleBarrier barrier = DoubleBarrier.of(local, "barriers/a", 2, TTL);
         assertThat(barrier.enter(SOON)).isFalse();
         DoubleBarrier others = DoubleBarrier.of(other, "barriers/a", 2, TTL);
-        CompletableFuture<Boolean> both = Elsewhere.run(() -> others.enter(TTL));
+        CompletableFuture<Boolean> both = Elsewhere.run(() -> others.enter(BEYOND_TIMEOUT));
         barrier.enter();
         assertThat(both.join()).isTrue();
         assertThat(barrier.leave(SOON)).isFalse();

@@ -58,7 +58,7 @@ class ReadWriteLockTest {
             bobs.readLock().unlock();
             return true;
         });
-        await().until(() -> db.leases().size() == 2);
+        await().until(() -> go.getNumberOfDependents() > 0);
         CompletableFuture<Long> writer = Elsewhere.run(bobs.writeLock()::lockAndGetFence);
         await().until(() -> db.openWatches().size() == 1);
         go.complete(true);

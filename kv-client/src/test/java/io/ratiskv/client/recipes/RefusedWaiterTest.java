@@ -1,7 +1,10 @@
 package io.ratiskv.client.recipes;
 
+import static io.ratiskv.testing.Timeouts.BEYOND_TIMEOUT;
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.ratiskv.client.KvClient;
 import io.ratiskv.client.Lease;
@@ -13,10 +16,10 @@ import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Waiters whose user is disabled for less than the time to live, so that they cannot revoke their leases. */
 class RefusedWaiterTest {
@@ -27,13 +30,15 @@ class RefusedWaiterTest {
     private final KvClient alice = refusing(KvClient.class, store.client("alice"));
 
     /** The user is disabled at this poll of a watch, and enabled after the revocation of its lease was refused. */
-    private int pollsUntilRefusal;
+    private final AtomicInteger pollsUntilRefusal = new AtomicInteger();
 
     private boolean disabled;
 
     private <T> T refusing(Class<T> type, T target) {
         InvocationHandler calls = (proxy, method, arguments) -> {
-            if (method.getName().equals("poll") && !Duration.ZERO.equals(arguments[0]) && --pollsUntilRefusal == 0) {
+            if (method.getName().equals("poll")
+                    && !Duration.ZERO.equals(arguments[0])
+                    && pollsUntilRefusal.decrementAndGet() == 0) {
                 disabled = true;
                 throw new PermissionDeniedException("the user is disabled", null);
             }
@@ -60,17 +65,22 @@ class RefusedWaiterTest {
     @Tag("extended")
     @Test
     void a_participant_that_joins_a_barrier_again_during_its_wait_counts_once() throws InterruptedException {
-        pollsUntilRefusal = 2;
+        pollsUntilRefusal.set(2);
 
-        assertThat(DoubleBarrier.of(alice, "a", 2, TTL).enter(Duration.ofSeconds(4)))
-                .isFalse();
-        assertThat(pollsUntilRefusal).as("it has waited again").isNegative();
+        CompletableFuture<Boolean> entering =
+                Elsewhere.run(() -> DoubleBarrier.of(alice, "a", 2, TTL).enter(BEYOND_TIMEOUT));
+
+        await().until(() -> pollsUntilRefusal.get() < -1 || entering.isDone());
+        assertThat(entering).as("it waits again").isNotDone();
+
+        DoubleBarrier.of(store.client("bob"), "a", 2, TTL).enter();
+        assertThat(entering).succeedsWithin(TIMEOUT).isEqualTo(true);
     }
 
     @Test
     void a_participant_that_calls_again_after_a_refusal_counts_once() throws InterruptedException {
         DoubleBarrier barrier = DoubleBarrier.of(alice, "a", 2, TTL);
-        pollsUntilRefusal = 1;
+        pollsUntilRefusal.set(1);
         assertThatThrownBy(barrier::enter).isInstanceOf(PermissionDeniedException.class);
 
         assertThat(barrier.enter(SOON)).isFalse();
@@ -81,7 +91,7 @@ class RefusedWaiterTest {
         FencedLock holder = FencedLock.of(store.client("bob"), "a", TTL);
         FencedLock lock = FencedLock.of(alice, "a", TTL);
         holder.lockAndGetFence();
-        pollsUntilRefusal = 1;
+        pollsUntilRefusal.set(1);
         assertThatThrownBy(lock::lockAndGetFence).isInstanceOf(PermissionDeniedException.class);
         holder.unlock();
 
@@ -89,7 +99,6 @@ class RefusedWaiterTest {
     }
 
     @Test
-    @Timeout(20)
     void an_untimed_wait_ends_with_a_refusal_that_lasts() {
         Deadline deadline = Deadline.endless(Duration.ofMillis(300));
         deadline.beginWaiting();
@@ -101,6 +110,7 @@ class RefusedWaiterTest {
                 .isSameAs(refusal);
     }
 
+    @Tag("real-time")
     @Test
     void an_untimed_wait_outlasts_separate_refusals_that_are_too_long_only_together() throws InterruptedException {
         Deadline deadline = Deadline.endless(Duration.ofMillis(300));

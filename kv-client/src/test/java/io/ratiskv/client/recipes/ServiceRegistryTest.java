@@ -1,5 +1,6 @@
 package io.ratiskv.client.recipes;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -53,7 +54,7 @@ class ServiceRegistryTest {
         Registration one = alices.register("shop", "s1", "a");
         List<Boolean> seen = new ArrayList<>();
         alice.onGrant(() -> seen.add(Elsewhere.run(one::isRegistered)
-                .completeOnTimeout(true, 5, TimeUnit.SECONDS)
+                .completeOnTimeout(true, TIMEOUT.toSeconds(), TimeUnit.SECONDS)
                 .join()));
         alice.pause();
         db.pass(TTL.multipliedBy(2));
@@ -84,7 +85,7 @@ class ServiceRegistryTest {
         assertThat(one.failure().orElseThrow()).isInstanceOf(UnavailableException.class);
         alice.cut(false);
         await().until(() -> listed().equals(List.of("s1=a")));
-        assertThat(one.failure()).isEmpty();
+        await().until(() -> one.failure().isEmpty());
     }
 
     @Test

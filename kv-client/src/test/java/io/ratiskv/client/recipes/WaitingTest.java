@@ -1,6 +1,7 @@
 package io.ratiskv.client.recipes;
 
 import static io.ratiskv.testing.Timeouts.BEYOND_TIMEOUT;
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -163,7 +164,7 @@ class WaitingTest {
         bob.cutAfterTxn = true;
         CompletableFuture<OptionalLong> waiting = Elsewhere.run(() -> bobs.tryLock(Duration.ofMillis(700)));
         assertThat(waiting)
-                .failsWithin(BEYOND_TIMEOUT)
+                .failsWithin(TIMEOUT)
                 .withThrowableOfType(ExecutionException.class)
                 .withCauseInstanceOf(UnavailableException.class);
     }

@@ -1,5 +1,7 @@
 package io.ratiskv.client.internal.connection;
 
+import static io.ratiskv.testing.Timeouts.BEYOND_TIMEOUT;
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -12,9 +14,9 @@ import io.ratiskv.client.UnavailableException;
 import io.ratiskv.client.fake.FakeMember;
 import io.ratiskv.client.fake.FakeStore;
 import io.ratiskv.client.fake.SilentHost;
+import io.ratiskv.client.fake.SteppedTime;
 import io.ratiskv.client.internal.cluster.CallOptions;
 import io.ratiskv.client.internal.cluster.Cluster;
-import io.ratiskv.client.internal.connection.threads.NioThread;
 import io.ratiskv.protocol.Request;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -30,7 +32,7 @@ import org.junit.jupiter.api.condition.OS;
 @EnabledOnOs(value = OS.LINUX, disabledReason = "others have one loopback address, not a range of them")
 class AddressRaceTest {
     /** Waiting for an unresponsive address would exceed the deadline of the call. */
-    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration CONNECT_TIMEOUT = BEYOND_TIMEOUT;
 
     private final FakeStore store = new FakeStore();
 
@@ -42,7 +44,7 @@ class AddressRaceTest {
                 SilentHost gone = SilentHost.dropping(loopback(3), member.port())) {
             // The order is random each time.
             for (int i = 0; i < 5; i++) {
-                assertThat(ask(member.port(), CONNECT_TIMEOUT.minusSeconds(1), loopback(2), loopback(3), loopback(4))
+                assertThat(ask(member.port(), TIMEOUT, loopback(2), loopback(3), loopback(4))
                                 .entries())
                         .isEmpty();
             }
@@ -78,7 +80,7 @@ class AddressRaceTest {
                 FakeMember two = FakeMember.start(store, loopback(3), one.port())) {
             ConnectedCluster cluster = cluster(one.port(), loopback(2), loopback(3));
             try {
-                range(cluster, Duration.ofSeconds(20));
+                range(cluster, TIMEOUT);
                 // Both may have been dialled.
                 FakeMember asked = one.seen(Request.BodyCase.RANGE).isEmpty() ? two : one;
                 asked.pause();
@@ -109,7 +111,7 @@ class AddressRaceTest {
                 "test",
                 Optional.empty(),
                 Optional.empty(),
-                Duration.ofSeconds(10),
+                TIMEOUT,
                 Consistency.LOCAL,
                 100,
                 CONNECT_TIMEOUT,
@@ -119,7 +121,8 @@ class AddressRaceTest {
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty());
-        return new ConnectedCluster(settings, host -> addresses.clone(), Duration.ofHours(1), NioThread::new);
+        return new ConnectedCluster(
+                settings, host -> addresses.clone(), Duration.ofHours(1), name -> SteppedTime.running());
     }
 
     private static InetAddress loopback(int last) throws IOException {

@@ -13,11 +13,11 @@ import io.ratiskv.client.fake.FakeMember;
 import io.ratiskv.client.fake.FakeMember.Action;
 import io.ratiskv.client.fake.FakeStore;
 import io.ratiskv.client.fake.SilentHost;
+import io.ratiskv.client.fake.SteppedTime;
 import io.ratiskv.client.internal.cluster.CallOptions;
 import io.ratiskv.client.internal.cluster.Cluster;
 import io.ratiskv.client.internal.codec.AdminRpcs;
 import io.ratiskv.client.internal.codec.KeyRpcs;
-import io.ratiskv.client.internal.connection.threads.NioThread;
 import io.ratiskv.protocol.Request;
 import io.ratiskv.protocol.Request.BodyCase;
 import io.ratiskv.protocol.Welcome;
@@ -176,7 +176,8 @@ class DetourTest {
     void an_address_that_has_worked_gets_a_tunnel_only_after_repeated_failures() {
         follower.relaysTo(internal, leader);
         resolves = true;
-        Cluster client = client(NEVER, follower.address());
+        SteppedTime time = SteppedTime.stopped();
+        Cluster client = client(time, NEVER, follower.address());
         client.call(AdminRpcs.status(follower.address()), OPTIONS).join();
         client.call(AdminRpcs.status(internal), OPTIONS).join();
         resolves = false;
@@ -186,6 +187,8 @@ class DetourTest {
                 .hasCauseInstanceOf(UnavailableException.class);
         client.call(AdminRpcs.status(follower.address()), OPTIONS).join();
         assertThat(follower.seen(BodyCase.TUNNEL)).isEmpty();
+
+        time.start();
 
         await().pollInSameThread()
                 .ignoreExceptions()
@@ -265,6 +268,10 @@ class DetourTest {
     }
 
     private Cluster client(Duration connectTimeout, String... endpoints) {
+        return client(SteppedTime.running(), connectTimeout, endpoints);
+    }
+
+    private Cluster client(SteppedTime time, Duration connectTimeout, String... endpoints) {
         ClientSettings settings = new ClientSettings(
                 List.of(endpoints),
                 "test",
@@ -280,7 +287,7 @@ class DetourTest {
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty());
-        Cluster client = new ConnectedCluster(settings, this::addresses, NEVER, NioThread::new);
+        Cluster client = new ConnectedCluster(settings, this::addresses, NEVER, name -> time);
         clients.add(client);
         return client;
     }

@@ -1,5 +1,6 @@
 package io.ratiskv.client.internal.connection;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ratiskv.client.ClientSettings;
@@ -54,8 +55,7 @@ class TlsRenewalTest {
     }
 
     private static void read(Cluster cluster) {
-        CallOptions options =
-                new CallOptions(Duration.ofSeconds(10), Consistency.LOCAL, 0, true, List.of(), () -> null);
+        CallOptions options = new CallOptions(TIMEOUT, Consistency.LOCAL, 0, true, List.of(), () -> null);
         cluster.range(Range.all(), options).join();
     }
 
@@ -65,11 +65,11 @@ class TlsRenewalTest {
                 "test",
                 Optional.empty(),
                 Optional.empty(),
-                Duration.ofSeconds(10),
+                TIMEOUT,
                 Consistency.LOCAL,
                 100,
-                Duration.ofSeconds(2),
-                Duration.ofMillis(500),
+                TIMEOUT,
+                TIMEOUT,
                 Duration.ZERO,
                 1 << 20,
                 Optional.empty(),

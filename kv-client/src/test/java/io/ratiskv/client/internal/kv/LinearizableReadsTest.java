@@ -1,5 +1,6 @@
 package io.ratiskv.client.internal.kv;
 
+import static io.ratiskv.client.TestClients.untimed;
 import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -16,10 +17,7 @@ class LinearizableReadsTest {
     @Test
     void all_reads_and_views_ignore_the_default_of_the_application() {
         try (FakeMember member = FakeMember.start(new FakeStore());
-                KvClient local = KvClient.builder()
-                        .endpoints(member.address())
-                        .consistency(Consistency.LOCAL)
-                        .build()) {
+                KvClient local = untimed(member).consistency(Consistency.LOCAL).build()) {
             KvClient db = LinearizableReads.of(local);
             db.put("a", "1");
             assertThat(db.get("a")).isPresent();
