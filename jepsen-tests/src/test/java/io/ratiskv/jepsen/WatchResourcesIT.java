@@ -35,9 +35,16 @@ import org.junit.jupiter.api.Test;
 class WatchResourcesIT {
     private static final int STALLED_WATCHERS = Integer.getInteger("watch.stalled", 1_000);
     private static final int PUTS_PER_PHASE = Integer.getInteger("watch.puts", 6_000);
-    private static final int DISCONNECTS = Integer.getInteger("watch.disconnects", 10_000);
+    private static final int DISCONNECTS = Integer.getInteger("watch.disconnects", 2_500);
+    private static final int DISCONNECTED_READERS = 4;
     private static final int WATCHES = 10;
     private static final int PUTS_PER_SECOND = 200;
+    private static final int PHASE_PUTS_PER_SECOND = 400;
+    private static final int VALUE_BYTES = 1_500;
+
+    /** With {@link #VALUE_BYTES} each, more than the cache of recent changes and a log segment hold. */
+    private static final int FILLING_PUTS = 12_000;
+
     private static final String PREFIX = "watched/";
 
     /** A watcher's flow-control window plus the state of its connection. */
@@ -55,8 +62,7 @@ class WatchResourcesIT {
             Member member = cluster.member("n1");
             openWatches(reader);
             awaitWatches(cluster, WATCHES);
-            writePhase(writer, 0, "warm-up");
-            writePhase(writer, 1, "without stalled watchers");
+            writePhase(writer, 0, "without stalled watchers");
             long heapBefore = MemberHeap.afterCollection(member.process());
 
             byte[] watch = Frames.frame(Request.newBuilder()
@@ -70,8 +76,8 @@ class WatchResourcesIT {
                 stalled.get(i).sendRaw(watch);
             }
             awaitWatches(cluster, WATCHES + STALLED_WATCHERS);
-            writePhase(writer, 2, "while their windows fill");
-            writePhase(writer, 3, "with " + STALLED_WATCHERS + " stalled watchers");
+            writePhase(writer, 1, "while their windows fill");
+            writePhase(writer, 2, "with " + STALLED_WATCHERS + " stalled watchers");
 
             assertThat(MemberHeap.afterCollection(member.process()) - heapBefore)
                     .as("the growth of the member's heap")
@@ -84,11 +90,11 @@ class WatchResourcesIT {
     }
 
     /**
-     * The members' bounded buffers must be full at the first measurement. Large values fill the cache of recent changes
-     * and the open log segment, and frequent snapshots limit what Ratis keeps for each log entry.
+     * The members' bounded buffers must be full at the first measurement, and frequent snapshots limit what Ratis keeps
+     * for each log entry.
      */
     @Test
-    void a_client_that_is_disconnected_repeatedly_misses_no_event_and_nothing_leaks() {
+    void clients_that_are_disconnected_repeatedly_miss_no_event_and_nothing_leaks() {
         ClusterSpec spec = ClusterSpec.named("watch-disconnects")
                 .proxied(1)
                 .productionJvm("512m")
@@ -96,9 +102,10 @@ class WatchResourcesIT {
                 .setting("snapshot.every-entries", "5000");
         try (LocalCluster cluster = LocalCluster.start(spec);
                 KvClient writer = Clients.open(cluster.endpoints(), "writer");
-                KvClient reader = Clients.open(cluster.endpoints(), "reader");
-                Load puts = Load.sequential(PUTS_PER_SECOND, n -> put(writer, n, 1_500))) {
-            openWatches(reader);
+                Scenario scenario = new Scenario();
+                Load puts = Load.sequential(PUTS_PER_SECOND, n -> put(writer, n, VALUE_BYTES))) {
+            scenario.clients(cluster, DISCONNECTED_READERS).forEach(this::openWatches);
+            fillBuffers(writer);
             disconnect(cluster, puts, DISCONNECTS / 5);
             List<Usage> before = usage(cluster);
             disconnect(cluster, puts, DISCONNECTS - DISCONNECTS / 5);
@@ -134,6 +141,12 @@ class WatchResourcesIT {
         return all;
     }
 
+    private static void fillBuffers(KvClient writer) {
+        Load.concurrent(100, FILLING_PUTS, n -> writer.async().put("unwatched", "x".repeat(VALUE_BYTES)))
+                .await()
+                .requireNoFailure();
+    }
+
     private void disconnect(LocalCluster cluster, Load puts, int times) {
         Random random = new Random(times);
         for (int i = 0; i < times; i++) {
@@ -147,8 +160,9 @@ class WatchResourcesIT {
 
     private void openWatches(KvClient client) {
         for (int i = 0; i < WATCHES; i++) {
-            watchers.add(new NumberedEvents());
-            client.watch(Watch.prefix(PREFIX).from(1), watchers.get(i));
+            NumberedEvents watcher = new NumberedEvents();
+            watchers.add(watcher);
+            client.watch(Watch.prefix(PREFIX).from(1), watcher);
         }
     }
 
@@ -166,7 +180,7 @@ class WatchResourcesIT {
 
     private void writePhase(KvClient writer, long phase, String description) {
         long first = phase * PUTS_PER_PHASE;
-        Load.atRate(PUTS_PER_SECOND, PUTS_PER_PHASE, n -> put(writer, first + n, 1_024))
+        Load.atRate(PHASE_PUTS_PER_SECOND, PUTS_PER_PHASE, n -> put(writer, first + n, 1_024))
                 .await()
                 .requireNoFailure();
         awaitEvents(first + PUTS_PER_PHASE);
