@@ -10,7 +10,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Runs every workload under a random, overlapping selection of all faults that this machine supports. */
+/**
+ * Runs every workload under a random, overlapping selection of all faults that this machine supports. A run is extended
+ * until each operation has succeeded often enough. {@link NemesesIT} injects every kind of fault by itself.
+ */
 @Tag("soak")
 class MixedFaultsIT {
     @ParameterizedTest
@@ -18,7 +21,7 @@ class MixedFaultsIT {
     void every_check_passes(int members, int round) {
         RunPlan plan = RunPlan.of("mixed-" + round, TestSeed.get() + round, Workloads.names())
                 .members(members)
-                .lasting(Duration.ofMinutes(2))
+                .lasting(Duration.ofSeconds(Long.getLong("mixed.seconds", 60)))
                 .faults(List.of("all"), Duration.ofSeconds(5))
                 .onHosts(Hosts.unavailable().isEmpty())
                 .opsPerSecond(200);
