@@ -127,7 +127,10 @@ public final class LivenessRun {
         members.subList(0, plan.founders()).forEach(Member::start);
         cluster.awaitServing(LocalCluster.START_TIMEOUT);
         probes.startDirect();
-        probes.awaitServed(System.currentTimeMillis(), LocalCluster.START_TIMEOUT);
+        // Without earlier faults, all clients can start together.
+        if (plan.absent().isPresent() || !plan.steps().isEmpty()) {
+            probes.awaitServed(System.currentTimeMillis(), LocalCluster.START_TIMEOUT);
+        }
         plan.absent().map(cluster::member).ifPresent(Member::kill);
         for (Step step : plan.steps()) {
             runTransient(step);

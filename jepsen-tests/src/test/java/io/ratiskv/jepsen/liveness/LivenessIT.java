@@ -34,10 +34,11 @@ class LivenessIT {
         assertPasses(LivenessPlan.of(TestSeed.get() + run));
     }
 
+    /** CI injects the excluded fault, with the same rules. */
     @Tag("soak")
     @ParameterizedTest
-    @EnumSource
-    void the_cluster_survives_each_fault_of_its_leader(MemberFault fault) throws InterruptedException {
+    @EnumSource(names = "CUT_FROM_MEMBERS", mode = EnumSource.Mode.EXCLUDE)
+    void the_cluster_survives_each_other_fault_of_its_leader(MemberFault fault) throws InterruptedException {
         assertPasses(LivenessPlan.of(fault, true));
     }
 
