@@ -37,9 +37,14 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Tests the limits of table sets in docs/reference/limits.md, and prints what they cost. It asserts no duration. */
 @Tag("soak")
 class SetLimitsIT {
-    private static final int ROWS = Integer.getInteger("sets.rows", 1_000_000);
+    /** More than a capture relays from one snapshot, which lasts 30 s, at the rate in docs/reference/performance.md. */
+    private static final int ROWS = Integer.getInteger("sets.rows", 400_000);
+
     private static final int HEAP_MEBIBYTES = Integer.getInteger("sets.heap-mib", 100);
     private static final int TABLES = Integer.getInteger("sets.tables", 500);
+
+    /** With the default number of rows, their notes alone exceed the heap. */
+    private static final int NOTE_CHARACTERS = 288;
 
     /** More updates of unique values than a follower keeps in memory, in addition to its other edits. */
     private static final int UPDATED_ROWS = 30_000;
@@ -48,8 +53,8 @@ class SetLimitsIT {
     private static final Duration TIMEOUT = Duration.ofMinutes(50);
     private static final int POLL_MILLIS = 100;
 
-    /** Each job inspects the schema twice in this time. */
-    private static final Duration OBSERVATION = Duration.ofSeconds(20);
+    /** Each job inspects the schema in this time. */
+    private static final Duration OBSERVATION = Duration.ofSeconds(12);
 
     private static final Pattern FULL_COLLECTION = Pattern.compile("Pause Full .*->(\\d+)M");
 
@@ -66,7 +71,7 @@ class SetLimitsIT {
     }
 
     @Test
-    void a_transaction_of_a_million_rows_arrives_as_one_with_a_small_heap() throws Exception {
+    void a_transaction_that_is_larger_than_the_heap_arrives_as_one() throws Exception {
         start(
                 "large",
                 Engine.POSTGRESQL,
@@ -121,8 +126,8 @@ class SetLimitsIT {
     }
 
     private static String insertItems(int batch, int firstId, int lastId) {
-        return "INSERT INTO items SELECT i, " + batch + ", i, repeat(md5(CAST(i AS text)), 2) FROM generate_series("
-                + firstId + ", " + lastId + ") i";
+        return "INSERT INTO items SELECT i, " + batch + ", i, repeat(md5(CAST(i AS text)), " + NOTE_CHARACTERS / 32
+                + ") FROM generate_series(" + firstId + ", " + lastId + ") i";
     }
 
     private static String liveHeap(JobProcesses job) {
