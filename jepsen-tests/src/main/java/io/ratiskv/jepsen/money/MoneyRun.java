@@ -58,9 +58,9 @@ public final class MoneyRun implements AutoCloseable {
     /** The minimum number of completed transfers for each protocol. */
     private static final int DONE_MIN = 10;
 
-    /** The maximum factor by which a run may exceed its planned duration. */
+    /** The maximum factor by which the run of a mutant may exceed its planned duration. */
     private static final int LONGER_MAX = 4;
-    /** The time that an exhaustive run may add for its faults, each of which is followed by a recovery. */
+    /** The time that another run may add for its faults, each of which is followed by a recovery. */
     private static final Duration ALL_FAULTS_MAX = Duration.ofMinutes(40);
 
     /** Each check reads all event files. */
@@ -119,8 +119,8 @@ public final class MoneyRun implements AutoCloseable {
      *
      * @param lasting how long transfers and faults continue, at least
      * @param interval the time between two faults
-     * @param isExhaustive whether the run is extended until every fault has occurred, and each service has halted at
-     *     each of its steps
+     * @param isExhaustive whether the run is extended until each service has halted at each of its steps. Without a
+     *     mutant, it is always extended until every other fault has occurred
      * @param oldBuild the build on whose jars the service with the released API runs; empty for this build
      */
     public record Plan(
@@ -347,14 +347,15 @@ public final class MoneyRun implements AutoCloseable {
     /** A busy machine completes fewer transfers in the same time, so the run is extended. */
     private boolean isEnough(long lastedNanos) {
         long wanted = plan.lasting().toNanos();
-        long limit = plan.isExhaustive() ? wanted + ALL_FAULTS_MAX.toNanos() : wanted * LONGER_MAX;
+        boolean isMutant = plan.sabotage() != Sabotage.NONE;
+        long limit = isMutant ? wanted * LONGER_MAX : wanted + ALL_FAULTS_MAX.toNanos();
         if (lastedNanos < wanted || lastedNanos > limit) {
             return lastedNanos > wanted;
         }
-        boolean lacksFaults = plan.isExhaustive()
-                ? !missingFaults().isEmpty()
-                : faults.injected().isEmpty();
-        if (lacksFaults || (plan.sabotage() == Sabotage.NONE && !missingPairs().isEmpty())) {
+        boolean lacksFaults = isMutant
+                ? faults.injected().isEmpty()
+                : !(plan.isExhaustive() ? missingFaults() : faults.missing()).isEmpty();
+        if (lacksFaults || (!isMutant && !missingPairs().isEmpty())) {
             return false;
         }
         Map<Protocol, Long> done = done();

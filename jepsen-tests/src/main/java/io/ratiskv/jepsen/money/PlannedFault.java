@@ -43,9 +43,15 @@ record PlannedFault(Kind kind, String service, String place, String step) {
             List<String> services = Transfer.SERVICES.stream()
                     .filter(service -> NamedStep.of(service).contains(step))
                     .toList();
-            all.add(new PlannedFault(Kind.KILL_LEADER, any(services, random), any(places, random), step));
-            for (String place : places) {
-                all.add(new PlannedFault(Kind.KILL_DATABASE, any(services, random), place, step));
+            // A transfer does not call the store between the steps before and after a statement. At the other steps, a
+            // database has its branch in the same state as at the steps of the adjacent statements.
+            boolean isAtStatement = !step.endsWith("-decision") && !step.equals("before-answer");
+            if (!isAtStatement || step.startsWith("after-")) {
+                all.add(new PlannedFault(Kind.KILL_LEADER, any(services, random), any(places, random), step));
+            }
+            if (isAtStatement) {
+                places.forEach(
+                        place -> all.add(new PlannedFault(Kind.KILL_DATABASE, any(services, random), place, step)));
             }
         }
         for (String service : Transfer.SERVICES) {

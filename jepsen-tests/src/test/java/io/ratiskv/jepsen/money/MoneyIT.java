@@ -24,9 +24,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Runs the money transfers under faults. {@code -Dmoney.seconds} sets the duration, and {@code -Dold.build} the build
- * on whose jars the service with the released API runs. {@code FaultsIT} in the transactions module kills the root at
- * each step and takes only seconds.
+ * Runs the money transfers under faults. {@code -Dmoney.seconds} sets the minimum duration, and {@code -Dold.build} the
+ * build on whose jars the service with the released API runs. {@code FaultsIT} in the transactions module kills the
+ * root at each step and takes only seconds.
  */
 class MoneyIT {
     @Test
@@ -42,11 +42,12 @@ class MoneyIT {
     @EnumSource(names = {"SHARED", "SEPARATE"})
     @Tag("soak")
     void money_is_conserved_while_services_leaders_and_databases_fail(Databases databases) throws Exception {
-        Outcome outcome = run(databases, Sabotage.NONE, 120);
+        Outcome outcome = run(databases, Sabotage.NONE, 60);
 
         assertCorrect(outcome);
         assertThat(outcome.deaths()).isNotEmpty();
-        assertThat(outcome.faults()).containsKey("switch over");
+        assertThat(outcome.faults())
+                .containsKeys("switch over", "kill a database", "kill the leader", "kill a service");
     }
 
     @Test
@@ -80,8 +81,10 @@ class MoneyIT {
             }
         }
         Duration duration = Duration.ofSeconds(Long.getLong("money.seconds", defaultSeconds));
-        // A fault that waits for its step also takes that time, and a round has many more of them.
-        Duration interval = Duration.ofSeconds(databases.usesXa() ? 3 : 7);
+        // A fault that waits for its step also takes that time, and a round has many more of them. Each fault also
+        // waits
+        // for a number of transfers, which suffices unless a mutant needs more of them to show.
+        Duration interval = Duration.ofSeconds(databases == Databases.ALL ? 1 : databases.usesXa() ? 3 : 7);
         Plan plan = new Plan(
                 databases,
                 duration,
