@@ -22,6 +22,7 @@ import java.util.stream.Stream;
  */
 record Release(Path root, String version) {
     private static final Pattern VERSION = Pattern.compile("<version>([^<]+)</version>");
+    private static final Pattern DEFAULTS = Pattern.compile("ratis-kv\\.defaults=(\\d+\\.\\d+)");
 
     /** Returns the release under test: {@code -Dsystem.release}, or this checkout. */
     static Release underTest() {
@@ -55,9 +56,13 @@ record Release(Path root, String version) {
         return !is04() && !version.startsWith("0.5.");
     }
 
-    /** Returns the value of {@code defaults} that selects this release, such as {@code 0.6}. */
+    /** Returns the newest value of {@code defaults} in the manual. A release that changes no default adds none. */
     String defaults() {
-        return version.replaceFirst("(\\d+\\.\\d+).*", "$1");
+        Matcher value = DEFAULTS.matcher(TextFiles.read(root.resolve("docs/reference/defaults.md")));
+        if (!value.find()) {
+            throw new IllegalStateException("the manual in " + root + " shows no value of ratis-kv.defaults");
+        }
+        return value.group(1);
     }
 
     Path kvctl() {
