@@ -20,7 +20,6 @@ final class MemberProcedures {
         return List.of(
                 new Procedure("grow", this::grow),
                 new Procedure("shrink", this::shrink),
-                new Procedure("replace", random -> replace(any(several(), random))),
                 new Procedure("replace-all", random -> several().forEach(this::replace)),
                 new Procedure("wipe", random -> wipe(any(several(), random))),
                 new Procedure("wipe-founder", this::wipeFounder),

@@ -40,7 +40,7 @@ final class Prometheus implements AutoCloseable {
                 global: {scrape_interval: %1$ds, scrape_timeout: %1$ds, evaluation_interval: 5s}
                 rule_files: [rules.yaml]
                 scrape_configs:
-                """.formatted(Await.LIMIT.toSeconds() / 12));
+                """.formatted(Await.LIMIT.toSeconds() / 24));
         jobs.forEach((name, urls) -> configuration.append(job(name, urls)));
         if (loaded.equals(rules + configuration)) {
             return;

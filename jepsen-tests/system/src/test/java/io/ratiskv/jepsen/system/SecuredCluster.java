@@ -66,9 +66,15 @@ final class SecuredCluster implements Cluster, AutoCloseable {
         }
         configureNewCluster(founders);
         startMembers();
+        archiveClassesOfKvctl();
         addUsers(Map.of(MONITOR, List.of("observe"), ARCHIVER, List.of("backup"), WEB, List.of()));
         startGateway();
         startArchiver();
+    }
+
+    /** The first {@code put} of a build creates the class archive with which all later commands start faster. */
+    void archiveClassesOfKvctl() {
+        kvctl().run("put", probeKey(ADMIN), "x");
     }
 
     @Override

@@ -35,13 +35,18 @@ final class StoreProcedures {
                 new Procedure("restore-archive", this::restoreArchive));
     }
 
-    /** Returns the procedures that lead from the previous release to the given one, in their order. */
-    List<Procedure> upgradeTo(Release next) {
-        return List.of(
+    /** Returns the procedures that lead from one release to another, in their order. */
+    List<Procedure> upgradeBetween(Release previous, Release next) {
+        List<Procedure> all = new ArrayList<>(List.of(
                 new Procedure("upgrade", random -> upgrade(next)),
-                new Procedure("activate-format", random -> activateFormat()),
-                new Procedure("set-defaults", random -> site.application().adoptDefaults()),
-                new Procedure("adopt-tokens", random -> adoptTokens()));
+                new Procedure("activate-format", random -> activateFormat())));
+        if (previous.is04() || !previous.defaults().equals(next.defaults())) {
+            all.add(new Procedure("set-defaults", random -> site.application().adoptDefaults()));
+        }
+        if (!previous.hasTokens()) {
+            all.add(new Procedure("adopt-tokens", random -> adoptTokens()));
+        }
+        return all;
     }
 
     /** "A disk is full": another client uses up the quota, and the operator deletes its keys. */
@@ -158,6 +163,7 @@ final class StoreProcedures {
         save();
         cluster.use(next);
         new MemberProcedures(cluster).rollingRestart();
+        cluster.archiveClassesOfKvctl();
         cluster.kvctl().run("status");
         cluster.restartGateway();
         cluster.restartArchiver();
@@ -172,10 +178,13 @@ final class StoreProcedures {
     }
 
     private void activateFormat() {
+        String isActive = "min(ratiskv_raft_used_log_format) == " + NEWEST_LOG_FORMAT;
+        if (site.measures(isActive)) {
+            site.journal().note("the previous release has already used log format " + NEWEST_LOG_FORMAT);
+            return;
+        }
         cluster.set("raft.log-format", Integer.toString(NEWEST_LOG_FORMAT));
         new MemberProcedures(cluster).rollingRestart();
-        Await.until(
-                "all members to use log format " + NEWEST_LOG_FORMAT,
-                () -> site.measures("min(ratiskv_raft_used_log_format) == " + NEWEST_LOG_FORMAT));
+        Await.until("all members to use log format " + NEWEST_LOG_FORMAT, () -> site.measures(isActive));
     }
 }

@@ -112,7 +112,9 @@ class SystemIT {
     }
 
     private List<Procedure> upgrade(Site site) {
-        return new StoreProcedures(site).upgradeTo(release);
+        return Release.previous()
+                .map(previous -> new StoreProcedures(site).upgradeBetween(previous, release))
+                .orElse(List.of());
     }
 
     /** With {@code old.build}, the seeds in {@code system.old-seeds} begin on it; by default, all do. */
