@@ -1,5 +1,6 @@
 package io.ratiskv.server.peer;
 
+import static io.ratiskv.testing.Timeouts.BEYOND_TIMEOUT;
 import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -14,7 +15,6 @@ import io.ratiskv.server.consensus.LogTimeBound;
 import io.ratiskv.server.fakes.FakeLog;
 import io.ratiskv.server.membership.AddressProbe;
 import io.ratiskv.server.runtime.AlarmClock;
-import io.ratiskv.server.transport.FrontEndLimits;
 import io.ratiskv.server.transport.NetLoops;
 import io.ratiskv.server.transport.TestMember;
 import java.io.IOException;
@@ -28,6 +28,8 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -36,7 +38,7 @@ class MemberConnectionsTest {
     private final NetLoops loops = new NetLoops(1);
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
     private final LogTimeBound logTime = new LogTimeBound(OptionalLong::empty, System::nanoTime);
-    private final MemberConnections connections = connections(Duration.ofSeconds(TIMEOUT.toSeconds() / 2));
+    private final MemberConnections connections = connections(BEYOND_TIMEOUT, System::nanoTime);
 
     MemberConnectionsTest() {
         timer.scheduleAtFixedRate(connections::tick, 10, 10, TimeUnit.MILLISECONDS);
@@ -144,7 +146,7 @@ class MemberConnectionsTest {
                 loops,
                 "shop",
                 "n2",
-                MemberConnections.Limits.defaults(),
+                new MemberConnections.Limits(BEYOND_TIMEOUT, Duration.ZERO, 8),
                 Runnable::run,
                 System::nanoTime,
                 logTime,
@@ -200,8 +202,8 @@ class MemberConnectionsTest {
 
     @Test
     void requests_to_an_unresponsive_member_time_out_and_their_number_is_bounded() throws Exception {
-        MemberConnections hasty = connections(Duration.ofMillis(500));
-        timer.scheduleAtFixedRate(hasty::tick, 10, 10, TimeUnit.MILLISECONDS);
+        AtomicLong nanos = new AtomicLong();
+        MemberConnections hasty = connections(BEYOND_TIMEOUT, nanos::get);
         try (ServerSocket silent = new ServerSocket(0, 10, InetAddress.getLoopbackAddress())) {
             Peer peer = new Peer("n1", "127.0.0.1:" + silent.getLocalPort());
             CompletableFuture<Long> first = hasty.termOf(peer);
@@ -209,6 +211,10 @@ class MemberConnectionsTest {
                 hasty.termOf(peer);
             }
             assertThat(hasty.termOf(peer)).isCompletedExceptionally();
+
+            // On the event loop, which has then noted the time of each request.
+            loops.group().submit(() -> nanos.addAndGet(BEYOND_TIMEOUT.toNanos())).get();
+            hasty.tick();
 
             assertThatThrownBy(() -> first.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS))
                     .hasMessageContaining("does not respond");
@@ -221,7 +227,7 @@ class MemberConnectionsTest {
     @Test
     void a_request_without_a_response_times_out_when_its_timer_fires_and_is_not_checked_earlier() throws Exception {
         Duration timeout = Duration.ofMillis(500);
-        MemberConnections alarmed = connections(timeout);
+        MemberConnections alarmed = connections(timeout, System::nanoTime);
         AlarmClock alarm = new AlarmClock(AlarmClock.Scheduler.of(timer), System::nanoTime);
         AtomicInteger checks = new AtomicInteger();
         alarm.runs("look", () -> {
@@ -246,14 +252,14 @@ class MemberConnectionsTest {
         assertThat(connections.termOf(new Peer("n1", "127.0.0.1:1"))).isCompletedExceptionally();
     }
 
-    private MemberConnections connections(Duration timeout) {
+    private MemberConnections connections(Duration timeout, LongSupplier nanoTime) {
         return new MemberConnections(
                 loops,
                 "test",
                 "n2",
                 new MemberConnections.Limits(timeout, Duration.ofMillis(20), 8),
                 Runnable::run,
-                System::nanoTime,
+                nanoTime,
                 logTime,
                 null);
     }
@@ -268,6 +274,6 @@ class MemberConnectionsTest {
     }
 
     private static TestMember member(String id, int port) throws IOException {
-        return new TestMember(id, port, FrontEndLimits.defaults(), TestMember.quietly());
+        return new TestMember(id, port, TestMember.longTimeouts(), TestMember.quietly());
     }
 }

@@ -44,7 +44,7 @@ class AccessGateTest {
     Path root;
 
     private final NetLoops loops = new NetLoops(1);
-    private final TestMember member = FrontEndStories.member(FrontEndLimits.defaults());
+    private final TestMember member = FrontEndStories.member(TestMember.longTimeouts());
     private CertificateDirectory files;
     private ChannelTls tls;
     private FrontEnd secured;
@@ -55,11 +55,11 @@ class AccessGateTest {
         tls = new ChannelTls(files.open("n1", false));
         secured = new FrontEnd(
                 loops,
-                FrontEndLimits.defaults(),
+                TestMember.longTimeouts(),
                 new PreGroupEndpoint(
                         "test",
                         new MemberId("n1", ""),
-                        FrontEndLimits.defaults(),
+                        TestMember.longTimeouts(),
                         IdentifyResponse::getDefaultInstance),
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
                 System::nanoTime,

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Test;
 
 /** Readers that take nothing: each may hold its part, and all together no more than there is. */
 class ConnectionMemoryTest extends FrontEndStories {
-    private static final FrontEndLimits LIMITS = FrontEndLimits.defaults();
+    private static final FrontEndLimits LIMITS = TestMember.longTimeouts();
     private static final int READERS = 12;
     private static final int BUFFER_BYTES = 200 * 1024;
     private static final int SOCKET_BYTES = 32 * 1024;
@@ -97,9 +97,11 @@ class ConnectionMemoryTest extends FrontEndStories {
         List<Future<Integer>> read = new ArrayList<>();
         try {
             for (int i = 0; i < 100; i++) {
-                RawClient client = new RawClient(member.frontEnd.address(), SOCKET_BYTES).greeted();
-                client.send(range(2).setDeadlineMs(60_000));
-                clients.add(client);
+                clients.add(new RawClient(member.frontEnd.address(), SOCKET_BYTES).greeted());
+            }
+            // Only now, because the member closes a client that does not read its responses for some seconds.
+            for (RawClient client : clients) {
+                client.send(range(2));
             }
             await().until(() -> member.frontEnd.memory().answers().isFull() || member.frontEnd.connections() < 100);
             assertThat(member.frontEnd.memory().answers().held()).isLessThan((6 << 20) + 4 * PAGE_BYTES);
@@ -127,7 +129,7 @@ class ConnectionMemoryTest extends FrontEndStories {
         budget.hold(all);
         member.state.become(1, 1, all / 512);
         try (RawClient client = new RawClient(member.frontEnd.address()).greeted()) {
-            client.send(range(2).setDeadlineMs(60_000));
+            client.send(range(2));
             await().until(budget::hasWaiting);
             member.state.become(1, 1, 10);
             Response small = client.ask(range(3));
@@ -192,12 +194,14 @@ class ConnectionMemoryTest extends FrontEndStories {
         replace(holding(6 << 20, Duration.ofMillis(400)));
         member.state.become(1, 1_000, PAGE_BYTES);
         RawClient reading = new RawClient(member.frontEnd.address(), SOCKET_BYTES).greeted();
-        reading.send(range(2).setDeadlineMs(60_000));
         List<RawClient> stalled = new ArrayList<>();
         for (int i = 0; i < 12; i++) {
-            RawClient client = new RawClient(member.frontEnd.address(), SOCKET_BYTES).greeted();
-            client.send(range(2).setDeadlineMs(60_000));
-            stalled.add(client);
+            stalled.add(new RawClient(member.frontEnd.address(), SOCKET_BYTES).greeted());
+        }
+        // Only now, so that the reading client does not stall while the others connect.
+        reading.send(range(2));
+        for (RawClient client : stalled) {
+            client.send(range(2));
         }
         long end = System.nanoTime() + TIMEOUT.toNanos();
         while (member.frontEnd.connections() > stalled.size()) {
@@ -205,7 +209,7 @@ class ConnectionMemoryTest extends FrontEndStories {
                     .as("time in which none was closed")
                     .isNegative();
             if (!reading.receive().getContinues()) {
-                reading.send(range(2).setDeadlineMs(60_000));
+                reading.send(range(2));
             }
         }
         assertThat(reading.receive().hasRange()).isTrue();
@@ -225,7 +229,7 @@ class ConnectionMemoryTest extends FrontEndStories {
         assumeTrue(Epoll.isAvailable());
         member.state.become(1, 1_000, 100_000);
         try (RawClient client = new RawClient(member.frontEnd.address(), SOCKET_BYTES).greeted()) {
-            client.send(range(2).setDeadlineMs(60_000));
+            client.send(range(2));
             AtomicInteger pages = new AtomicInteger();
             await().during(Duration.ofMillis(300))
                     .until(() -> pages.getAndSet(member.state.pagesRead()) == member.state.pagesRead()

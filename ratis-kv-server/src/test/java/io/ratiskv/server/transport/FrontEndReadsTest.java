@@ -67,7 +67,7 @@ class FrontEndReadsTest extends FrontEndStories {
     @Test
     void a_long_read_reports_progress_until_it_is_cancelled() throws IOException {
         member.state.pause(Integer.MAX_VALUE);
-        Request.Builder scan = range(2).setDeadlineMs(30_000);
+        Request.Builder scan = range(2);
         scan.getRangeBuilder().setRangeEnd(utf8("z")).setProgressMs(10);
         try (RawClient client = new RawClient(member.frontEnd.address())) {
             assertThat(client.ask(request(1).setHello(RawClient.hello()))
@@ -228,7 +228,7 @@ class FrontEndReadsTest extends FrontEndStories {
     void a_range_read_pauses_while_the_client_does_not_consume_its_pages() throws IOException {
         member.state.become(1, 1_000, 500_000);
         try (RawClient client = new RawClient(member.frontEnd.address(), 32 * 1024).greeted()) {
-            client.send(range(2).setDeadlineMs(60_000));
+            client.send(range(2));
             await().until(() -> member.state.pagesRead() > 2);
             await().during(Duration.ofMillis(300)).until(() -> member.state.pagesRead() < 30);
 
@@ -243,7 +243,7 @@ class FrontEndReadsTest extends FrontEndStories {
     void a_reader_that_goes_away_in_the_middle_frees_its_view() throws IOException {
         member.state.become(1, 1_000, 500_000);
         try (RawClient client = new RawClient(member.frontEnd.address(), 32 * 1024).greeted()) {
-            client.send(range(2).setDeadlineMs(60_000));
+            client.send(range(2));
             await().until(() -> member.state.pagesRead() > 2);
         }
 
@@ -255,7 +255,7 @@ class FrontEndReadsTest extends FrontEndStories {
         member.state.become(1, 1, 900_000);
         try (RawClient client = new RawClient(member.frontEnd.address(), 32 * 1024).greeted()) {
             for (int i = 0; i < 1_000; i++) {
-                client.send(range(i + 2).setDeadlineMs(60_000));
+                client.send(range(i + 2));
             }
             await().during(Duration.ofMillis(300)).until(() -> member.state.pagesRead() < 30);
 

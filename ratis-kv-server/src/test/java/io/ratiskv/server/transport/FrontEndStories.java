@@ -1,5 +1,7 @@
 package io.ratiskv.server.transport;
 
+import static io.ratiskv.testing.Timeouts.BEYOND_TIMEOUT;
+
 import com.google.protobuf.ByteString;
 import io.ratiskv.protocol.Consistency;
 import io.ratiskv.protocol.RangeRequest;
@@ -10,7 +12,7 @@ import org.junit.jupiter.api.AfterEach;
 
 /** A front end over a fake log and state, and what its stories ask it. */
 abstract class FrontEndStories {
-    TestMember member = member(limits(1_024, 10_000, Duration.ofSeconds(30)));
+    TestMember member = member(limits(1_024, 10_000));
 
     @AfterEach
     void close() {
@@ -45,8 +47,12 @@ abstract class FrontEndStories {
                         .setConsistency(Consistency.LINEARIZABLE));
     }
 
-    static FrontEndLimits limits(int inFlight, int connections, Duration timeout) {
-        FrontEndLimits d = FrontEndLimits.defaults();
+    static FrontEndLimits limits(int inFlight, int connections) {
+        return limits(inFlight, connections, BEYOND_TIMEOUT, BEYOND_TIMEOUT);
+    }
+
+    static FrontEndLimits limits(int inFlight, int connections, Duration helloTimeout, Duration frameTimeout) {
+        FrontEndLimits d = TestMember.longTimeouts();
         return new FrontEndLimits(
                 d.request(),
                 inFlight,
@@ -54,7 +60,7 @@ abstract class FrontEndStories {
                 d.memory(),
                 d.reply(),
                 d.deadline(),
-                new FrontEndLimits.Timeouts(timeout, d.timeouts().idle(), timeout),
+                new FrontEndLimits.Timeouts(helloTimeout, d.timeouts().idle(), frameTimeout),
                 d.retryAfter());
     }
 }

@@ -1,5 +1,6 @@
 package io.ratiskv.server.transport;
 
+import static io.ratiskv.testing.Timeouts.BEYOND_TIMEOUT;
 import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -79,7 +80,11 @@ class FrontEndTest extends FrontEndStories {
     void without_quorum_a_write_fails_with_outcome_unknown_at_its_deadline_and_not_before() throws IOException {
         try (RawClient client = member.client()) {
             long start = System.nanoTime();
+            // A write whose deadline passes before it is proposed has a known outcome.
+            member.stopClock();
             client.send(RawClient.put(2, "a", 1).setDeadlineMs(300));
+            awaitProposals(1);
+            member.resumeClock();
             Error error = client.refused();
 
             assertThat(error.getCode()).isEqualTo(ErrorCode.OUTCOME_UNKNOWN);
@@ -167,7 +172,7 @@ class FrontEndTest extends FrontEndStories {
 
     @Test
     void sequential_requests_never_exceed_a_limit_of_one_open_request() throws IOException {
-        replace(limits(1, 10_000, Duration.ofSeconds(30)));
+        replace(limits(1, 10_000));
         member.log.commitAtOnce();
         try (RawClient client = member.client()) {
             for (int i = 0; i < 2_000; i++) {
@@ -179,7 +184,7 @@ class FrontEndTest extends FrontEndStories {
 
     @Test
     void more_open_requests_than_the_bound_are_refused_and_the_others_served() throws IOException {
-        replace(limits(10, 10_000, Duration.ofSeconds(30)));
+        replace(limits(10, 10_000));
         try (RawClient client = member.client()) {
             for (int i = 0; i < 12; i++) {
                 client.send(RawClient.put(i + 2, "k" + i, 10));
@@ -206,7 +211,7 @@ class FrontEndTest extends FrontEndStories {
 
     @Test
     void more_connections_than_the_bound_are_refused_and_closed() throws IOException {
-        replace(limits(1_024, 2, Duration.ofSeconds(30)));
+        replace(limits(1_024, 2));
         try (RawClient first = member.client();
                 RawClient second = member.client()) {
             try (RawClient third = new RawClient(member.frontEnd.address())) {
@@ -225,7 +230,7 @@ class FrontEndTest extends FrontEndStories {
         BatchLimits d = TestMember.quietly();
         member.close();
         member = new TestMember(
-                FrontEndLimits.defaults(),
+                TestMember.longTimeouts(),
                 new BatchLimits(
                         new BatchLimits.Batch(d.batch().bytesMax(), 4_096),
                         new BatchLimits.Pipelining(4, 4, 1, 1, Duration.ZERO),
@@ -237,7 +242,7 @@ class FrontEndTest extends FrontEndStories {
         try (RawClient client = member.client()) {
             int overloaded = 0;
             for (int i = 0; i < 100; i++) {
-                client.send(RawClient.put(i + 2, "k" + i, 100_000).setDeadlineMs(60_000));
+                client.send(RawClient.put(i + 2, "k" + i, 100_000));
             }
             for (int i = 0; i < 100 - 41; i++) {
                 Error error = client.refused();
@@ -252,7 +257,7 @@ class FrontEndTest extends FrontEndStories {
 
     @Test
     void a_connection_that_sends_no_hello_is_closed() throws IOException {
-        replace(limits(1_024, 10_000, Duration.ofMillis(200)));
+        replace(limits(1_024, 10_000, Duration.ofMillis(200), BEYOND_TIMEOUT));
         try (RawClient client = new RawClient(member.frontEnd.address())) {
             assertThat(client.isClosedByServer()).isTrue();
         }
@@ -260,8 +265,7 @@ class FrontEndTest extends FrontEndStories {
 
     @Test
     void a_connection_that_stops_in_the_middle_of_a_frame_is_closed_and_an_idle_one_is_not() throws IOException {
-        // Long enough for both to introduce themselves on a busy machine.
-        replace(limits(1_024, 10_000, Duration.ofMillis(1_500)));
+        replace(limits(1_024, 10_000, BEYOND_TIMEOUT, Duration.ofMillis(200)));
         member.log.commitAtOnce();
         try (RawClient stuck = member.client();
                 RawClient idle = member.client()) {
@@ -277,7 +281,7 @@ class FrontEndTest extends FrontEndStories {
         try (RawClient client = member.client()) {
             client.send(RawClient.put(2, "a", 1));
             awaitProposals(1);
-            Thread closing = new Thread(() -> member.frontEnd.close(TIMEOUT));
+            Thread closing = new Thread(() -> member.frontEnd.close(BEYOND_TIMEOUT));
             closing.start();
             assertThat(firstRefusal(client)).isEqualTo(ErrorCode.SHUTTING_DOWN);
             member.log.proposal(0).commit();

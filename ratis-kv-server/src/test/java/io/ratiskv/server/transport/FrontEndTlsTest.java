@@ -52,7 +52,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The client port of a member with certificates: which clients are served, and how the others are rejected. */
 class FrontEndTlsTest {
-    private static final FrontEndLimits LIMITS = FrontEndStories.limits(1_024, 10_000, Duration.ofMinutes(5));
+    private static final FrontEndLimits LIMITS = FrontEndStories.limits(1_024, 10_000);
 
     @RegisterExtension
     final LogLines refusals = LogLines.of(RefusalLog.class);

@@ -1,5 +1,7 @@
 package io.ratiskv.server.transport;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
+
 import com.google.protobuf.ByteString;
 import io.ratiskv.protocol.Error;
 import io.ratiskv.protocol.Hello;
@@ -14,12 +16,13 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketException;
+import java.nio.ByteBuffer;
 import javax.net.ssl.SSLSocket;
 import org.jspecify.annotations.Nullable;
 
 /** A client of bytes and blocking sockets, which can also send what no client should. */
 final class RawClient implements AutoCloseable {
-    private static final int TIMEOUT_MS = 60_000;
+    private static final int TIMEOUT_MS = (int) TIMEOUT.toMillis();
 
     private final Socket socket = new Socket();
     private final DataOutputStream out;
@@ -98,9 +101,11 @@ final class RawClient implements AutoCloseable {
 
     /** A frame that claims to have {@code length} bytes, followed by these. */
     void bytes(int length, byte[] body) throws IOException {
-        out.writeInt(length);
-        out.write(body);
-        out.flush();
+        // With two writes, the server could refuse the length, or time out, and close the connection in between.
+        raw(ByteBuffer.allocate(Integer.BYTES + body.length)
+                .putInt(length)
+                .put(body)
+                .array());
     }
 
     void raw(byte[] bytes) throws IOException {

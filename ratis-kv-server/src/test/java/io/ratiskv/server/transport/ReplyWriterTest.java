@@ -1,5 +1,6 @@
 package io.ratiskv.server.transport;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.bootstrap.Bootstrap;
@@ -9,7 +10,6 @@ import io.netty.channel.EventLoop;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 class ReplyWriterTest {
@@ -34,7 +34,7 @@ class ReplyWriterTest {
                     FrontEndObserver.NONE,
                     () -> "a client");
             try (Socket client = listening.accept()) {
-                client.setSoTimeout((int) TimeUnit.SECONDS.toMillis(10));
+                client.setSoTimeout((int) TIMEOUT.toMillis());
                 int read = another(loops, channel.eventLoop())
                         .submit(() -> {
                             writer.send(1, new byte[100]);

@@ -1,5 +1,6 @@
 package io.ratiskv.server.transport;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -39,9 +40,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** Connections between members whose handshakes and responses take longer than the timeouts. */
 @Tag("extended")
 class SlowMemberTest {
-    private static final Duration TIMEOUT = Duration.ofMillis(200);
-    private static final Duration HELLO_TIMEOUT = TIMEOUT.multipliedBy(10);
-    private static final Duration LONG = Duration.ofSeconds(60);
+    private static final Duration REQUEST_TIMEOUT = Duration.ofMillis(200);
+    private static final Duration HELLO_TIMEOUT = REQUEST_TIMEOUT.multipliedBy(10);
 
     @TempDir
     Path root;
@@ -61,7 +61,7 @@ class SlowMemberTest {
 
     @Test
     void a_handshake_that_outlasts_the_timeouts_of_both_members_completes_on_a_retry() throws Exception {
-        Proxy proxy = new Proxy(securedMember(), chunk -> chunk == 0 ? TIMEOUT.multipliedBy(12) : Duration.ZERO);
+        Proxy proxy = new Proxy(securedMember(), chunk -> chunk == 0 ? REQUEST_TIMEOUT.multipliedBy(12) : Duration.ZERO);
         MemberConnections connections = ticking(tls("n2"));
 
         awaitSuccess(() -> connections.identify(proxy.address()));
@@ -69,7 +69,7 @@ class SlowMemberTest {
 
     @Test
     void a_member_whose_welcome_outlasts_the_silence_limit_is_reached_on_a_retry() throws Exception {
-        Proxy proxy = new Proxy(member().address(), chunk -> chunk == 0 ? TIMEOUT.multipliedBy(6) : Duration.ZERO);
+        Proxy proxy = new Proxy(member().address(), chunk -> chunk == 0 ? REQUEST_TIMEOUT.multipliedBy(6) : Duration.ZERO);
         MemberConnections connections = ticking(null);
 
         awaitSuccess(() -> connections.termOf(new Peer("n1", proxy.address())));
@@ -77,7 +77,7 @@ class SlowMemberTest {
 
     @Test
     void a_process_whose_responses_are_all_late_is_identified_on_a_retry() throws Exception {
-        Proxy proxy = new Proxy(member().address(), chunk -> TIMEOUT.multipliedBy(2));
+        Proxy proxy = new Proxy(member().address(), chunk -> REQUEST_TIMEOUT.multipliedBy(2));
         MemberConnections connections = ticking(null);
 
         awaitSuccess(() -> connections.identify(proxy.address()));
@@ -89,7 +89,7 @@ class SlowMemberTest {
         Proxy proxy = new Proxy(member.address(), chunk -> Duration.ZERO);
         MemberConnections connections = connections(Duration.ofSeconds(10), clock::get, null);
         for (int i = 0; i < 5; i++) {
-            connections.identify(proxy.address()).get(LONG.toSeconds(), TimeUnit.SECONDS);
+            connections.identify(proxy.address()).get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
             clock.addAndGet(Duration.ofSeconds(20).toNanos());
             connections.tick();
         }
@@ -97,7 +97,7 @@ class SlowMemberTest {
 
         clock.addAndGet(Duration.ofSeconds(30).toNanos());
 
-        await().atMost(LONG).until(() -> {
+        await().until(() -> {
             connections.tick();
             return member.connections() == 0;
         });
@@ -107,7 +107,7 @@ class SlowMemberTest {
     void a_silent_connection_is_closed_later_only_while_its_member_has_been_slow_recently() throws Exception {
         Proxy proxy = new Proxy(member().address(), chunk -> Duration.ZERO);
         Peer peer = new Peer("n1", proxy.address());
-        MemberConnections connections = connections(LONG, clock::get, null);
+        MemberConnections connections = connections(TIMEOUT, clock::get, null);
 
         assertThat(timeoutsUntilClosed(connections, peer, proxy, 1)).isEqualTo(3);
         assertThat(timeoutsUntilClosed(connections, peer, proxy, 1)).isEqualTo(6);
@@ -119,14 +119,14 @@ class SlowMemberTest {
             throws Exception {
         proxy.drops = false;
         for (int i = 0; i < prompt; i++) {
-            clock.addAndGet(LONG.toNanos());
-            connections.termOf(peer).get(LONG.toSeconds(), TimeUnit.SECONDS);
+            clock.addAndGet(TIMEOUT.toNanos());
+            connections.termOf(peer).get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         }
         proxy.drops = true;
         int timeouts = 0;
         for (; connections.connected(peer) && timeouts < 100; timeouts++) {
             CompletableFuture<Long> term = connections.termOf(peer);
-            loops.group().submit(() -> clock.addAndGet(LONG.toNanos())).get();
+            loops.group().submit(() -> clock.addAndGet(TIMEOUT.toNanos())).get();
             connections.tick();
             loops.group().submit(() -> {}).get();
             assertThatThrownBy(() -> term.get(0, TimeUnit.SECONDS)).hasMessageContaining("does not respond");
@@ -153,15 +153,15 @@ class SlowMemberTest {
     }
 
     private static void awaitSuccess(Supplier<CompletableFuture<?>> request) {
-        await().atMost(LONG).ignoreExceptions().until(() -> request.get().get() != null);
+        await().ignoreExceptions().until(() -> request.get().get() != null);
     }
 
     private FrontEnd member() throws IOException {
-        return closing(new TestMember("n1", 0, FrontEndLimits.defaults(), TestMember.quietly())).frontEnd;
+        return closing(new TestMember("n1", 0, TestMember.longTimeouts(), TestMember.quietly())).frontEnd;
     }
 
     private InetSocketAddress securedMember() throws IOException {
-        FrontEndLimits limits = FrontEndStories.limits(1_024, 10_000, HELLO_TIMEOUT);
+        FrontEndLimits limits = FrontEndStories.limits(1_024, 10_000, HELLO_TIMEOUT, HELLO_TIMEOUT);
         return closing(new FrontEnd(
                         loops,
                         limits,
@@ -179,7 +179,7 @@ class SlowMemberTest {
     }
 
     private MemberConnections ticking(@Nullable ChannelTls tls) {
-        MemberConnections connections = connections(TIMEOUT, System::nanoTime, tls);
+        MemberConnections connections = connections(REQUEST_TIMEOUT, System::nanoTime, tls);
         threads.scheduleWithFixedDelay(connections::tick, 10, 10, TimeUnit.MILLISECONDS);
         return connections;
     }

@@ -1,6 +1,6 @@
 package io.ratiskv.server.transport;
 
-import static io.ratiskv.testing.Timeouts.TIMEOUT;
+import static io.ratiskv.testing.Timeouts.BEYOND_TIMEOUT;
 
 import io.ratiskv.protocol.HashRequest;
 import io.ratiskv.protocol.HashResponse;
@@ -82,6 +82,8 @@ public final class TestMember implements AutoCloseable {
     public volatile HashResponse hash = HashResponse.newBuilder().setHash(77).build();
     volatile LogPosition lastEntry = LogPosition.EMPTY;
 
+    private volatile OptionalLong stoppedNanos = OptionalLong.empty();
+
     private final NetLoops loops = new NetLoops(2);
     private final ExecutorService hub = Executors.newSingleThreadExecutor();
     private final ScheduledExecutorService propose = Executors.newSingleThreadScheduledExecutor();
@@ -119,10 +121,10 @@ public final class TestMember implements AutoCloseable {
                 loops,
                 "test",
                 id,
-                new MemberConnections.Limits(TIMEOUT, Duration.ZERO, 8),
+                new MemberConnections.Limits(BEYOND_TIMEOUT, Duration.ZERO, 8),
                 Runnable::run,
-                System::nanoTime,
-                new LogTimeBound(OptionalLong::empty, System::nanoTime),
+                this::nanoTime,
+                new LogTimeBound(OptionalLong::empty, this::nanoTime),
                 tls);
         group = new FakeLeadership(FakeLog.leader(1), id, id);
         ReadLimits readLimits = ReadLimits.defaults();
@@ -130,17 +132,17 @@ public final class TestMember implements AutoCloseable {
         AlarmClock writesDue = alarm();
         writes = new WriteBatcher(
                 log,
-                new LogClock(() -> 0, System::nanoTime),
+                new LogClock(() -> 0, this::nanoTime),
                 batchLimits,
                 ProposeThread.of(propose),
-                System::nanoTime,
+                this::nanoTime,
                 WriteObserver.NONE,
                 Batchers.openGate(LogFormats.OURS),
                 Batchers.NO_FACTS,
                 writesDue);
         AlarmClock roundsDue = alarm();
         ReadBarrier barrier = new ReadBarrier(
-                group, new FakeProbe(), readLimits.roundTimeout(), System::nanoTime, ReadObserver.NONE, roundsDue);
+                group, new FakeProbe(), readLimits.roundTimeout(), this::nanoTime, ReadObserver.NONE, roundsDue);
         AlarmClock readsDue = alarm();
         reads = new ReadService(
                 barrier,
@@ -149,12 +151,12 @@ public final class TestMember implements AutoCloseable {
                 pool,
                 new KeyReads(pool, pool, 1),
                 readLimits,
-                System::nanoTime,
+                this::nanoTime,
                 readsDue);
         reads.applied(10, 1);
         AlarmClock watchesDue = alarm();
         watches = new WatchService(
-                watchLimits, WatchParts.STANDARD, reads::whenFresh, history, hub, pool, System::nanoTime, watchesDue);
+                watchLimits, WatchParts.STANDARD, reads::whenFresh, history, hub, pool, this::nanoTime, watchesDue);
         watches.skipped(1, 0);
         writesDue.runs("tick writes", writes::tick);
         roundsDue.runs("tick rounds", barrier::tick);
@@ -168,7 +170,7 @@ public final class TestMember implements AutoCloseable {
                 reads,
                 watches,
                 new DeliveryService(
-                        state.queues(), (deadline, ready, refused) -> ready.run(), pool, System::nanoTime, Alarm.NONE),
+                        state.queues(), (deadline, ready, refused) -> ready.run(), pool, this::nanoTime, Alarm.NONE),
                 barrier,
                 new Admin(),
                 null,
@@ -182,12 +184,47 @@ public final class TestMember implements AutoCloseable {
         InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
         PreGroupEndpoint first =
                 new PreGroupEndpoint("test", services.member(), limits, IdentifyResponse::getDefaultInstance);
-        frontEnd = new FrontEnd(loops, limits, first, address, System::nanoTime, FrontEndObserver.NONE, tls);
+        frontEnd = new FrontEnd(loops, limits, first, address, this::nanoTime, FrontEndObserver.NONE, tls);
         frontEnd.serve(services);
     }
 
     private AlarmClock alarm() {
-        return new AlarmClock(AlarmClock.Scheduler.of(timer), System::nanoTime);
+        return new AlarmClock(AlarmClock.Scheduler.of(timer), this::nanoTime);
+    }
+
+    private long nanoTime() {
+        return stoppedNanos.orElseGet(System::nanoTime);
+    }
+
+    /** Lets no deadline of a request pass until {@link #resumeClock}. */
+    void stopClock() {
+        stoppedNanos = OptionalLong.of(System.nanoTime());
+    }
+
+    /** Advances the clock to the real time. */
+    void resumeClock() {
+        stoppedNanos = OptionalLong.empty();
+    }
+
+    /** Blocks the network threads until the caller completes the result. */
+    CompletableFuture<Void> blockNetwork() {
+        CompletableFuture<Void> resumed = new CompletableFuture<>();
+        loops.group().forEach(loop -> loop.execute(resumed::join));
+        return resumed;
+    }
+
+    /** Returns the default limits, except that no request deadline and no connection timeout expires during a test. */
+    public static FrontEndLimits longTimeouts() {
+        FrontEndLimits d = FrontEndLimits.defaults();
+        return new FrontEndLimits(
+                d.request(),
+                d.inFlightMax(),
+                d.connectionsMax(),
+                d.memory(),
+                d.reply(),
+                new FrontEndLimits.Deadline(BEYOND_TIMEOUT, BEYOND_TIMEOUT),
+                new FrontEndLimits.Timeouts(BEYOND_TIMEOUT, d.timeouts().idle(), BEYOND_TIMEOUT),
+                d.retryAfter());
     }
 
     public static BatchLimits quietly() {

@@ -59,7 +59,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A member that relays a client's connection, and the member at the other end. */
 class TunnelTest {
-    private static final FrontEndLimits LIMITS = withoutStalls(limits(1_024, 10_000, Duration.ofMinutes(5)));
+    private static final FrontEndLimits LIMITS = withoutStalls(limits(1_024, 10_000));
     private static final int FLOOD_FRAMES = 256;
 
     @TempDir
@@ -159,7 +159,7 @@ class TunnelTest {
 
     @Test
     void a_tunnel_takes_a_second_connection_slot_until_it_closes() throws IOException {
-        TestMember relay = own(new TestMember("n1", limits(1_024, 2, Duration.ofMinutes(5)), null));
+        TestMember relay = own(new TestMember("n1", limits(1_024, 2), null));
         String address = link(relay, "n2", plain("n2"));
 
         through(relay.client(), address).close();

@@ -10,14 +10,10 @@ import io.ratiskv.protocol.TakeRequest;
 import org.junit.jupiter.api.Test;
 
 class WaitingConsumersTest extends FrontEndStories {
-    private static final int DEADLINE_MS = 10_000;
-
     @Test
     void a_stopping_member_fails_waiting_consumers_with_a_shutting_down_error() throws Exception {
         try (RawClient client = member.client()) {
-            client.send(request(2)
-                    .setDeadlineMs(DEADLINE_MS)
-                    .setTake(TakeRequest.newBuilder().setConsumer(7)));
+            client.send(request(2).setTake(TakeRequest.newBuilder().setConsumer(7)));
             // Requests are dispatched in order.
             assertThat(client.ask(request(3).setStatus(StatusRequest.getDefaultInstance()))
                             .hasStatus())

@@ -1,5 +1,6 @@
 package io.ratiskv.server.transport;
 
+import static io.ratiskv.testing.Timeouts.BEYOND_TIMEOUT;
 import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -23,12 +24,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /** Watches over real sockets. */
 class WatchStreamTest {
-    private TestMember member = member(FrontEndLimits.defaults());
+    private TestMember member = member(TestMember.longTimeouts());
     private long revision = 1;
 
     @AfterEach
@@ -130,7 +132,7 @@ class WatchStreamTest {
     @Test
     void watches_per_connection_have_their_own_limit_and_do_not_count_as_open_requests() throws IOException {
         member.close();
-        member = member(limits(4, Duration.ofSeconds(30), Duration.ofHours(1)));
+        member = member(limits(4, BEYOND_TIMEOUT, Duration.ofHours(1)));
         try (RawClient client = member.client()) {
             for (int i = 0; i < 10; i++) {
                 assertThat(client.ask(watch(10 + i, "a")).hasWatch()).isTrue();
@@ -147,9 +149,9 @@ class WatchStreamTest {
     void a_connection_with_a_watch_is_not_idle() throws IOException {
         member.close();
         member = member(limits(4, Duration.ofMillis(50), Duration.ofMillis(100)));
-        try (RawClient idle = member.client();
-                RawClient watching = member.client()) {
-            watching.ask(watch(7, "a"));
+        try (RawClient watching = connectAndSend(watch(7, "a"));
+                RawClient idle = connectAndSend()) {
+            assertThat(watching.receive().getWatch().getKind()).isEqualTo(WatchResponse.Kind.CREATED);
 
             assertThat(idle.isClosedByServer()).isTrue();
             happen("a", "1");
@@ -220,6 +222,23 @@ class WatchStreamTest {
         }
     }
 
+    /** The member finds the hello and the requests when it accepts the connection, which is not idle before them. */
+    private RawClient connectAndSend(Request.Builder... requests) throws IOException {
+        CompletableFuture<Void> resumed = member.blockNetwork();
+        RawClient client;
+        try {
+            client = new RawClient(member.frontEnd.address());
+            client.send(Request.newBuilder().setRequestId(1).setHello(RawClient.hello()));
+            for (Request.Builder request : requests) {
+                client.send(request);
+            }
+        } finally {
+            resumed.complete(null);
+        }
+        assertThat(client.receive().hasWelcome()).isTrue();
+        return client;
+    }
+
     private void happen(String key, String value) {
         long before = revision++;
         member.watches.changed(
@@ -261,7 +280,7 @@ class WatchStreamTest {
                             10,
                             d.watchesMax(),
                             d.windowBytesMax(),
-                            d.progressDefault(),
+                            BEYOND_TIMEOUT,
                             d.progressMin(),
                             d.handOverBytesMax(),
                             d.recentBytesMax(),
@@ -274,7 +293,7 @@ class WatchStreamTest {
     }
 
     private static FrontEndLimits limits(int inFlight, Duration frameTimeout, Duration idleTimeout) {
-        FrontEndLimits d = FrontEndLimits.defaults();
+        FrontEndLimits d = TestMember.longTimeouts();
         return new FrontEndLimits(
                 d.request(),
                 inFlight,

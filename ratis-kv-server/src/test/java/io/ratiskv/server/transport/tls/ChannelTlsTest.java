@@ -2,6 +2,7 @@ package io.ratiskv.server.transport.tls;
 
 import static io.ratiskv.server.tls.CertificateDirectory.MEMBERS;
 import static io.ratiskv.server.tls.CertificateDirectory.USERS;
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -41,7 +42,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** Handshakes at the client port. */
 class ChannelTlsTest {
     private static final List<String> KINDS = List.of("secp256r1", "RSA", "secp384r1", "secp521r1", "Ed25519");
-    private static final int TIMEOUT_MS = 60_000;
 
     @TempDir
     Path root;
@@ -182,7 +182,7 @@ class ChannelTlsTest {
 
     private Caller connect(SSLContext context, SSLParameters parameters) throws IOException {
         try (SSLSocket socket = (SSLSocket) context.getSocketFactory().createSocket("localhost", port)) {
-            socket.setSoTimeout(TIMEOUT_MS);
+            socket.setSoTimeout((int) TIMEOUT.toMillis());
             socket.setSSLParameters(parameters);
             assertThat(socket.getInputStream().read()).isEqualTo(1);
             shown = socket.getSession().getPeerCertificates()[0];
