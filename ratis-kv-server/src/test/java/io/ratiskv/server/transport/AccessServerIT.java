@@ -41,7 +41,8 @@ class AccessServerIT {
     @BeforeEach
     void start_three_members() throws Exception {
         files = new CertificateDirectory(root.resolve("files"));
-        cluster = EmbeddedCluster.numberedFrom(0, root, MEMBERS);
+        // No progress notification may precede the end of a watch.
+        cluster = EmbeddedCluster.numberedFrom(0, root, MEMBERS, RawClient.LONG_DEADLINE, "--watch.progress=1h");
         for (EmbeddedMember member : cluster.members()) {
             member.start("--security.certificates=" + files.member(member.id()));
         }
@@ -158,6 +159,6 @@ class AccessServerIT {
     }
 
     private Response ask(RawClient client, Request.Builder request) throws IOException {
-        return client.ask(request.setRequestId(++requests));
+        return client.askUntilAvailable(request.setRequestId(++requests));
     }
 }

@@ -48,7 +48,8 @@ class CertificatesAtPortsIT {
     @BeforeEach
     void start() throws IOException, InterruptedException {
         files = new CertificateDirectory(root.resolve("files"));
-        server = EmbeddedMember.startAlone(root.resolve("n1"), "--security.certificates=" + files.member("n1"));
+        server = EmbeddedMember.startAlone(
+                root.resolve("n1"), RawClient.LONG_DEADLINE, "--security.certificates=" + files.member("n1"));
     }
 
     @AfterEach

@@ -43,7 +43,7 @@ class JwtLoginIT {
     static void start() throws Exception {
         files = new CertificateDirectory(root.resolve("files"));
         issuer = new TestIssuer(root.resolve("issuer"));
-        cluster = EmbeddedCluster.numberedFrom(0, root, 2);
+        cluster = EmbeddedCluster.numberedFrom(0, root, 2, RawClient.LONG_DEADLINE);
         for (EmbeddedMember member : cluster.members()) {
             issuer.settings().forEach((key, value) -> member.set("--" + key + "=" + value));
             member.start("--security.certificates=" + files.member(member.id()));

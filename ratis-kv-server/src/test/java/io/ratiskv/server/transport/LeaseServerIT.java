@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -40,7 +41,7 @@ class LeaseServerIT {
 
     @BeforeEach
     void start_three_members() throws Exception {
-        cluster = EmbeddedCluster.numberedFrom(0, root, MEMBERS).start();
+        cluster = EmbeddedCluster.numberedFrom(0, root, MEMBERS, RawClient.LONG_DEADLINE).start();
         for (int i = 0; i < MEMBERS; i++) {
             clients.add(new RawClient(new InetSocketAddress(
                             InetAddress.getLoopbackAddress(), cluster.member(i).clientPort()))
@@ -57,6 +58,7 @@ class LeaseServerIT {
     }
 
     @Test
+    @Tag("real-time")
     void an_idle_leader_expires_a_lease_no_earlier_than_the_remaining_ttl_that_a_follower_reported() throws Exception {
         await().until(() -> leader() >= 0);
         RawClient leader = clients.get(leader());
@@ -132,6 +134,6 @@ class LeaseServerIT {
     }
 
     private Response ask(RawClient client, Request.Builder request) throws IOException {
-        return client.ask(request.setRequestId(++requests));
+        return client.askUntilAvailable(request.setRequestId(++requests));
     }
 }

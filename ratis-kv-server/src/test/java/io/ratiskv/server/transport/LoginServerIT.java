@@ -61,6 +61,7 @@ class LoginServerIT {
                 root.resolve("n1"),
                 "--security.certificates=" + member,
                 "--security.audit=writes",
+                RawClient.LONG_DEADLINE,
                 "--limits.max-connections=10");
         address = new InetSocketAddress(InetAddress.getLoopbackAddress(), server.clientPort());
         try (RawClient admin = connect(files.client(CertificateDirectory.USERS.user("admin")))) {

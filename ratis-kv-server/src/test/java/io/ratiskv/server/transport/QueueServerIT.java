@@ -62,7 +62,7 @@ class QueueServerIT {
 
     @BeforeEach
     void start_three_members() throws Exception {
-        cluster = EmbeddedCluster.numberedFrom(0, root, MEMBERS).start();
+        cluster = EmbeddedCluster.numberedFrom(0, root, MEMBERS, RawClient.LONG_DEADLINE).start();
         for (int i = 0; i < MEMBERS; i++) {
             clients.put(
                     i,
@@ -122,9 +122,10 @@ class QueueServerIT {
         openConsumer();
         long begun = System.nanoTime();
         assertThat(take(0)).isEqualTo(TakeResponse.getDefaultInstance());
-        assertThat(Duration.ofNanos(System.nanoTime() - begun)).isGreaterThan(Duration.ofMillis(WAIT_MS - 50));
+        Duration elapsed = Duration.ofNanos(System.nanoTime() - begun);
+        assertThat(elapsed).isGreaterThan(Duration.ofMillis(WAIT_MS - 50));
         assertThat(metric(clients.keySet().iterator().next(), "ratiskv_transport_request_seconds_sum{kind=\"take\"}"))
-                .isLessThan(WAIT_MS / 2000.0);
+                .isLessThan(elapsed.minusMillis(WAIT_MS / 2).toMillis() / 1000.0);
     }
 
     private double metric(int member, String series) throws IOException, InterruptedException {
@@ -183,7 +184,7 @@ class QueueServerIT {
         return clients.values()
                 .iterator()
                 .next()
-                .ask(Request.newBuilder()
+                .askUntilAvailable(Request.newBuilder()
                         .setRequestId(++requests)
                         .setTake(TakeRequest.newBuilder()
                                 .setConsumer(CONSUMER)

@@ -1,9 +1,11 @@
 package io.ratiskv.server.transport;
 
 import static io.ratiskv.testing.Timeouts.TIMEOUT;
+import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import io.ratiskv.protocol.Error;
+import io.ratiskv.protocol.ErrorCode;
 import io.ratiskv.protocol.Hello;
 import io.ratiskv.protocol.PutRequest;
 import io.ratiskv.protocol.Request;
@@ -22,6 +24,9 @@ import org.jspecify.annotations.Nullable;
 
 /** A client of bytes and blocking sockets, which can also send what no client should. */
 final class RawClient implements AutoCloseable {
+    /** The setting for a member that must not let a request of this client expire on a slow machine. */
+    static final String LONG_DEADLINE = "--limits.default-deadline=1m";
+
     private static final int TIMEOUT_MS = (int) TIMEOUT.toMillis();
 
     private final Socket socket = new Socket();
@@ -92,6 +97,17 @@ final class RawClient implements AutoCloseable {
     Response ask(Request.Builder request) throws IOException {
         send(request);
         return receive();
+    }
+
+    /**
+     * Repeats the request while the member refuses it as unavailable, as the protocol asks of a client. A member does so
+     * whenever another one takes a second to confirm a read.
+     */
+    Response askUntilAvailable(Request.Builder request) {
+        return await().pollInSameThread().until(() -> ask(request), response -> {
+            ErrorCode code = response.getError().getCode();
+            return code != ErrorCode.UNAVAILABLE && code != ErrorCode.NO_LEADER;
+        });
     }
 
     void send(Request.Builder request) throws IOException {
