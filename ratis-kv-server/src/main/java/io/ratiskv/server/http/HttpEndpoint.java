@@ -14,6 +14,7 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -36,10 +37,13 @@ public final class HttpEndpoint implements AutoCloseable {
     private final Set<Channel> connections = new LinkedHashSet<>();
 
     private final HttpAudience audience;
+    private final Duration transferTimeout;
     private final Channel listening;
 
-    private HttpEndpoint(String thread, InetSocketAddress address, HttpAudience audience) throws IOException {
+    HttpEndpoint(InetSocketAddress address, HttpAudience audience, Duration transferTimeout) throws IOException {
         this.audience = audience;
+        this.transferTimeout = transferTimeout;
+        String thread = audience.isEncrypted() ? "https" : "http";
         loop = new MultiThreadIoEventLoopGroup(1, new DefaultThreadFactory(thread, true), NioIoHandler.newFactory());
         ChannelFuture bound = new ServerBootstrap()
                 .group(loop)
@@ -73,7 +77,7 @@ public final class HttpEndpoint implements AutoCloseable {
      * @throws BindException if the address cannot be bound; the message names it
      */
     public static HttpEndpoint open(InetSocketAddress address, HttpAudience audience) throws IOException {
-        return new HttpEndpoint(audience.isEncrypted() ? "https" : "http", address, audience);
+        return new HttpEndpoint(address, audience, HttpExchange.TIMEOUT);
     }
 
     /** Returns the address on which the endpoint listens. */
@@ -95,6 +99,6 @@ public final class HttpEndpoint implements AutoCloseable {
         connections.add(channel);
         channel.closeFuture().addListener(closed -> connections.remove(channel));
         audience.encrypt(channel.pipeline());
-        HttpExchange.install(channel.pipeline(), audience, connections::remove);
+        HttpExchange.install(channel.pipeline(), audience, transferTimeout, connections::remove);
     }
 }

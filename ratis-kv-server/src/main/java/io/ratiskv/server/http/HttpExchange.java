@@ -54,24 +54,27 @@ final class HttpExchange extends ChannelInboundHandlerAdapter {
     private static final Logger LOG = LoggerFactory.getLogger(HttpExchange.class);
 
     static final int HEAD_BYTES_MAX = 16 << 10;
-    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+    static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     private static final Pattern NOT_FOR_CONSOLE = Pattern.compile("(GET|HEAD) /[^c]");
 
     private final HttpAudience audience;
+    private final Duration transferTimeout;
     private final Consumer<Channel> handedOver;
     private Caller caller = Caller.NOBODY;
     private boolean hasRequest;
     private @Nullable Future<?> timeout;
 
-    private HttpExchange(HttpAudience audience, Consumer<Channel> handedOver) {
+    private HttpExchange(HttpAudience audience, Duration transferTimeout, Consumer<Channel> handedOver) {
         this.audience = audience;
+        this.transferTimeout = transferTimeout;
         this.handedOver = handedOver;
     }
 
     /** @param handedOver notified if the console takes over the connection */
-    static void install(ChannelPipeline pipeline, HttpAudience audience, Consumer<Channel> handedOver) {
-        HttpExchange exchange = new HttpExchange(audience, handedOver);
+    static void install(
+            ChannelPipeline pipeline, HttpAudience audience, Duration transferTimeout, Consumer<Channel> handedOver) {
+        HttpExchange exchange = new HttpExchange(audience, transferTimeout, handedOver);
         pipeline.addLast(exchange.new InputFilter(), exchange);
     }
 
@@ -96,7 +99,7 @@ final class HttpExchange extends ChannelInboundHandlerAdapter {
 
     private void restartTimeout(ChannelHandlerContext ctx) {
         cancelTimeout();
-        timeout = ctx.executor().schedule(() -> ctx.close(), TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+        timeout = ctx.executor().schedule(() -> ctx.close(), transferTimeout.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     private void cancelTimeout() {

@@ -1,5 +1,6 @@
 package io.ratiskv.server.http;
 
+import static io.ratiskv.testing.Timeouts.BEYOND_TIMEOUT;
 import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -15,7 +16,6 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -42,9 +42,10 @@ class HttpEndpointTest {
     }
 
     private HttpEndpoint open(int port, boolean isPublic) throws IOException {
-        return HttpEndpoint.open(
+        return new HttpEndpoint(
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), port),
-                HttpAudience.plain(pages, isPublic, Optional.of(console)));
+                HttpAudience.plain(pages, isPublic, Optional.of(console)),
+                BEYOND_TIMEOUT);
     }
 
     @AfterEach
@@ -178,7 +179,7 @@ class HttpEndpointTest {
             for (int i = 0; i < 5; i++) {
                 scrapes.call("GET /metrics HTTP/1.1\r\n\r\n");
             }
-            assertThat(getSoon("/livez").statusCode()).isEqualTo(200);
+            assertThat(get("/livez").statusCode()).isEqualTo(200);
         }
         assertThat(goOn.getCount()).isEqualTo(1);
         goOn.countDown();
@@ -190,8 +191,8 @@ class HttpEndpointTest {
             for (int i = 0; i < HttpEndpoint.CONNECTIONS_MAX - 1; i++) {
                 slow.call("GET /metrics HTTP/1.1\r\nHost: ");
             }
-            assertThat(getSoon("/readyz").statusCode()).isEqualTo(503);
-            assertThat(getSoon("/metrics").statusCode()).isEqualTo(200);
+            assertThat(get("/readyz").statusCode()).isEqualTo(503);
+            assertThat(get("/metrics").statusCode()).isEqualTo(200);
         }
     }
 
@@ -203,7 +204,7 @@ class HttpEndpointTest {
                 slow.call("GET");
             }
             assertThat(oldest.getInputStream().read()).isEqualTo(-1);
-            assertThat(getSoon("/livez").statusCode()).isEqualTo(200);
+            assertThat(get("/livez").statusCode()).isEqualTo(200);
         }
     }
 
@@ -214,7 +215,7 @@ class HttpEndpointTest {
             for (int i = 0; i < 4; i++) {
                 slow.call("GET /metrics HTTP/1.1\r\n\r\n");
             }
-            assertThat(getSoon("/metrics").body()).hasSameSizeAs(metrics);
+            assertThat(get("/metrics").body()).hasSameSizeAs(metrics);
         }
     }
 
@@ -340,7 +341,7 @@ class HttpEndpointTest {
             for (int i = 0; i < 2 * HttpEndpoint.CONNECTIONS_MAX; i++) {
                 browsers.call("GET /console/ HTTP/1.1\r\n\r\n").getInputStream().read();
             }
-            assertThat(getSoon("/livez").statusCode()).isEqualTo(200);
+            assertThat(get("/livez").statusCode()).isEqualTo(200);
             assertThat(first.getInputStream().read()).isEqualTo('H');
         }
     }
@@ -367,7 +368,7 @@ class HttpEndpointTest {
         CountDownLatch goOn = new CountDownLatch(1);
         scrape = () -> {
             try {
-                assertThat(goOn.await(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
+                assertThat(goOn.await(BEYOND_TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
             }
@@ -417,13 +418,6 @@ class HttpEndpointTest {
 
     private HttpResponse<String> get(String path) throws IOException, InterruptedException {
         return client.send(request(path), HttpResponse.BodyHandlers.ofString());
-    }
-
-    /** Sends a request with the short timeout of a probe. */
-    private HttpResponse<String> getSoon(String path) throws IOException, InterruptedException {
-        HttpRequest request =
-                HttpRequest.newBuilder(uri(path)).timeout(Duration.ofSeconds(5)).build();
-        return client.send(request, HttpResponse.BodyHandlers.ofString());
     }
 
     private HttpRequest request(String path) {

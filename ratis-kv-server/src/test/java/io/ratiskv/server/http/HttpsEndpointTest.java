@@ -1,5 +1,7 @@
 package io.ratiskv.server.http;
 
+import static io.ratiskv.testing.Timeouts.BEYOND_TIMEOUT;
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ratiskv.protocol.tls.LiveCertificates;
@@ -70,9 +72,10 @@ class HttpsEndpointTest {
     }
 
     private static HttpEndpoint open(ChannelTls tls, AdminPages pages) throws IOException {
-        return HttpEndpoint.open(
+        return new HttpEndpoint(
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
-                HttpAudience.secure(pages, tls, Optional.of(new EchoConsole())));
+                HttpAudience.secure(pages, tls, Optional.of(new EchoConsole())),
+                BEYOND_TIMEOUT);
     }
 
     private static HttpResponse<String> get(int port, String path, LiveCertificates certificates)
@@ -82,6 +85,7 @@ class HttpsEndpointTest {
                 .build()
                 .send(
                         HttpRequest.newBuilder(URI.create("https://localhost:" + port + path))
+                                .timeout(TIMEOUT)
                                 .build(),
                         HttpResponse.BodyHandlers.ofString());
     }
