@@ -217,10 +217,14 @@ public final class AuditLog implements AutoCloseable {
     /** Writes the queued events and stops. */
     @Override
     public void close() throws InterruptedException {
+        close(STOP_MILLIS);
+    }
+
+    void close(long timeoutMillis) throws InterruptedException {
         synchronized (this) {
             closed = true;
             notifyAll();
         }
-        writer.join(STOP_MILLIS);
+        writer.join(timeoutMillis);
     }
 }

@@ -1,6 +1,8 @@
 package io.ratiskv.server.audit;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import java.io.IOException;
@@ -24,7 +26,7 @@ final class AuditLogTest {
     void an_event_is_a_line_that_names_the_user_and_the_action() throws Exception {
         AuditLog log = open(AuditLevel.WRITES);
         log.record(new AuditEvent(ANN, on("put", "orders/7", ""), "ok"), 42);
-        log.close();
+        log.close(TIMEOUT.toMillis());
         assertThat(lines(0))
                 .containsExactly("{\"time\":\"2023-11-14T22:13:20.123Z\",\"user\":\"ann\",\"address\":\"10.0.0.7\","
                         + "\"request\":\"put\",\"key\":\"orders/7\",\"outcome\":\"ok\",\"revision\":42}");
@@ -37,7 +39,7 @@ final class AuditLogTest {
             log.record(new AuditEvent(ANN, on("put", "secret", ""), "permission_denied"), 0);
         }
         log.record(new AuditEvent(ANN, on("put", "other", ""), "permission_denied"), 0);
-        log.close();
+        log.close(TIMEOUT.toMillis());
         assertThat(log.lost()).isZero();
         List<String> refused = Files.readAllLines(directory.resolve("refused.jsonl"));
         assertThat(String.join("", refused)).contains("\"key\":\"other\"");
@@ -53,7 +55,7 @@ final class AuditLogTest {
             log.record(login, i % 2 == 0 ? "a\"" : "n".repeat(10_000) + i);
         }
         log.start();
-        log.close();
+        log.close(TIMEOUT.toMillis());
         assertThat(Files.readString(directory.resolve("refused.jsonl")))
                 .isEqualTo("{\"time\":\"2023-11-14T22:13:20.123Z\",\"address\":\"10.0.0.7\",\"request\":\"login\","
                         + "\"unknown_users\":[\"a\\\"\",\"" + "n".repeat(64)
@@ -68,7 +70,7 @@ final class AuditLogTest {
         for (int i = 0; i < AuditLog.REFUSED_MAX; i++) {
             log.record(new AuditEvent(ANN, on("put", "k" + i, ""), "permission_denied"), 0);
         }
-        log.close();
+        log.close(TIMEOUT.toMillis());
         assertThat(lines(0)).first().asString().contains("add_user");
         try (Stream<Path> all = Files.list(directory)) {
             assertThat(all).hasSize(1 + AuditFiles.FILES_MAX);
@@ -87,7 +89,7 @@ final class AuditLogTest {
                                 "put", ByteString.copyFrom(new byte[] {'a', (byte) 0xff, 0}), ByteString.EMPTY),
                         "ok"),
                 0);
-        log.close();
+        log.close(TIMEOUT.toMillis());
         assertThat(lines(0)).hasSize(2);
         assertThat(lines(0).get(0))
                 .contains("\"user\":\"x\\\",\\\"outcome\\\":\\\"ok\\\"}\\\\x0a{\\\\\\\\ \\\\x1b[2J "
@@ -111,7 +113,7 @@ final class AuditLogTest {
     void a_long_key_is_cut_off() throws Exception {
         AuditLog log = open(AuditLevel.CHANGES);
         log.record(new AuditEvent(ANN, on("put", "k".repeat(16_000), ""), "ok"), 1);
-        log.close();
+        log.close(TIMEOUT.toMillis());
         assertThat(lines(0).get(0)).hasSizeLessThan(700);
     }
 
@@ -148,17 +150,15 @@ final class AuditLogTest {
         for (int i = 0; i < AuditLog.EVENTS_MAX / 2; i++) {
             log.record(new AuditEvent(ANN, on("put", "k" + i, ""), "permission_denied"), 0);
         }
-        while (log.lost() < AuditLog.EVENTS_MAX / 2) {
-            Thread.onSpinWait();
-        }
+        await().until(() -> log.lost() >= AuditLog.EVENTS_MAX / 2);
         Files.delete(disk);
         log.record(new AuditEvent(ANN, on("login", "", ""), "ok"), 0);
-        log.close();
+        log.close(TIMEOUT.toMillis());
         assertThat(log.lost()).isEqualTo(AuditLog.EVENTS_MAX / 2);
+        // The periodic write may report the loss before the next event.
         assertThat(Files.readAllLines(disk.resolve("audit.jsonl")))
                 .hasSize(2)
-                .last()
-                .isEqualTo("{\"time\":\"2023-11-14T22:13:20.123Z\",\"lost\":4096}");
+                .containsOnlyOnce("{\"time\":\"2023-11-14T22:13:20.123Z\",\"lost\":4096}");
     }
 
     @Test
@@ -179,7 +179,7 @@ final class AuditLogTest {
     void level_off_creates_no_audit_directory() throws Exception {
         AuditLog log = AuditLog.open(AuditLevel.OFF, directory.resolve("audit"));
         log.record(new AuditEvent(ANN, on("login", "", ""), "ok"), 0);
-        log.close();
+        log.close(TIMEOUT.toMillis());
         assertThat(directory.resolve("audit")).doesNotExist();
     }
 

@@ -35,6 +35,7 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -214,8 +215,7 @@ class JwtVerifierTest {
                     .isEqualTo(JwtOutcome.NO_KEY);
         }
         assertThat(requests).isEmpty();
-        allowFetch();
-        awaitOutcome(verifier, token, JwtOutcome.UNKNOWN_KEY);
+        awaitOutcomeAfterFetch(verifier, token, JwtOutcome.UNKNOWN_KEY);
 
         assertThat(requests).containsExactly(DISCOVERY + " null", "/keys null");
     }
@@ -229,8 +229,7 @@ class JwtVerifierTest {
         String renewed = token(next);
         awaitOutcome(verifier, renewed, JwtOutcome.NO_KEY);
         publish(next);
-        allowFetch();
-        awaitOutcome(verifier, renewed, JwtOutcome.OK);
+        awaitOutcomeAfterFetch(verifier, renewed, JwtOutcome.OK);
         awaitOutcome(verifier, old, JwtOutcome.UNKNOWN_KEY);
 
         pages.clear();
@@ -325,6 +324,13 @@ class JwtVerifierTest {
 
     private void allowFetch() {
         nanos.addAndGet(IssuerKeys.FETCH_INTERVAL_MIN.toNanos());
+    }
+
+    /** Waits for less than the minute after which the verifier fetches the keys without being asked. */
+    private void awaitOutcomeAfterFetch(JwtVerifier verifier, String token, JwtOutcome expected) {
+        allowFetch();
+        await().atMost(Duration.ofSeconds(45))
+                .until(() -> verifier.verify(token).join().outcome(), expected::equals);
     }
 
     private static void awaitOutcome(JwtVerifier verifier, String token, JwtOutcome expected) {

@@ -1,6 +1,7 @@
 package io.ratiskv.server.live;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.TextFormat;
@@ -35,6 +36,7 @@ class RevocationRaceTest {
     @TempDir
     Path directory;
 
+    private final AtomicBoolean hasRead = new AtomicBoolean();
     private long index;
 
     /** The key holds how many users have lost the permission by then. */
@@ -50,6 +52,7 @@ class RevocationRaceTest {
             }
             Future<Integer> one = readers.submit(() -> read(state, over, new Random(1)));
             Future<Integer> other = readers.submit(() -> read(state, over, new Random(2)));
+            await().until(() -> hasRead.get() || one.isDone() || other.isDone());
             for (int i = 0; i < USERS; i++) {
                 apply(
                         state,
@@ -66,7 +69,7 @@ class RevocationRaceTest {
     }
 
     /** As the read service does: a view first, then the question whether the caller may have it. */
-    private static int read(ReplicatedState state, AtomicBoolean over, Random random) {
+    private int read(ReplicatedState state, AtomicBoolean over, Random random) {
         int allowed = 0;
         while (!over.get()) {
             int user = random.nextInt(USERS);
@@ -79,6 +82,7 @@ class RevocationRaceTest {
                             .as("revocations seen by user %d, who was not refused", user)
                             .isLessThanOrEqualTo(user);
                     allowed++;
+                    hasRead.set(true);
                 }
             }
         }

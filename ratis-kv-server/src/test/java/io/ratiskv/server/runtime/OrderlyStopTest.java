@@ -57,6 +57,7 @@ class OrderlyStopTest {
 
     @Test
     @Timeout(value = 30, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    @Tag("real-time")
     void a_member_that_hangs_ends_at_the_bound_with_exit_code_1() {
         CountDownLatch never = new CountDownLatch(1);
 
@@ -71,6 +72,7 @@ class OrderlyStopTest {
     @Test
     @Timeout(value = 30, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     @Tag("extended")
+    @Tag("real-time")
     void a_shutdown_for_a_restart_that_hangs_fails_with_its_step_and_logs_the_stacks() {
         CountDownLatch released = new CountDownLatch(1);
 
@@ -98,6 +100,7 @@ class OrderlyStopTest {
     @Test
     @Timeout(value = 30, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     @Tag("extended")
+    @Tag("real-time")
     void a_hang_after_the_member_has_closed_still_exits_with_code_0() {
         new OrderlyStop(() -> {}, new CompletableFuture<>()::join, Duration.ofSeconds(2), exitCodes::add).run();
 

@@ -1,5 +1,6 @@
 package io.ratiskv.server.storage;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -82,7 +83,7 @@ class CompactionGateTest {
         store.space().leaveFree(0);
 
         // RocksDB's defaults would block a flush at 19 tables, and writes at 36.
-        assertTimeoutPreemptively(Duration.ofSeconds(60), () -> {
+        assertTimeoutPreemptively(TIMEOUT, () -> {
             for (int i = 0; i < 40; i++) {
                 tinyTable(i);
             }

@@ -48,14 +48,14 @@ class MemberTlsTest {
     @Tag("extended")
     void a_connection_is_closed_when_its_certificate_expires() {
         admit("ann", USERS.user("ann"));
-        admit("ben", USERS.issue(TestCertificates.ecKeys(), "CN=ben", false, Duration.ofSeconds(5)));
-        tls.reload();
-        assertThat(closed).isEmpty();
+        TestCertificates ben = USERS.issue(TestCertificates.ecKeys(), "CN=ben", false, Duration.ofSeconds(5));
+        admit("ben", ben);
 
         await().until(() -> {
             tls.reload();
             return !closed.isEmpty();
         });
+        assertThat(Instant.now()).isAfterOrEqualTo(ben.certificate().getNotAfter().toInstant());
         assertThat(closed).containsOnly("ben");
     }
 
