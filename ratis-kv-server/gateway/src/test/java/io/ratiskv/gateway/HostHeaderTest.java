@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ratiskv.testing.FreePorts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -40,10 +41,7 @@ class HostHeaderTest {
     private static List<String> served(String listen, Map<String, String> environment) throws IOException {
         InetAddress loopback = InetAddress.getLoopbackAddress();
         try (ServerSocket member = new ServerSocket(0, 50, loopback)) {
-            int port;
-            try (ServerSocket free = new ServerSocket(0)) {
-                port = free.getLocalPort();
-            }
+            int port = FreePorts.free();
             List<String> arguments = List.of(
                     "--gateway.member=127.0.0.1:" + member.getLocalPort(), "--gateway.listen=" + listen + ":" + port);
             Gateway gateway = Gateway.start(GatewaySettings.read(arguments, environment, Long.MAX_VALUE));

@@ -182,7 +182,7 @@ class EtcdClientsIT {
     @Test
     void a_watch_starts_at_the_latest_revision_after_any_compaction_and_a_cancelled_one_ends_its_stream()
             throws Exception {
-        try (KvClient db = KvClient.builder().endpoints(member.endpoint()).build();
+        try (KvClient db = KvClient.builder().endpoints(member.endpoint()).deadline(TIMEOUT).build();
                 Stubs stubs = new Stubs(gateway.port());
                 var stream = stubs.open(Rpcs.WATCH)) {
             long revision = stubs.put("w", Stubs.bytes("1"));
@@ -329,6 +329,7 @@ class EtcdClientsIT {
     private static ServerProcess background(String name, String... arguments) {
         ServerProcess process = new ServerProcess(name, directory.resolve(name));
         List<String> command = new ArrayList<>(List.of("etcdctl"));
+        command.addAll(Programs.ETCDCTL_TIMEOUTS);
         command.addAll(List.of(arguments));
         process.start(command);
         return process;
@@ -347,7 +348,8 @@ class EtcdClientsIT {
     }
 
     private static Programs.Result etcdctl(String url, String input, String... arguments) {
-        List<String> command = new ArrayList<>(List.of("etcdctl", "--endpoints=" + url, "--command-timeout=30s"));
+        List<String> command = new ArrayList<>(List.of("etcdctl", "--endpoints=" + url));
+        command.addAll(Programs.ETCDCTL_TIMEOUTS);
         command.addAll(List.of(arguments));
         return Programs.run(input, command.toArray(String[]::new));
     }

@@ -543,7 +543,7 @@ class HttpApiIT {
         try (Socket waiting = poll(gateway, "abandoned")) {
             await("the poll to wait", () -> api.gauge(POLLS) == 1);
         }
-        await("the poll to end", () -> api.gauge(POLLS) == 0);
+        awaitBeforePollsExpire("the poll to end", () -> api.gauge(POLLS) == 0);
         db.queues().send(Message.to("abandoned"));
 
         assertThat(receive(other, "abandoned", "{}").at("/messages/0/deliveries"))
@@ -629,6 +629,7 @@ class HttpApiIT {
         List.of(1, 2).forEach(i -> db.queues().send(Message.to("cancelled")));
         member.process().pause();
         try {
+            await("the member to stop", member.process()::isStopped);
             db.async().queues().receive("cancelled", 5, Duration.ZERO).cancel(false);
         } finally {
             member.process().resume();
@@ -737,8 +738,8 @@ class HttpApiIT {
                     "the waiter to join",
                     () -> db.leases().timeToLive(waiter, false).keyCount() == 1);
         }
-        await("the waiter to leave", () -> db.leases().timeToLive(waiter, false).keyCount() == 0);
-        await("its watch to end", () -> api.gauge(WATCHES) == 0);
+        awaitBeforePollsExpire("the waiter to leave", () -> db.leases().timeToLive(waiter, false).keyCount() == 0);
+        awaitBeforePollsExpire("its watch to end", () -> api.gauge(WATCHES) == 0);
         api.ok("DELETE /v1/leases/" + holder, "");
 
         // Its lease is never renewed, and may even end before it has the lock.
@@ -992,7 +993,7 @@ class HttpApiIT {
         try (Socket waiting = send(gateway, watch + page.at("/revision") + "&wait=60", "", "")) {
             await("the watch to open", () -> api.gauge(WATCHES) == 1);
         }
-        await("the watch to end", () -> api.gauge(WATCHES) == 0);
+        awaitBeforePollsExpire("the watch to end", () -> api.gauge(WATCHES) == 0);
     }
 
     @Test
@@ -1187,6 +1188,11 @@ class HttpApiIT {
                 line + " HTTP/1.1\r\nHost: localhost\r\nContent-Type: application/json\r\n" + headers + "\r\n" + body;
         socket.getOutputStream().write(request.getBytes(UTF_8));
         return socket;
+    }
+
+    /** A long poll waits for at most a minute, and its expiry must not satisfy the condition. */
+    private static void awaitBeforePollsExpire(String what, BooleanSupplier condition) {
+        Poll.until(what, Duration.ofSeconds(45), () -> Optional.of(true).filter(any -> condition.getAsBoolean()));
     }
 
     private static void await(String what, BooleanSupplier condition) {

@@ -45,6 +45,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -91,6 +92,7 @@ class JetcdIT {
     }
 
     @Test
+    @Tag("real-time")
     void a_lease_lives_while_it_is_kept_alive_and_then_deletes_its_keys() {
         long lease = get(client.getLeaseClient().grant(6)).getID();
         get(kv.put(

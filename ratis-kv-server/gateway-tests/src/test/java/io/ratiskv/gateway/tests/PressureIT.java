@@ -28,6 +28,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -45,6 +46,9 @@ class PressureIT {
     private static final long BUDGET = 32 << 20;
     private static final ByteString MEGABYTE = ByteString.copyFrom(new byte[1 << 20]);
     private static final String USED = "ratiskv_gateway_memory_used_bytes";
+
+    /** The least time for which the gateway keeps a stalled transfer if it has enough memory. */
+    private static final Duration TRANSFER_TIMEOUT = Duration.ofMinutes(1);
 
     /** The number of watches that are read. */
     private static final int READERS = Integer.getInteger("pressure.watches", 1000);
@@ -170,7 +174,7 @@ class PressureIT {
             }
             assertThat(stubs.put("small", ByteString.EMPTY)).isPositive();
 
-            await().until(() -> Metrics.value(gateway, USED) <= BUDGET / 2);
+            await().atMost(TRANSFER_TIMEOUT).until(() -> Metrics.value(gateway, USED) <= BUDGET / 2);
         } finally {
             for (Socket socket : stalled) {
                 socket.close();
@@ -197,7 +201,8 @@ class PressureIT {
                 call.send(ten);
                 call.call.halfClose();
             }
-            await().until(() -> gateway.process().log().substring(logStart).contains("or read its responses"));
+            await().atMost(TRANSFER_TIMEOUT)
+                    .until(() -> gateway.process().log().substring(logStart).contains("or read its responses"));
             await().ignoreExceptionsInstanceOf(StatusRuntimeException.class)
                     .until(() -> stubs.call(Rpcs.RANGE, ten).getKvsCount() == 10);
         }

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
@@ -15,6 +16,10 @@ import java.util.concurrent.TimeUnit;
 final class Programs {
     /** Debian's own interpreter, which alone finds Debian's Python packages. */
     static final String PYTHON = "/usr/bin/python3";
+
+    /** By default, etcdctl waits 2 s for a connection and 5 s for a response. */
+    static final List<String> ETCDCTL_TIMEOUTS =
+            List.of("--dial-timeout=" + TIMEOUT.toSeconds() + "s", "--command-timeout=" + TIMEOUT.toSeconds() + "s");
 
     record Result(int status, String out, String err) {}
 

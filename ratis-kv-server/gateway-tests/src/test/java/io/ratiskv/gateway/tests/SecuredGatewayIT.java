@@ -396,6 +396,7 @@ class SecuredGatewayIT {
         try (KvClient asMember = KvClient.builder()
                 .endpoints(member.endpoint())
                 .certificates(memberFiles)
+                .deadline(TIMEOUT)
                 .build()) {
             assertThat(asMember.accessControl().credentials().identifyCertificates(chains))
                     .extracting(Credentials.Identity::refused)
@@ -448,6 +449,7 @@ class SecuredGatewayIT {
     }
 
     @Test
+    @Tag("real-time")
     void a_connection_is_closed_when_its_certificate_becomes_overdue_and_a_new_one_is_served() throws Exception {
         admin.put("team/overdue", "1");
         Path files = soonOverdue("overdue");
@@ -831,9 +833,8 @@ class SecuredGatewayIT {
         List<String> command = new ArrayList<>(List.of(
                 "etcdctl",
                 "--endpoints=https://" + gateway.endpoint(),
-                "--cacert=" + files.resolve("ca.crt"),
-                "--dial-timeout=20s",
-                "--command-timeout=20s"));
+                "--cacert=" + files.resolve("ca.crt")));
+        command.addAll(Programs.ETCDCTL_TIMEOUTS);
         if (Files.exists(files.resolve("tls.crt"))) {
             command.addAll(List.of("--cert=" + files.resolve("tls.crt"), "--key=" + files.resolve("tls.key")));
         }
@@ -845,12 +846,12 @@ class SecuredGatewayIT {
     private static void await(String expected, Supplier<String> call) {
         Poll.until(
                 "a response with " + expected,
-                Duration.ofSeconds(30),
+                TIMEOUT,
                 () -> Optional.of(call.get()).filter(response -> response.contains(expected)));
     }
 
     private static void awaitAudited(String file, String... parts) {
-        Poll.until(file + " to have a line with " + List.of(parts), Duration.ofSeconds(30), () -> {
+        Poll.until(file + " to have a line with " + List.of(parts), TIMEOUT, () -> {
             Path log = member.dataDirectory().resolve("audit").resolve(file);
             try {
                 return Files.exists(log)
