@@ -1,16 +1,19 @@
 package io.ratiskv.transactions;
 
 import static io.ratiskv.testing.Timeouts.BEYOND_TIMEOUT;
+import static io.ratiskv.transactions.Callers.revokeLeases;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.ratiskv.client.KeyRange;
+import io.ratiskv.client.Kv;
 import io.ratiskv.client.KvClient;
 import io.ratiskv.client.OutcomeUnknownException;
 import io.ratiskv.client.RequestId;
-import io.ratiskv.testing.Timeouts;
 import java.io.IOException;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -33,8 +36,8 @@ import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
  */
 @OnEachServer
 class FaultsIT extends DatabaseFixture {
-    /** Long enough for a transfer on a busy machine; the time until other instances may abort. */
-    private static final Duration TIMEOUT = Duration.ofMillis(1500);
+    /** For the tests in which the timeout must expire, but only after the branches are prepared. */
+    private static final Duration SHORT_TIMEOUT = Duration.ofMillis(1500);
 
     private static final Transactions.Timing FAST =
             new Transactions.Timing(Duration.ofMillis(100), Duration.ofMinutes(1));
@@ -44,6 +47,7 @@ class FaultsIT extends DatabaseFixture {
 
     private DataSource otherOrders;
     private DataSource otherStock;
+    private volatile boolean isStoreDown;
 
     @BeforeParameterizedClassInvocation
     void start(DatabaseTarget server) throws Exception {
@@ -79,23 +83,22 @@ class FaultsIT extends DatabaseFixture {
             transfer(process -> process.dieBefore(step));
             return false;
         } catch (MortalProcess.Killed e) {
+            // The store does this 10 s after the process was killed, or immediately if its client has closed the lease.
+            revokeLeases(db);
             return true;
         }
     }
 
     private void transfer(Consumer<MortalProcess> fault) throws Exception {
-        transfer(TIMEOUT, fault);
+        transfer(BEYOND_TIMEOUT, fault);
     }
 
     private void transfer(Duration timeout, Consumer<MortalProcess> fault) throws Exception {
         databases.fill();
         MortalProcess process = new MortalProcess();
-        KvClient client = KvClient.builder()
-                .endpoints(member.endpoint())
-                .deadline(Duration.ofSeconds(3))
-                .build();
+        KvClient client = KvClient.builder().endpoints(member.endpoint()).build();
         Transactions tx = new Transactions(
-                process.client(client),
+                process.client(failingFastWhileStoreIsDown(client)),
                 Namespace.DEFAULT,
                 "shop",
                 TransactionMetrics.NONE,
@@ -116,6 +119,19 @@ class FaultsIT extends DatabaseFixture {
         }
     }
 
+    /** Only the calls that cannot succeed get a short deadline. */
+    private KvClient failingFastWhileStoreIsDown(KvClient client) {
+        return (KvClient) Proxy.newProxyInstance(
+                KvClient.class.getClassLoader(), new Class<?>[] {KvClient.class}, (self, method, args) -> {
+                    boolean isHasty = isStoreDown && method.getDeclaringClass() == Kv.class;
+                    try {
+                        return method.invoke(isHasty ? client.withDeadline(Duration.ofMillis(200)) : client, args);
+                    } catch (InvocationTargetException e) {
+                        throw e.getCause();
+                    }
+                });
+    }
+
     /** Otherwise, the next sweep of a dead process would throw into a later test. */
     private static void stopThreads(Transactions tx) {
         try {
@@ -131,8 +147,9 @@ class FaultsIT extends DatabaseFixture {
     }
 
     @Test
+    @Tag("real-time")
     void a_root_paused_past_the_transaction_deadline_cannot_commit() throws Exception {
-        assertThatThrownBy(() -> transfer(process -> process.before(BEFORE_DECISION, this::awaitNothingPrepared)))
+        assertThatThrownBy(() -> transfer(SHORT_TIMEOUT, process -> process.before(BEFORE_DECISION, this::awaitNothingPrepared)))
                 .isInstanceOf(RolledBackException.class)
                 .hasMessageContaining("found past its deadline");
         assertThat(databases.amounts()).isEqualTo("100 100");
@@ -141,8 +158,7 @@ class FaultsIT extends DatabaseFixture {
     @Test
     void a_root_paused_past_the_expiry_of_its_lease_cannot_commit() throws Exception {
         assertThatThrownBy(() -> transfer(process -> process.before(
-                        BEFORE_DECISION,
-                        () -> db.leases().list().forEach(lease -> db.leases().revoke(lease.id())))))
+                        BEFORE_DECISION, () -> revokeLeases(db))))
                 .isInstanceOf(RolledBackException.class)
                 .hasMessageContaining("silent for longer than 10 s");
         assertThat(databases.amounts()).isEqualTo("100 100");
@@ -152,17 +168,14 @@ class FaultsIT extends DatabaseFixture {
     @Test
     @Tag("smoke")
     void the_branches_of_a_crashed_root_are_rolled_back_when_its_lease_ends_before_the_deadline() throws Exception {
-        assertThatThrownBy(() -> transfer(Duration.ofMinutes(10), process -> process.dieBefore(BEFORE_DECISION)))
-                .isInstanceOf(MortalProcess.Killed.class);
-        // The store does this 10 s after the process was killed, or immediately if its client has closed the lease.
-        db.leases().list().forEach(lease -> db.leases().revoke(lease.id()));
+        assertThat(transferUntil(BEFORE_DECISION)).as("the root has crashed").isTrue();
         awaitNothingPrepared();
         assertThat(databases.amounts()).isEqualTo("100 100");
     }
 
     @Test
     void a_transaction_commits_although_its_sessions_are_terminated_between_prepare_and_commit() throws Exception {
-        transfer(Timeouts.TIMEOUT, process -> process.before(AFTER_DECISION, admin::endSessions));
+        transfer(process -> process.before(AFTER_DECISION, admin::endSessions));
         assertThat(databases.amounts()).isEqualTo("90 110");
         assertThat(databases.prepared()).isZero();
     }
@@ -170,7 +183,6 @@ class FaultsIT extends DatabaseFixture {
     @Test
     void a_prepare_that_the_driver_reports_as_failed_counts_if_the_database_lists_the_branch() throws Exception {
         transfer(
-                Timeouts.TIMEOUT,
                 process -> process.before(BEFORE_DECISION - 1, () -> {
                     throw new SQLException("the connection was lost");
                 }));
@@ -184,7 +196,7 @@ class FaultsIT extends DatabaseFixture {
         MortalProcess.Event lost = () -> {
             throw new OutcomeUnknownException("no answer", new RequestId("test", 1, 1, 1), List.of(), null);
         };
-        transfer(Timeouts.TIMEOUT, process -> process.before(AFTER_DECISION, lost));
+        transfer(process -> process.before(AFTER_DECISION, lost));
         assertThat(databases.amounts()).isEqualTo("90 110");
 
         assertThatThrownBy(() -> transfer(process -> process.before(BEFORE_DECISION, lost)))
@@ -194,12 +206,13 @@ class FaultsIT extends DatabaseFixture {
     }
 
     @Test
+    @Tag("real-time")
     void a_second_call_that_updates_the_same_row_waits_until_the_timeout_and_the_first_is_rolled_back()
             throws Exception {
         databases.fill();
         String deposit = "UPDATE account SET amount = amount + 10";
         try (Transactions root = Transactions.of(db, "shop")) {
-            assertThatThrownBy(() -> root.run(TIMEOUT, t -> {
+            assertThatThrownBy(() -> root.run(SHORT_TIMEOUT, t -> {
                         t.vote(prepareIn(otherStock, t.header(), deposit));
                         t.vote(prepareIn(otherStock, t.header(), deposit));
                     }))
@@ -215,7 +228,7 @@ class FaultsIT extends DatabaseFixture {
         databases.fill();
         try (Transactions root = Transactions.of(db, "shop")) {
             assertThatThrownBy(() -> root.run(
-                            TIMEOUT, t -> prepareIn(otherStock, t.header(), "UPDATE account SET amount = amount + 10")))
+                            BEYOND_TIMEOUT, t -> prepareIn(otherStock, t.header(), "UPDATE account SET amount = amount + 10")))
                     .isInstanceOf(RolledBackException.class);
             awaitNothingPrepared();
         }
@@ -249,7 +262,6 @@ class FaultsIT extends DatabaseFixture {
     @Test
     void a_manually_rolled_back_branch_of_a_committed_transaction_is_reported_as_damaged() throws Exception {
         assertThatThrownBy(() -> transfer(
-                        Timeouts.TIMEOUT,
                         process -> process.before(
                                 BEFORE_DECISION,
                                 () -> admin.finish(
@@ -327,11 +339,23 @@ class FaultsIT extends DatabaseFixture {
 
     @Test
     void branches_stay_prepared_while_the_store_is_down_and_are_rolled_back_after_its_restart() throws Exception {
-        assertThatThrownBy(() -> transfer(process -> process.before(BEFORE_DECISION, member::stop)))
-                .isInstanceOfAny(RolledBackException.class, DecisionUnknownException.class);
-        assertThat(databases.prepared()).isEqualTo(2);
-        member.restart();
+        try {
+            assertThatThrownBy(() -> transfer(process -> process.before(BEFORE_DECISION, this::failDecisionInStoppedStore)))
+                    .isInstanceOfAny(RolledBackException.class, DecisionUnknownException.class);
+            assertThat(databases.prepared()).isEqualTo(2);
+        } finally {
+            isStoreDown = false;
+            member.restart();
+        }
+        revokeLeases(db);
         awaitNothingPrepared();
         assertThat(databases.amounts()).isEqualTo("100 100");
+    }
+
+    /** The decision itself would be retried until the transaction's deadline, so it gets the failure of another call. */
+    private void failDecisionInStoppedStore() throws Exception {
+        member.stop();
+        isStoreDown = true;
+        db.withDeadline(Duration.ofMillis(200)).put("unreachable", "");
     }
 }

@@ -1,6 +1,7 @@
 package io.ratiskv.transactions;
 
 import static io.ratiskv.testing.Timeouts.TIMEOUT;
+import static io.ratiskv.transactions.Callers.revokeLeases;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -137,7 +138,7 @@ final class TransactionsTest {
         try (Transactions tx = Transactions.of(store, "shop")) {
             tx.run(t -> {});
             isAway.set(true);
-            db.leases().list().forEach(lease -> db.leases().revoke(lease.id()));
+            revokeLeases(db);
             assertThatThrownBy(() -> tx.run(t -> t.put("never", "7")))
                     .isInstanceOf(RolledBackException.class)
                     .hasMessageContaining("silent for longer than 10 s");

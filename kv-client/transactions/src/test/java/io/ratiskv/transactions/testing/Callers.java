@@ -1,13 +1,26 @@
 package io.ratiskv.transactions.testing;
 
 import io.ratiskv.client.KvClient;
+import io.ratiskv.client.LeaseInfo;
+import io.ratiskv.client.LeaseNotFoundException;
 import io.ratiskv.client.LimitReachedException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 
-/** Clients for a service that starts transactions and has no database. */
+/** Clients and faults for a service that starts transactions. */
 public final class Callers {
     private Callers() {}
+
+    /** Has the effect of a silence of all processes for longer than their leases last. */
+    static void revokeLeases(KvClient client) {
+        for (LeaseInfo lease : client.leases().list()) {
+            try {
+                client.leases().revoke(lease.id());
+            } catch (LeaseNotFoundException ended) {
+                // It has expired meanwhile, or its closed owner has revoked it in the background.
+            }
+        }
+    }
 
     /**
      * Returns a client that cannot watch. Its transactions return as soon as they are decided, instead of waiting until
