@@ -1,5 +1,6 @@
 package io.ratiskv.transactions;
 
+import static io.ratiskv.testing.Timeouts.BEYOND_TIMEOUT;
 import static io.ratiskv.transactions.TransactionOutcome.COMMITTED;
 import static io.ratiskv.transactions.TransactionOutcome.ROLLED_BACK;
 import static io.ratiskv.transactions.TransactionOutcome.UNDECIDED;
@@ -106,7 +107,8 @@ final class CallbacksTest {
 
     @Test
     void a_called_service_learns_of_the_commit_only_when_its_database_has_applied_it() {
-        String id = shop.call(t -> {
+        // Some time after the timeout, the callbacks run in any case.
+        String id = shop.call(BEYOND_TIMEOUT, t -> {
             t.vote(callStock(t.header()));
             return t.id();
         });

@@ -23,8 +23,8 @@ abstract class ConnectionsFixture extends DatabaseFixture {
     static final String TAKE = "UPDATE account SET amount = amount - 10";
     static final String UNCOMMITTED = "call commit() or rollback() before closing it";
 
-    /** Long enough for a few statements on a loaded machine. */
-    static final Duration SHORT_TIMEOUT = Duration.ofSeconds(3);
+    /** Usually expires after a few statements. A test must also pass if it expires before them. */
+    static final Duration SHORT_TIMEOUT = Duration.ofSeconds(1);
 
     List<HikariDataSource> pools;
     Transactions tx;

@@ -348,9 +348,16 @@ class ConnectionsIT extends ConnectionsFixture {
     void a_block_that_hangs_loses_its_locks_and_its_connections_at_the_timeout(FrontEnd frontEnd) throws Exception {
         select(frontEnd);
         assertThatThrownBy(() -> tx.run(SHORT_TIMEOUT, t -> {
-                    Databases.add(orders, 10);
-                    execute(stock.getConnection(), "SELECT 1");
-                    execute(stock.getConnection(), TAKE);
+                    try {
+                        Databases.add(orders, 10);
+                        execute(stock.getConnection(), "SELECT 1");
+                        execute(stock.getConnection(), TAKE);
+                    } catch (SQLException e) {
+                        // On a slow machine, the timeout already ends one of these statements.
+                        if (!((OpenTransaction) t).isExpired(System.currentTimeMillis())) {
+                            throw e;
+                        }
+                    }
                     for (String name : List.of("orders", "stock")) {
                         takeWhenUnlocked(name);
                     }

@@ -1,5 +1,6 @@
 package io.ratiskv.transactions;
 
+import static io.ratiskv.testing.Timeouts.BEYOND_TIMEOUT;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.ratiskv.testing.database.MysqlServer;
@@ -210,7 +211,7 @@ final class MysqlAdmin implements ServerAdmin {
 
     @Override
     public String sleepSql() {
-        return "SELECT SLEEP(60)";
+        return "SELECT SLEEP(" + BEYOND_TIMEOUT.toSeconds() + ")";
     }
 
     @Override

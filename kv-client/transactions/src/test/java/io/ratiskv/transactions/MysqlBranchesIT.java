@@ -228,7 +228,8 @@ final class MysqlBranchesIT extends DatabaseFixture {
             lockAccount.run();
             FutureTask<Boolean> waiting = new FutureTask<>(() -> statement.execute("UPDATE account SET amount = 0"));
             new Thread(waiting).start();
-            await().until(admin::isAnySessionWaitingForLock);
+            // InnoDB refreshes its list of transactions only after 100 ms without a reader.
+            await().pollInterval(Duration.ofMillis(120)).until(admin::isAnySessionWaitingForLock);
             lockItem.run();
             waiting.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
             other.rollback();

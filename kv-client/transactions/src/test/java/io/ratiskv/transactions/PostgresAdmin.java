@@ -1,5 +1,7 @@
 package io.ratiskv.transactions;
 
+import static io.ratiskv.testing.Timeouts.BEYOND_TIMEOUT;
+
 import io.ratiskv.testing.database.PostgresServer;
 import java.io.IOException;
 import java.sql.Connection;
@@ -116,7 +118,7 @@ final class PostgresAdmin implements ServerAdmin {
 
     @Override
     public String sleepSql() {
-        return "SELECT pg_sleep(60)";
+        return "SELECT pg_sleep(" + BEYOND_TIMEOUT.toSeconds() + ")";
     }
 
     @Override

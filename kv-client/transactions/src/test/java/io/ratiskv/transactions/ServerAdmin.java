@@ -65,7 +65,7 @@ interface ServerAdmin extends AutoCloseable {
     /** Returns a query that takes 10 from the account. */
     String writingQuery(String database) throws SQLException;
 
-    /** A query that takes a minute. */
+    /** A query that takes longer than a test waits. */
     String sleepSql();
 
     /** Locks the table for as long as the session's transaction, or longer. */

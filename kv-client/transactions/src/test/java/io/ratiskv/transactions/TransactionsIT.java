@@ -456,7 +456,7 @@ class TransactionsIT extends DatabaseFixture {
                 }))
                 .isInstanceOf(RolledBackException.class)
                 .hasMessageContaining("it has timed out");
-        assertThat(Duration.ofNanos(System.nanoTime() - begun)).isLessThan(Duration.ofSeconds(20));
+        assertThat(Duration.ofNanos(System.nanoTime() - begun)).isLessThan(TIMEOUT);
         nothingHasHappened();
     }
 

@@ -1,5 +1,6 @@
 package io.ratiskv.transactions.saga;
 
+import static io.ratiskv.testing.Timeouts.BEYOND_TIMEOUT;
 import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -71,16 +72,20 @@ final class RestoredSagasTest {
             .signal("approved", Duration.ofMillis(1))
             .build();
 
-    private final Saga<String> endless = Saga.named("endless", 1, Codec.TEXT)
-            .pivot("pay", step -> {})
-            .step("ship", step -> {
-                if (restored.getCount() > 0) {
-                    throw new IllegalStateException("no answer");
-                }
-            })
-            .within(Duration.ofMillis(200))
-            .endlessRetries(true)
-            .build();
+    private final Saga<String> endless = endlessWithin(BEYOND_TIMEOUT);
+
+    private Saga<String> endlessWithin(Duration time) {
+        return Saga.named("endless", 1, Codec.TEXT)
+                .pivot("pay", step -> {})
+                .step("ship", step -> {
+                    if (restored.getCount() > 0) {
+                        throw new IllegalStateException("no answer");
+                    }
+                })
+                .within(time)
+                .endlessRetries(true)
+                .build();
+    }
 
     @Test
     void sagas_in_flight_at_a_restore_end_as_their_lost_runs_did_or_are_stuck() throws Exception {
@@ -94,7 +99,8 @@ final class RestoredSagasTest {
             orders.forEach(id -> sagas.start(order, id, ""));
             await().until(() -> sagas.list().allMatch(saga -> saga.due().isPresent()));
             SagaRunner retries = sagas.run(endless);
-            sagas.start(endless, "endless", "");
+            // The timeout of all attempts is that of the record, and that of each attempt is the runner's.
+            sagas.start(endlessWithin(Duration.ofMillis(200)), "endless", "");
             assertThat(sagas.await("endless", TIMEOUT).phase()).isEqualTo(Phase.STUCK);
             retries.close();
             sagas.start(slow, "slow", "");

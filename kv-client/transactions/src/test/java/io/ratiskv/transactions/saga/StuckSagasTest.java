@@ -1,5 +1,6 @@
 package io.ratiskv.transactions.saga;
 
+import static io.ratiskv.testing.Timeouts.BEYOND_TIMEOUT;
 import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -83,10 +84,11 @@ final class StuckSagasTest {
     @Test
     void a_signal_is_accepted_although_the_queue_of_its_saga_is_full() {
         Saga<String> waiting = Saga.named("crowded", 1, Codec.TEXT)
-                .signal("approved", Duration.ofMinutes(5))
+                .signal("approved", BEYOND_TIMEOUT)
                 .build();
         sagas.run(waiting);
         sagas.start(waiting, "crowded-1", "");
+        await().until(() -> sagas.status("crowded-1").due().isPresent());
         QueueSpec queue = db.queues().find("saga.crowded.1").orElseThrow().spec();
         db.queues().define(queue.messagesMax(1));
         await().until(() -> db.queues().find("saga.crowded.1").orElseThrow().messages() == 1);
