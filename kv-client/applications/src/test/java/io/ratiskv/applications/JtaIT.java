@@ -1,6 +1,7 @@
 package io.ratiskv.applications;
 
 import static io.ratiskv.applications.FrameworksIT.cancel;
+import static io.ratiskv.testing.Timeouts.BEYOND_TIMEOUT;
 import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
@@ -864,7 +865,7 @@ class JtaIT extends SharedCluster {
 
     /** A global transaction that Spring has not begun, like that of a called service. */
     private void block(Runnable work) {
-        shop.bean(Transactions.class).run(TIMEOUT, t -> work.run());
+        shop.bean(Transactions.class).run(BEYOND_TIMEOUT, t -> work.run());
     }
 
     private static Consumer<Runnable> with(Propagation propagation) {
@@ -926,7 +927,6 @@ class JtaIT extends SharedCluster {
         await().untilAsserted(() -> assertThat(told).containsExactlyInAnyOrder(expected));
     }
 
-    /** Hibernate's locks expire after a minute, so a longer wait would prove nothing. */
     private static void assertCached(Service service, long id, String label) {
         await().until(() -> service.isCached(id));
         assertThat(service.find(id).label).isEqualTo(label);

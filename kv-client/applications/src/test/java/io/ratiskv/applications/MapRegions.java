@@ -1,5 +1,7 @@
 package io.ratiskv.applications;
 
+import static io.ratiskv.testing.Timeouts.BEYOND_TIMEOUT;
+
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -36,6 +38,12 @@ public final class MapRegions extends RegionFactoryTemplate {
     @Override
     protected StorageAccess createTimestampsRegionStorageAccess(String name, SessionFactoryImplementor sessions) {
         return new Region();
+    }
+
+    /** Hibernate's locks expire after a minute by default, which would satisfy a wait for their release. */
+    @Override
+    public long getTimeout() {
+        return super.getTimeout() * BEYOND_TIMEOUT.toMinutes();
     }
 
     @Override

@@ -454,10 +454,10 @@ class OutboxIT extends SharedCluster {
                                     new Class<?>[] {Shop.class, Renames.class},
                                     "outage",
                                     url,
-                                    "--ratis-kv.deadline=3m",
+                                    "--ratis-kv.deadline=10m",
                                     "--ratis-kv.queues.renames.bindings.news=#"),
                             task -> new Thread(task).start())
-                    .get(2 * TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+                    .get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
             shop = application;
             commit(
                     JPA,

@@ -325,7 +325,7 @@ class TransactionsIT extends SharedCluster {
             this.events = events;
         }
 
-        @KvTransactional(timeout = "${checkout.timeout:2m}", noRollbackFor = TimeoutException.class)
+        @KvTransactional(timeout = "${checkout.timeout:10m}", noRollbackFor = TimeoutException.class)
         public void buy(String item, Callable<?> last) throws Exception {
             orders.add(item);
             warehouse.take(item);

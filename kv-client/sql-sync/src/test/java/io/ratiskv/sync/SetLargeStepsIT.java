@@ -96,12 +96,16 @@ final class SetLargeStepsIT {
                 () -> set.follower().until(() -> assertThat(insertedOrders(set)).isEqualTo(1)));
         new Thread(follower).start();
 
+        eventually(() -> assertThat(insertedOrders(set)).isPositive());
+        AtomicInteger changes = new AtomicInteger();
         await().pollInterval(Duration.ofMillis(200)).until(() -> {
             fixture.db().put(key(set, "orders/11"), ORDER_VALUE);
+            changes.incrementAndGet();
             return follower.isDone();
         });
-
         follower.get();
+        // The limit on waiting allows about 25 changes, and the one on the whole transaction about 150.
+        assertThat(changes).hasValueLessThan(100);
         set.copy().assertEqual(SHOP_TABLES);
     }
 

@@ -26,7 +26,7 @@ import org.springframework.cache.Cache;
  */
 final class KvCache implements Cache {
     /** After this long, a caller stops waiting for the load of another one and loads the value itself. */
-    private static final Duration LOAD_WAIT_MAX = Duration.ofMinutes(1);
+    static final Duration LOAD_WAIT_MAX = Duration.ofMinutes(1);
 
     /** {@link #putIfAbsent} stops retrying if other writers change the entry this often and leave no value. */
     private static final int PUT_IF_ABSENT_ATTEMPTS_MAX = 3;

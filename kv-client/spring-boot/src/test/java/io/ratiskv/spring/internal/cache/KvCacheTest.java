@@ -1,6 +1,5 @@
 package io.ratiskv.spring.internal.cache;
 
-import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -204,8 +203,10 @@ class KvCacheTest {
         CompletableFuture<String> one = load(cache, bothLoad, 0, 64_001);
         CompletableFuture<String> other = load(cache, bothLoad, 1, 64_000);
 
-        assertThat(one.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isEqualTo("needed");
-        assertThat(other.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isEqualTo("needed");
+        // After the whole time, a blocked caller would load the value itself.
+        long seconds = KvCache.LOAD_WAIT_MAX.toSeconds() / 2;
+        assertThat(one.get(seconds, TimeUnit.SECONDS)).isEqualTo("needed");
+        assertThat(other.get(seconds, TimeUnit.SECONDS)).isEqualTo("needed");
     }
 
     private static CompletableFuture<String> load(Cache cache, CyclicBarrier bothLoad, int key, int needed) {
