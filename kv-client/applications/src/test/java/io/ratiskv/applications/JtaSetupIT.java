@@ -4,6 +4,7 @@ import static io.ratiskv.applications.FrameworksIT.cancel;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.ratiskv.applications.FrameworksIT.Boundaries;
 import io.ratiskv.applications.FrameworksIT.TableNote;
@@ -75,7 +76,6 @@ import org.springframework.orm.jpa.persistenceunit.PersistenceManagedTypes;
 import org.springframework.orm.jpa.vendor.HibernateJpaVendorAdapter;
 import org.springframework.test.annotation.DirtiesContext;
 import org.springframework.test.context.TestContextManager;
-import org.springframework.test.util.ReflectionTestUtils;
 import org.springframework.transaction.annotation.EnableTransactionManagement;
 import org.springframework.transaction.annotation.Propagation;
 import org.springframework.transaction.annotation.Transactional;
@@ -524,11 +524,10 @@ class JtaSetupIT extends SharedCluster {
     private static void assertReported(ApplicationContextRunner runner, String problem) {
         for (String settings : List.of("ratis-kv.defaults=0.5", "ratis-kv.transactions.strict-startup=false")) {
             Runnable start = () -> runner.withPropertyValues("ratis-kv.defaults=0.6", settings)
-                    .run(context -> {
-                        Object health =
-                                ReflectionTestUtils.invokeMethod(context.getBean("ratisKvHealthIndicator"), "health");
-                        assertThat(health).asString().startsWith("UP").contains(problem);
-                    });
+                    .run(context -> await().pollInSameThread()
+                            .untilAsserted(() -> assertThat(StarterIT.healthOf(context.getBean("ratisKvHealthIndicator")))
+                                    .startsWith("UP")
+                                    .contains(problem)));
             assertThat(Warnings.of(KvTransactional.class, start))
                     .singleElement()
                     .asString()

@@ -295,6 +295,7 @@ class ListenersIT extends SharedCluster {
     }
 
     @Test
+    @Tag("real-time")
     void shutdown_waits_for_a_call_beyond_the_deadline_of_the_client(KvClient db) throws InterruptedException {
         db.queues().define(QueueSpec.of("slow"));
         send(db, "slow", "report");
@@ -368,7 +369,31 @@ class ListenersIT extends SharedCluster {
         void routed(@KvRoutingKey String key, String body, Transaction tx) {
             tx.put("routed/" + key, body);
         }
+    }
 
+    @Test
+    void listeners_support_retry_policies_batches_and_routing_keys(KvClient db) {
+        db.queues().define(QueueSpec.of("invalid").failuresMax(1_000));
+        Stream.of("later", "batches", "routed")
+                .forEach(queue -> db.queues().define(QueueSpec.of(queue).failuresMax(1)));
+        db.queues().bind("shop", "routed", "order.*");
+        send(db, "invalid", "seven");
+        send(db, "later", "mail");
+        send(db, "batches", "a", "b", "c");
+        db.queues().send(Message.toTopic("shop").routingKey("order.paid").body("7"));
+
+        run(Policies.class, application -> {
+            Stream.of("invalid", "later", "batches", "routed").forEach(queue -> awaitEmpty(db, queue));
+            assertThat(application.getBean(Policies.class).attempts).hasValue(2);
+        });
+
+        assertThat(reasons(db, "invalid")).singleElement().asString().contains("NumberFormatException");
+        assertThat(reasons(db, "later")).isEmpty();
+        assertThat(db.get("batch/3").orElseThrow().valueText()).isEqualTo("a,b,c");
+        assertThat(db.get("routed/order.paid").orElseThrow().valueText()).isEqualTo("7");
+    }
+
+    static class Extending {
         @KvListener(queue = "long", extendUpTo = "5m")
         Mono<Long> outlastsTheHandlerTime(String body) {
             return Mono.delay(Duration.ofSeconds(4));
@@ -376,28 +401,14 @@ class ListenersIT extends SharedCluster {
     }
 
     @Test
-    void listeners_support_retry_policies_handler_time_extension_batches_and_routing_keys(KvClient db) {
-        db.queues().define(QueueSpec.of("invalid").failuresMax(1_000));
-        Stream.of("later", "batches", "routed")
-                .forEach(queue -> db.queues().define(QueueSpec.of(queue).failuresMax(1)));
+    @Tag("real-time")
+    void a_listener_can_extend_the_handler_time(KvClient db) {
         db.queues().define(QueueSpec.of("long").failuresMax(1).handlerTime(Duration.ofSeconds(3)));
-        db.queues().bind("shop", "routed", "order.*");
-        send(db, "invalid", "seven");
-        send(db, "later", "mail");
-        send(db, "batches", "a", "b", "c");
         send(db, "long", "report");
-        db.queues().send(Message.toTopic("shop").routingKey("order.paid").body("7"));
 
-        run(Policies.class, application -> {
-            Stream.of("invalid", "later", "batches", "routed", "long").forEach(queue -> awaitEmpty(db, queue));
-            assertThat(application.getBean(Policies.class).attempts).hasValue(2);
-        });
+        run(Extending.class, application -> awaitEmpty(db, "long"));
 
-        assertThat(reasons(db, "invalid")).singleElement().asString().contains("NumberFormatException");
-        assertThat(reasons(db, "later")).isEmpty();
         assertThat(reasons(db, "long")).isEmpty();
-        assertThat(db.get("batch/3").orElseThrow().valueText()).isEqualTo("a,b,c");
-        assertThat(db.get("routed/order.paid").orElseThrow().valueText()).isEqualTo("7");
     }
 
     static class Broadcasts {

@@ -1,5 +1,6 @@
 package io.ratiskv.applications;
 
+import static io.ratiskv.testing.Timeouts.BEYOND_TIMEOUT;
 import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static java.time.Duration.ZERO;
 import static java.time.Duration.ofDays;
@@ -10,11 +11,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.ratiskv.client.KvClient;
+import io.ratiskv.client.Leases;
 import io.ratiskv.client.Range;
 import io.ratiskv.client.recipes.LockLostException;
 import io.ratiskv.spring.KvLock;
 import io.ratiskv.spring.KvLockProvider;
 import io.ratiskv.spring.KvLockRegistry;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -39,7 +43,7 @@ import org.springframework.context.annotation.Configuration;
 @Tag("shortened")
 class LocksIT extends SharedCluster {
 
-    private final KvLockRegistry registry = new KvLockRegistry(cluster.client(), "locks/", TIMEOUT);
+    private final KvLockRegistry registry = new KvLockRegistry(cluster.client(), "locks/", BEYOND_TIMEOUT);
 
     private boolean isFreeForAnotherThread(String key) {
         return CompletableFuture.supplyAsync(() -> {
@@ -69,7 +73,7 @@ class LocksIT extends SharedCluster {
 
     @Test
     void unlocking_a_lost_lock_reports_its_fence_and_the_next_hold_has_a_greater_one(KvClient db) {
-        KvLock lock = registry.obtain("lost");
+        KvLock lock = new KvLockRegistry(withLongDeadlines(db), "locks/", BEYOND_TIMEOUT).obtain("lost");
         lock.lock();
         long fence = lock.fence().token();
         db.leases()
@@ -84,6 +88,20 @@ class LocksIT extends SharedCluster {
         assertThat(lock.tryLock()).isTrue();
         assertThat(lock.fence().token()).isGreaterThan(fence);
         lock.unlock();
+    }
+
+    /** Unlocking asks the store for only a second whether the lock is lost, and then assumes that it is not. */
+    private static KvClient withLongDeadlines(KvClient db) {
+        return (KvClient) Proxy.newProxyInstance(
+                KvClient.class.getClassLoader(), new Class<?>[] {KvClient.class}, (self, method, args) -> {
+                    try {
+                        return method.getName().equals("withDeadline")
+                                ? db.withDeadline(TIMEOUT)
+                                : method.invoke(db, args);
+                    } catch (InvocationTargetException e) {
+                        throw e.getCause();
+                    }
+                });
     }
 
     @Test
@@ -121,11 +139,13 @@ class LocksIT extends SharedCluster {
     }
 
     @Test
-    void a_job_that_outlasts_its_lock_cannot_release_or_extend_that_of_its_successor() {
-        for (Duration atMost : new Duration[] {ofMillis(10), ofMillis(1_500)}) {
+    void a_job_that_outlasts_its_lock_cannot_release_or_extend_that_of_its_successor(KvClient db) {
+        for (Duration atMost : new Duration[] {ofMillis(10), BEYOND_TIMEOUT}) {
             SimpleLock unlocked = lockJob("slow", atMost, ZERO).orElseThrow();
+            endLease(db, "slow", atMost);
             SimpleLock extended = await().until(() -> lockJob("slow", atMost, ZERO), Optional::isPresent)
                     .orElseThrow();
+            endLease(db, "slow", atMost);
             SimpleLock successor = await().until(() -> lockJob("slow", ofHours(1), ZERO), Optional::isPresent)
                     .orElseThrow();
 
@@ -134,6 +154,15 @@ class LocksIT extends SharedCluster {
 
             assertThat(lockJob("slow", ofHours(1), ZERO)).isEmpty();
             successor.unlock();
+        }
+    }
+
+    /** Stands for the expiry of the lock's lease. A lock that is too short for a lease expires by itself. */
+    private static void endLease(KvClient db, String job, Duration atMost) {
+        if (atMost.compareTo(Leases.TTL_MIN) >= 0) {
+            long lease = db.get("locks/shedlock/" + job).orElseThrow().lease();
+            assertThat(db.leases().timeToLive(lease, false).ttl()).isEqualTo(atMost);
+            db.leases().revoke(lease);
         }
     }
 

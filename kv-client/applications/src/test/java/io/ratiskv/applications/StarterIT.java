@@ -19,7 +19,6 @@ import io.ratiskv.spring.KvSetupException;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.net.InetAddress;
@@ -122,7 +121,8 @@ class StarterIT extends SharedCluster {
         test.queues().define(QueueSpec.of("orders"));
         try (ConfigurableApplicationContext shop = run(endpoints())) {
             Shop seen = shop.getBean(Shop.class);
-            assertThat(healthOf(shop.getBean("ratisKvHealthIndicator"))).startsWith("UP");
+            await().untilAsserted(() -> assertThat(healthOf(shop.getBean("ratisKvHealthIndicator")))
+                    .startsWith("UP"));
 
             test.queues().send(Message.to("orders").body("apples"));
             await().untilAsserted(() -> assertThat(seen.shipped).containsExactly("apples"));
@@ -187,8 +187,13 @@ class StarterIT extends SharedCluster {
 
     @Test
     void an_incompatible_protocol_version_fails_the_startup_and_says_what_to_upgrade() throws Exception {
-        try (ServerSocket member = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            CompletableFuture<Void> refused = CompletableFuture.runAsync(() -> refuseVersion(member));
+        try (ServerSocket member = new ServerSocket(0, 0, InetAddress.getLoopbackAddress())) {
+            new Thread(() -> {
+                        while (!member.isClosed()) {
+                            refuseVersion(member);
+                        }
+                    })
+                    .start();
 
             assertThatThrownBy(() -> run(
                             "--ratis-kv.endpoints=127.0.0.1:" + member.getLocalPort(),
@@ -198,7 +203,6 @@ class StarterIT extends SharedCluster {
                                 .hasMessageContaining("versions 1 to 1, this member 2 to 3: upgrade");
                         assertThat(setupIn(thrown).remedy()).startsWith("Upgrade");
                     });
-            refused.join();
         }
     }
 
@@ -215,8 +219,8 @@ class StarterIT extends SharedCluster {
             out.write(new byte[] {8, 1, (byte) 0xfa, 1, (byte) error}); // request_id = 1, error
             out.write(new byte[] {8, 8, 18, (byte) sentence.length}); // code = UNSUPPORTED_VERSION, message
             out.write(sentence);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
+        } catch (IOException closed) {
+            // The test has ended, or the client has given up this connection and opens another.
         }
     }
 
@@ -235,9 +239,9 @@ class StarterIT extends SharedCluster {
             assertThat(shop.getBeansOfType(KvClient.class)).containsOnlyKeys("kvClient", "archive");
             assertThat(shop.getBeanProvider(KvClient.class).getObject()).isSameAs(shop.getBean("kvClient"));
 
-            assertThat(healthOf(shop.getBean("ratisKvHealthIndicator")))
+            await().untilAsserted(() -> assertThat(healthOf(shop.getBean("ratisKvHealthIndicator")))
                     .contains("DOWN", "archive")
-                    .doesNotContain("kvClient");
+                    .doesNotContain("kvClient"));
         }
     }
 

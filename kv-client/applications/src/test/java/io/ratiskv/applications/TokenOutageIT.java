@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -102,6 +103,7 @@ class TokenOutageIT {
     }
 
     @Test
+    @Tag("real-time")
     void with_earlier_defaults_the_startup_fails_even_if_its_check_ends_before_the_deadline() {
         application("orders")
                 .withPropertyValues("ratis-kv.defaults=0.6", "ratis-kv.deadline=3200ms", "ratis-kv.required=false")
