@@ -178,8 +178,8 @@ class RabbitBridgeIT {
                 }
                 return arrived.size() == messages && last.status().get(0).state() == RouteStatus.State.RUNNING;
             });
+            await().until(() -> db.queues().find(name).orElseThrow().messages() == 0);
         }
-        assertThat(db.queues().find(name).orElseThrow().messages()).isZero();
     }
 
     @Test
@@ -337,7 +337,7 @@ class RabbitBridgeIT {
         db.txn(Txn.of(Message.to("mails"), Message.to("mails").header("BCC", "not a list"), Message.to("mails")));
         try (RabbitBridge bridge = bridge(OutboundRoute.from("mails"))) {
             await().until(() -> messages("mails").isEmpty());
-            assertThat(status(bridge).carried()).isEqualTo(2);
+            awaitCarried(bridge, 2);
         }
         assertThat(db.queues().peek("mails.dead", 0, 10))
                 .singleElement()
@@ -456,7 +456,7 @@ class RabbitBridgeIT {
                 rabbit.control("set_vm_memory_high_watermark", "0.4");
             }
             await().until(() -> status(bridge).carried() == 5);
-            assertThat(status(bridge).state()).isEqualTo(RouteStatus.State.RUNNING);
+            await().until(() -> status(bridge).state() == RouteStatus.State.RUNNING);
         }
     }
 

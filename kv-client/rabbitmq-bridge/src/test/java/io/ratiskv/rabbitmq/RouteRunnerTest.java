@@ -1,5 +1,6 @@
 package io.ratiskv.rabbitmq;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.rabbitmq.client.Channel;
@@ -7,7 +8,6 @@ import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.ConnectionFactory;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
-import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Test;
 
@@ -57,7 +57,7 @@ class RouteRunnerTest {
         running.await();
         closing.countDown();
         thread.interrupt();
-        thread.join(Duration.ofMinutes(1).toMillis());
+        thread.join(TIMEOUT.toMillis());
         boolean hangs = thread.isAlive();
         never.countDown();
         assertThat(hangs).isFalse();
