@@ -1,9 +1,12 @@
 package io.ratiskv.junit;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.ratiskv.client.KeyValue;
+import io.ratiskv.client.Kv;
 import io.ratiskv.client.KvClient;
 import io.ratiskv.client.UnavailableException;
 import java.time.Duration;
@@ -33,9 +36,11 @@ class KvClusterIT {
         client.put("kept", "1");
 
         one.kill("n1");
-        assertThatThrownBy(() -> client.withDeadline(Duration.ofSeconds(1)).get("kept"))
+        // On a slow machine, the deadline can pass before the client has noticed the end of the connection.
+        await().untilAsserted(() -> assertThatThrownBy(
+                        () -> client.withDeadline(Duration.ofMillis(200)).get("kept"))
                 .isInstanceOf(UnavailableException.class)
-                .hasMessageMatching("(?s).*(refused|closed by the member).*");
+                .hasMessageMatching("(?s).*(refused|closed by the member).*"));
 
         one.restart("n1");
         assertThat(client.get("kept").map(KeyValue::valueText)).contains("1");
@@ -72,7 +77,7 @@ class KvClusterIT {
         @Test
         @DisabledOnOs(OS.WINDOWS)
         void the_cluster_stays_available_when_its_leader_is_killed_or_paused() {
-            KvClient client = three.client();
+            Kv client = three.client().withDeadline(TIMEOUT);
             String first = three.leader();
 
             three.kill(first);

@@ -1,6 +1,7 @@
 package io.ratiskv.sync;
 
 import static io.ratiskv.sync.SyncedSet.SHOP_TABLES;
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -113,7 +114,7 @@ final class SetConsistencyIT {
             set.commit("UPDATE orders SET total = " + total);
             Position position =
                     Position.parse(set.sync.position(set.captureSet()).toString());
-            TableSync.await(set.followSet(), position, Duration.ofMinutes(1));
+            TableSync.await(set.followSet(), position, TIMEOUT);
 
             assertThat(set.target.rows("SELECT total FROM orders")).containsExactly(Integer.toString(total));
         }

@@ -20,6 +20,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import javax.sql.DataSource;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -129,6 +130,7 @@ final class SetLargeStepsIT {
 
     /** The deleted rows count toward a part's memory. Each part causes the next, so they cannot arrive together. */
     @Test
+    @Tag("real-time") // The follower waits 250 ms for a spare connection, and 1 s for the next part.
     void one_transaction_writes_several_parts_that_do_not_fit_into_memory() throws Exception {
         SyncedSet set = new SyncedSet(fixture, Engine.POSTGRESQL, Engine.POSTGRESQL)
                 .both("CREATE TABLE files (id INT PRIMARY KEY, body TEXT)");

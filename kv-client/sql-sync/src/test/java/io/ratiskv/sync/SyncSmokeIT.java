@@ -1,11 +1,11 @@
 package io.ratiskv.sync;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ratiskv.client.Message;
 import io.ratiskv.client.QueueSpec;
 import java.sql.Connection;
-import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -61,7 +61,7 @@ final class SyncSmokeIT {
     }
 
     private static void assertCopied(SyncedSet set) throws Exception {
-        TableSync.await(set.followSet(), set.sync.position(set.captureSet()), Duration.ofSeconds(60));
+        TableSync.await(set.followSet(), set.sync.position(set.captureSet()), TIMEOUT);
         set.assertEqual(SyncedSet.SHOP_TABLES);
     }
 }
