@@ -115,7 +115,7 @@ class FaultsIT extends DatabaseFixture {
         } finally {
             process.closeSessions();
             stopThreads(tx);
-            client.close();
+            client.close(Duration.ofSeconds(1));
         }
     }
 
