@@ -39,8 +39,7 @@ final class EndToEndIT {
         assertThat(sync.check(capture)).isEmpty();
         assertThat(sync.check(follow)).isEmpty();
 
-        sync.run(capture);
-        sync.run(follow);
+        List<RunningJob> jobs = List.of(sync.run(capture), sync.run(follow));
         eventually(() -> assertThat(billing.rows("SELECT * FROM copies ORDER BY id"))
                 .containsExactly("1|Ann|12.500", "2|Bob|null"));
         shop.execute(
@@ -52,6 +51,8 @@ final class EndToEndIT {
                 .containsExactly("3|Ann|12.500", "4|Cy|1.000"));
         assertThat(fixture.db().get(prefix + "3").orElseThrow().valueText())
                 .isEqualTo("{\"id\":3,\"name\":\"Ann\",\"credit\":\"12.50\"}");
+        // The rows arrive before a job records the end of its load.
+        eventually(() -> assertThat(jobs).allMatch(job -> job.status().state() == JobStatus.State.RUNNING));
         Differences equal = new Differences(2, 0, 0, List.of(), Optional.empty());
         assertThat(sync.verify(shop.name())).isEqualTo(equal);
         assertThat(sync.verify(billing.name())).isEqualTo(equal);

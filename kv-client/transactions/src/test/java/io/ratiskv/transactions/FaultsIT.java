@@ -352,7 +352,7 @@ class FaultsIT extends DatabaseFixture {
         assertThat(databases.amounts()).isEqualTo("100 100");
     }
 
-    /** The decision itself would be retried until the transaction's deadline, so it gets the failure of another call. */
+    /** The decision would be retried until the transaction's deadline, so it gets another call's failure. */
     private void failDecisionInStoppedStore() throws Exception {
         member.stop();
         isStoreDown = true;
