@@ -361,7 +361,6 @@ final class ApplyOwnershipIT {
                 "apply",
                 "raced.yaml",
                 "--endpoints=" + member.endpoint(),
-                "--timeout=1m",
                 "--certificates=cluster/certificates/users/admin");
 
         assertThat(output.toString(StandardCharsets.UTF_8)).contains("still needs 'remove role r observe'");

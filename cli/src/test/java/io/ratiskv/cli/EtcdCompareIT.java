@@ -1,5 +1,6 @@
 package io.ratiskv.cli;
 
+import static io.ratiskv.cli.TestConsole.TIMEOUT_TEXT;
 import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -114,7 +115,7 @@ final class EtcdCompareIT {
 
     private RealKvctl.Run kvctl(String line) {
         Map<String, String> environment =
-                Map.of("KVCTL_ENDPOINTS", "127.0.0.1:7101", "KVCTL_TIMEOUT", "1m", "HOME", directory.toString());
+                Map.of("KVCTL_ENDPOINTS", "127.0.0.1:7101", "KVCTL_TIMEOUT", TIMEOUT_TEXT, "HOME", directory.toString());
         return TestConsole.run(directory, environment, "", access -> cluster, line.split(" ", -1));
     }
 }

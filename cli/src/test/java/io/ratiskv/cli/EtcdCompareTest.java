@@ -1,5 +1,6 @@
 package io.ratiskv.cli;
 
+import static io.ratiskv.cli.TestConsole.TIMEOUT_TEXT;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -232,7 +233,7 @@ final class EtcdCompareTest {
                 "etcd", "compare", "http://127.0.0.1:" + server.getAddress().getPort()));
         line.addAll(List.of(options));
         Map<String, String> environment =
-                Map.of("KVCTL_ENDPOINTS", "127.0.0.1:7101", "KVCTL_TIMEOUT", "1m", "HOME", directory.toString());
+                Map.of("KVCTL_ENDPOINTS", "127.0.0.1:7101", "KVCTL_TIMEOUT", TIMEOUT_TEXT, "HOME", directory.toString());
         return TestConsole.run(directory, environment, "", access -> cluster, line.toArray(String[]::new));
     }
 }

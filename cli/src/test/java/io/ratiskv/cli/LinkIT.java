@@ -25,7 +25,6 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code kvctl link run} between two secured clusters with their own authorities, and the permissions of the manual. */
@@ -49,7 +48,6 @@ final class LinkIT {
     }
 
     @Test
-    @Timeout(value = 10, unit = TimeUnit.MINUTES)
     void messages_arrive_once_after_a_kill_and_a_restore_needs_a_decision() throws Exception {
         Files.writeString(directory.resolve("password"), "correct horse battery staple\n");
         shop = cluster("shop", "queue define orders", "at the source");

@@ -1,5 +1,7 @@
 package io.ratiskv.cli;
 
+import static io.ratiskv.cli.RealKvctl.withLongElectionTimeouts;
+import static io.ratiskv.cli.TestConsole.TIMEOUT_TEXT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -68,7 +70,8 @@ final class LocalClusterIT {
 
     @Test
     void up_keeps_the_data_and_restarts_dead_members_and_top_and_doctor_show_which_members_are_up() throws Exception {
-        assertThat(up("3").err()).contains("http://127.0.0.1:" + (kvctl.basePort() + 200) + "/metrics");
+        String[] create = withLongElectionTimeouts("up", "--nodes=3", "--base-port=" + kvctl.basePort());
+        assertThat(kvctl.here(create).expect(0).err()).contains("http://127.0.0.1:" + (kvctl.basePort() + 200) + "/metrics");
         kvctl.here("put", "a", "1").expect(0);
         topAndDoctorSeeThree();
         assertThat(up("3").err()).contains("already running");
@@ -79,7 +82,7 @@ final class LocalClusterIT {
                         () -> assertThat(kvctl.here("status").expect(1).out()).contains("unreachable"));
         assertThat(kvctl.here("doctor").expect(1).out())
                 .contains("n2", "does not respond", "only 2 of 3 members respond", "restart it");
-        assertThat(kvctl.here("top", "--once").expect(0).out()).containsAnyOf("unreachable", "no answer");
+        assertThat(kvctl.here("top", "--once", "--timeout", TIMEOUT_TEXT).expect(0).out()).containsAnyOf("unreachable", "no answer");
         assertThat(up("3").err()).contains("starting n2");
         try (Stream<Path> files = Files.walk(kvctl.cluster())) {
             assertThat(files.filter(file -> file.toString().contains("librocksdbjni")))
@@ -87,7 +90,7 @@ final class LocalClusterIT {
                     .hasSize(1);
         }
         assertThat(kvctl.here("snapshot", "take").expect(0).out()).contains("n1", "n2", "n3");
-        kvctl.here("check", "--wait", "60s").expect(0);
+        kvctl.here("check").expect(0);
         assertThat(kvctl.here("down").expect(0).out()).contains("n1 stopped", "n2 stopped", "n3 stopped");
         assertThat(kvctl.here("get", "a", "--timeout", "2s").expect(3).err()).contains("kvctl status");
         assertThat(kvctl.here("status").expect(3).err()).contains("no member is running; start them with 'kvctl up'");
@@ -114,7 +117,7 @@ final class LocalClusterIT {
     }
 
     private void topAndDoctorSeeThree() throws Exception {
-        String top = kvctl.here("top", "--once", "-o", "json").expect(0).out();
+        String top = kvctl.here("top", "--once", "--timeout", TIMEOUT_TEXT, "-o", "json").expect(0).out();
         assertThat(top)
                 .contains("\"member\":\"n1\"", "\"member\":\"n2\"", "\"member\":\"n3\"", "\"role\":\"leader\"")
                 .containsPattern("\"lag\":[0-9]+")
@@ -155,7 +158,7 @@ final class LocalClusterIT {
     }
 
     private RealKvctl.Run up(String nodes) throws IOException {
-        return kvctl.here("up", "--nodes", nodes, "--base-port", Integer.toString(kvctl.basePort()), "--wait", "120s")
+        return kvctl.here("up", "--nodes", nodes, "--base-port", Integer.toString(kvctl.basePort()))
                 .expect(0);
     }
 

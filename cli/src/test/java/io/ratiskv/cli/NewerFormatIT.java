@@ -19,13 +19,11 @@ import java.util.zip.CRC32C;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Gives the commands that open stored data what a later release has written. The exit codes are those of 0.6. */
-@Timeout(300)
 final class NewerFormatIT {
     private static final String NEW_MEMBER = " --member=n1 --new-cluster-id=new --data-dir=";
     private static final String SCHEDULE = "snapshot schedule --once --keep=1 --directory=backups --metrics=metrics";

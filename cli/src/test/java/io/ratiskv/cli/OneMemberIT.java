@@ -1,5 +1,6 @@
 package io.ratiskv.cli;
 
+import static io.ratiskv.testing.Timeouts.BEYOND_TIMEOUT;
 import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -9,6 +10,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
@@ -29,7 +31,7 @@ final class OneMemberIT {
 
     /** Prints its fencing token and the ID of a child process, which only kvctl terminates. */
     private static final String SCRIPT =
-            "echo $RATISKV_FENCE > fence; sleep 100 & echo $! > started.new; mv started.new started; wait";
+            "echo $RATISKV_FENCE > fence; sleep 600 & echo $! > started.new; mv started.new started; wait";
 
     @TempDir
     static Path directory;
@@ -46,9 +48,7 @@ final class OneMemberIT {
                         "--base-port",
                         Integer.toString(kvctl.basePort()),
                         "--set",
-                        "http.console=full",
-                        "--wait",
-                        "120s")
+                        "http.console=full")
                 .expect(0);
     }
 
@@ -227,7 +227,7 @@ final class OneMemberIT {
     @Test
     @Order(3)
     void lock_terminates_the_command_and_its_children_on_sigterm_or_when_the_lock_is_lost() throws Exception {
-        Process holder = lock();
+        Process holder = lock(BEYOND_TIMEOUT);
         String started = Files.readString(directory.resolve("started")).strip();
         long fence = Long.parseLong(Files.readString(directory.resolve("fence")).strip());
         assertThat(fence).isPositive();
@@ -239,7 +239,7 @@ final class OneMemberIT {
         assertThat(runs(started)).isFalse();
         kvctl.run("lock", "jobs", "--wait", "0s", "--", "true").expect(0);
 
-        Process loser = lock();
+        Process loser = lock(Duration.ofSeconds(3));
         started = Files.readString(directory.resolve("started")).strip();
         assertThat(Long.parseLong(Files.readString(directory.resolve("fence")).strip()))
                 .isGreaterThan(fence);
@@ -258,7 +258,7 @@ final class OneMemberIT {
     }
 
     /** Returns once the command is running. */
-    private Process lock() throws IOException {
+    private Process lock(Duration ttl) throws IOException {
         Files.deleteIfExists(directory.resolve("started"));
         Process holder = kvctl.start(
                 List.of(
@@ -266,7 +266,9 @@ final class OneMemberIT {
                         "lock",
                         "jobs",
                         "--ttl",
-                        "3s",
+                        ttl.toSeconds() + "s",
+                        // Limits the attempt to release the lock after the member was killed.
+                        "--timeout=30s",
                         "--",
                         "sh",
                         "-c",

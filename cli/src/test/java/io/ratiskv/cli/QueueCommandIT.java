@@ -1,5 +1,6 @@
 package io.ratiskv.cli;
 
+import static io.ratiskv.cli.TestConsole.TIMEOUT_TEXT;
 import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -137,6 +138,6 @@ final class QueueCommandIT {
     }
 
     private Map<String, String> environment() {
-        return Map.of("KVCTL_ENDPOINTS", MEMBER.endpoint(), "KVCTL_TIMEOUT", "1m", "HOME", directory.toString());
+        return Map.of("KVCTL_ENDPOINTS", MEMBER.endpoint(), "KVCTL_TIMEOUT", TIMEOUT_TEXT, "HOME", directory.toString());
     }
 }

@@ -1,5 +1,7 @@
 package io.ratiskv.cli;
 
+import static io.ratiskv.cli.TestConsole.TIMEOUT_TEXT;
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -10,6 +12,7 @@ import io.ratiskv.testing.Checkout;
 import io.ratiskv.testing.ClassArchive;
 import io.ratiskv.testing.FreePorts;
 import io.ratiskv.testing.Jvms;
+import io.ratiskv.testing.Timeouts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,12 +21,14 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /** {@code bin/kvctl} of this build, run as a user would, with a cluster directory and ports of its own. */
 public final class RealKvctl {
     static final Path ROOT = Checkout.root();
 
-    private static final long RUN_SECONDS = 240;
+    /** Longer than the timeouts of a command, so that the command reports what it has waited for. */
+    private static final long RUN_SECONDS = TIMEOUT.plusMinutes(1).toSeconds();
 
     private static final int MEMBERS_MAX = 3;
     private static final String FRUGAL = String.join(" ", Jvms.FRUGAL);
@@ -76,8 +81,7 @@ public final class RealKvctl {
         all.add("--cluster.id=" + clusterId);
         all.add("--security.certificates=" + certificates.resolve("members/n1"));
         EmbeddedMember member = embed(all.toArray(String[]::new));
-        await().atMost(RUN_SECONDS, TimeUnit.SECONDS)
-                .untilAsserted(() -> here("user", "show", "admin").expect(0));
+        await().untilAsserted(() -> here("user", "show", "admin").expect(0));
         return member;
     }
 
@@ -91,7 +95,7 @@ public final class RealKvctl {
 
     Run run(String... arguments) throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(List.of(ROOT.resolve("bin/kvctl").toString()));
-        command.addAll(List.of(arguments));
+        command.addAll(List.of(withWait(arguments)));
         Path out = Files.createTempFile(directory, "run", ".out");
         Path err = Files.createTempFile(directory, "run", ".err");
         Process process = start(command, out, err);
@@ -115,13 +119,30 @@ public final class RealKvctl {
         System.setProperty("kvctl.server.java-opts", membersJava);
         Map<String, String> environment = new HashMap<>(environment());
         environment.putAll(embedded);
-        return TestConsole.run(directory, environment, input, ClientFactory.OVER_NETWORK, arguments);
+        return TestConsole.run(directory, environment, input, ClientFactory.OVER_NETWORK, withWait(arguments));
+    }
+
+    /** Adds the shared timeout to the commands that ignore {@code KVCTL_TIMEOUT}, unless they have their own. */
+    private static String[] withWait(String... arguments) {
+        boolean waits = arguments.length > 0 && List.of("up", "check").contains(arguments[0]);
+        if (!waits || Stream.of(arguments).anyMatch(word -> word.startsWith("--wait"))) {
+            return arguments;
+        }
+        return Stream.concat(Stream.of(arguments), Stream.of("--wait=" + TIMEOUT_TEXT))
+                .toArray(String[]::new);
+    }
+
+    /** Extends the {@code up} command that creates a cluster, which saves its settings for later starts. */
+    static String[] withLongElectionTimeouts(String... up) {
+        Stream<String> settings = Timeouts.LONG_ELECTION_TIMEOUTS.entrySet().stream()
+                .map(setting -> "--set=" + setting.getKey() + "=" + setting.getValue());
+        return Stream.concat(Stream.of(up), settings).toArray(String[]::new);
     }
 
     private Map<String, String> environment() {
         return Map.of(
                 "KVCTL_DIR", cluster().toString(),
-                "KVCTL_TIMEOUT", "30s",
+                "KVCTL_TIMEOUT", TIMEOUT_TEXT,
                 "XDG_CONFIG_HOME", directory.toString());
     }
 

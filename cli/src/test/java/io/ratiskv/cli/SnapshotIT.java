@@ -1,5 +1,6 @@
 package io.ratiskv.cli;
 
+import static io.ratiskv.cli.RealKvctl.withLongElectionTimeouts;
 import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -251,7 +252,8 @@ class SnapshotIT {
     }
 
     private static void up(Path cluster, String nodes) throws IOException, InterruptedException {
-        kvctl.run("up", "--dir", cluster.toString(), "--nodes", nodes, "--base-port", "" + kvctl.basePort())
+        String[] up = {"up", "--dir", cluster.toString(), "--nodes", nodes, "--base-port", "" + kvctl.basePort()};
+        kvctl.run(nodes.equals("1") ? up : withLongElectionTimeouts(up))
                 .expect(0);
     }
 

@@ -1,5 +1,6 @@
 package io.ratiskv.cli;
 
+import static io.ratiskv.cli.TestConsole.TIMEOUT_TEXT;
 import static io.ratiskv.client.MemberRole.CANDIDATE;
 import static io.ratiskv.client.MemberRole.FOLLOWER;
 import static io.ratiskv.client.MemberRole.LEADER;
@@ -148,7 +149,7 @@ final class StatusTest {
         ServerSocket closed = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
         closed.close();
         String refuses = "127.0.0.1:" + closed.getLocalPort();
-        assertThat(kvctl(ClientFactory.OVER_NETWORK, refuses, "status", "--timeout", "1m"))
+        assertThat(kvctl(ClientFactory.OVER_NETWORK, refuses, "status", "--timeout", TIMEOUT_TEXT))
                 .isEqualTo(3);
         assertThat(out.toString(UTF_8)).as(notes()).containsPattern(refuses + " +unreachable");
         try (ServerSocket stopped = new ServerSocket(0, 5, InetAddress.getLoopbackAddress())) {

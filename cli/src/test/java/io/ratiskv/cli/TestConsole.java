@@ -1,5 +1,6 @@
 package io.ratiskv.cli;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.ratiskv.cli.RealKvctl.Run;
@@ -14,6 +15,9 @@ import java.util.Map;
 
 /** Creates a console for tests, with no terminal and no access to this machine except one directory. */
 public final class TestConsole {
+    /** The shared timeout of tests, as the value of {@code --timeout}, {@code --wait} or {@code KVCTL_TIMEOUT}. */
+    public static final String TIMEOUT_TEXT = TIMEOUT.toSeconds() + "s";
+
     private TestConsole() {}
 
     /** Runs a command on such a console, in this JVM. */
@@ -26,7 +30,9 @@ public final class TestConsole {
     }
 
     public static Console of(Path directory, OutputStream out, OutputStream err) {
-        return of(directory, Map.of("KVCTL_ENDPOINTS", "127.0.0.1:7101", "HOME", directory.toString()), "", out, err);
+        Map<String, String> environment = Map.of(
+                "KVCTL_ENDPOINTS", "127.0.0.1:7101", "KVCTL_TIMEOUT", TIMEOUT_TEXT, "HOME", directory.toString());
+        return of(directory, environment, "", out, err);
     }
 
     public static Console of(

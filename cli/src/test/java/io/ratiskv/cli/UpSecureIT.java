@@ -1,5 +1,6 @@
 package io.ratiskv.cli;
 
+import static io.ratiskv.cli.RealKvctl.withLongElectionTimeouts;
 import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -24,9 +25,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** {@code kvctl up --secure} as it is shipped. */
 final class UpSecureIT {
-    /** A login hashes the password, which can take longer than the usual timeout on a busy machine. */
-    private static final String HASHING = "--timeout=3m";
-
     @TempDir
     Path directory;
 
@@ -48,7 +46,7 @@ final class UpSecureIT {
     @Test
     void one_command_creates_a_cluster_that_serves_only_kvctl_and_clients_with_a_certificate() throws Exception {
         String port = Integer.toString(kvctl.basePort());
-        String note = kvctl.run(
+        String note = kvctl.run(withLongElectionTimeouts(
                         "up",
                         "--secure",
                         "--base-port",
@@ -56,9 +54,7 @@ final class UpSecureIT {
                         "--set",
                         "http.console=read-only",
                         "--set",
-                        "http.trusted-proxies=127.0.0.1",
-                        "--wait",
-                        "120s")
+                        "http.trusted-proxies=127.0.0.1"))
                 .expect(0)
                 .err();
         Path administrator = kvctl.cluster().resolve("certificates/users/admin");
@@ -90,11 +86,11 @@ final class UpSecureIT {
         kvctl.here("role", "grant", "reader", "read", "greeting").expect(0);
         kvctl.here("user", "add", "report", "--role", "reader", "--password-file", secret)
                 .expect(0);
-        assertThat(kvctl.here(HASHING, "--user", "report", "--user-password-file", secret, "get", "greeting")
+        assertThat(kvctl.here("--user", "report", "--user-password-file", secret, "get", "greeting")
                         .expect(0)
                         .out())
                 .isEqualTo("hello\n");
-        assertThat(kvctl.here(HASHING, "--user", "report", "--user-password-file", secret, "put", "greeting", "bye")
+        assertThat(kvctl.here("--user", "report", "--user-password-file", secret, "put", "greeting", "bye")
                         .expect(5)
                         .err())
                 .contains("no role of user report grants write");
@@ -113,7 +109,7 @@ final class UpSecureIT {
         kvctl.run("kill", "n2").expect(0);
         // Simulates a cluster that was created without security.
         Files.setPosixFilePermissions(data("n2"), PosixFilePermissions.fromString("rwxr-xr-x"));
-        kvctl.run("up", "--set", "security.tls-provider=jdk", "--wait", "120s").expect(0);
+        kvctl.run("up", "--set", "security.tls-provider=jdk").expect(0);
         assertDataIsPrivate("n2");
         assertThat(kvctl.here("get", "greeting").expect(0).out()).isEqualTo("hello\n");
         assertLeadsWithoutNativeCryptography("n2");
@@ -145,11 +141,11 @@ final class UpSecureIT {
                         .expect(0)
                         .err())
                 .contains("secured cluster");
-        kvctl.run("up", "--wait", "120s").expect(0);
+        kvctl.run("up").expect(0);
 
         assertThat(kvctl.here("get", "greeting").expect(0).out()).isEqualTo("hello\n");
         assertRefused(client().endpoints("127.0.0.1:" + port));
-        assertThat(kvctl.here(HASHING, "--user", "report", "--user-password-file", passwordFile, "get", "greeting")
+        assertThat(kvctl.here("--user", "report", "--user-password-file", passwordFile, "get", "greeting")
                         .expect(0)
                         .out())
                 .isEqualTo("hello\n");
@@ -157,7 +153,7 @@ final class UpSecureIT {
         assertThat(kvctl.here(report.toArray(String[]::new)).expect(0).out())
                 .contains("-> kvctl user disable report", "report (password)", "The cluster runs normally")
                 .doesNotContain("could not be examined");
-        assertThat(kvctl.here(HASHING, "--user", "report", "--user-password-file", passwordFile, "restore", "report")
+        assertThat(kvctl.here("--user", "report", "--user-password-file", passwordFile, "restore", "report")
                         .expect(0)
                         .out())
                 .contains(

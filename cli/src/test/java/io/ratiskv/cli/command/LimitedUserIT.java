@@ -1,5 +1,6 @@
 package io.ratiskv.cli.command;
 
+import static io.ratiskv.testing.Timeouts.BEYOND_TIMEOUT;
 import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -149,7 +150,7 @@ final class LimitedUserIT {
         del shop/ --prefix
         lease grant 1m
         lease list
-        lock shop/lock -- true
+        lock shop/lock --ttl 10m -- true
         protect add shop/jobs/ --prefix
         protect list
         protect remove shop/jobs/ --prefix
@@ -459,7 +460,7 @@ final class LimitedUserIT {
 
     /** Writes the key that a gateway writes for a waiter, and returns its lease. */
     private static long joinAsGateway(KvClient db, String name) {
-        long lease = db.leases().grantDetached(TIMEOUT, 0);
+        long lease = db.leases().grantDetached(BEYOND_TIMEOUT, 0);
         db.put(Put.of(name + "/" + Long.toHexString(lease), "go").withLease(lease));
         return lease;
     }
@@ -571,7 +572,7 @@ final class LimitedUserIT {
             server.execute("CREATE TABLE item (id int)");
             JtaTransactions.of(shop).database("shared", shared);
 
-            shop.run(TIMEOUT, ofShop -> {
+            shop.run(BEYOND_TIMEOUT, ofShop -> {
                 ofShop.vote(prepareElsewhere(shopClient, Namespace.DEFAULT, ofShop.header(), shared, 1));
                 try (Transactions first = Transactions.of(db, BILLING, "group")) {
                     DataSource bills = JtaTransactions.of(first).database("shared", shared);

@@ -1,5 +1,6 @@
 package io.ratiskv.cli.health;
 
+import static io.ratiskv.cli.TestConsole.TIMEOUT_TEXT;
 import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -86,7 +87,7 @@ final class MembersDifferIT {
         replaceDisk(wrong);
         members.start(wrong, NO_PAUSE);
         await().until(() -> members.total("ratiskv_member_ready_state") == 3 && members.total(OUTVOTED) == 0);
-        assertThat(kvctl(0, "check", "--wait", "60s")).contains("3 members are equal");
+        assertThat(kvctl(0, "check", "--wait", TIMEOUT_TEXT)).contains("3 members are equal");
     }
 
     @Test
@@ -146,7 +147,7 @@ final class MembersDifferIT {
     private void assertNamed(int wrong, String what) throws IOException {
         assertThat(members.total(OUTVOTED)).isEqualTo(3);
         assertThat(members.page(wrong, "/readyz")).contains("[-] comparison");
-        for (String output : List.of(kvctl(1, "doctor"), kvctl(1, "check", "--wait", "60s"))) {
+        for (String output : List.of(kvctl(1, "doctor"), kvctl(1, "check", "--wait", TIMEOUT_TEXT))) {
             assertThat(output).contains("n" + wrong + " differs from the majority", what);
         }
     }
@@ -172,7 +173,7 @@ final class MembersDifferIT {
         ByteArrayOutputStream printed = new ByteArrayOutputStream();
         Map<String, String> environment = Map.of(
                 "HOME", directory.toString(),
-                "KVCTL_TIMEOUT", "30s",
+                "KVCTL_TIMEOUT", TIMEOUT_TEXT,
                 "KVCTL_ENDPOINTS", String.join(",", members.endpoints()));
         int exited = Kvctl.run(
                 TestConsole.of(directory, environment, "", printed, printed), ClientFactory.OVER_NETWORK, arguments);

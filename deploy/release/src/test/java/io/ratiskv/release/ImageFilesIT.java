@@ -167,9 +167,16 @@ class ImageFilesIT {
     void commands_that_start_another_jvm_work_in_the_image() throws Exception {
         int port = FreePorts.consecutive(2);
         String endpoints = "--endpoints=127.0.0.1:" + port;
-        kvctl("up", "--nodes=1", "--dir", cluster.toString(), "--base-port=" + port, "--set=storage.min-free-bytes=0");
+        String timeout = TIMEOUT.toSeconds() + "s";
+        kvctl(
+                "up",
+                "--nodes=1",
+                "--dir=" + cluster,
+                "--base-port=" + port,
+                "--wait=" + timeout,
+                "--set=storage.min-free-bytes=0");
         String backup = directory.resolve("monday.backup").toString();
-        assertThat(kvctl("snapshot", "save", backup, endpoints, "--timeout=60s"))
+        assertThat(kvctl("snapshot", "save", backup, endpoints, "--timeout=" + timeout))
                 .contains("saved");
         assertThat(kvctl("snapshot", "verify", backup)).contains("good: ");
         String data = "--data-dir=" + directory.resolve("restored");

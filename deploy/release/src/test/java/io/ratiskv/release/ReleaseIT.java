@@ -1,10 +1,10 @@
 package io.ratiskv.release;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ratiskv.testing.FreePorts;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -57,21 +57,17 @@ class ReleaseIT {
 
     @Test
     void another_user_runs_a_cluster_through_a_link_on_the_path() throws Exception {
-        String port;
-        int gatewayPort;
-        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-                ServerSocket another = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            port = Integer.toString(free.getLocalPort());
-            gatewayPort = another.getLocalPort();
-        }
+        int port = FreePorts.consecutive(2);
+        String wait = "--wait=" + TIMEOUT.toSeconds() + "s";
+        String timeout = "--timeout=" + TIMEOUT.toSeconds() + "s";
         try {
-            assertThat(kvctl("up", "--nodes=1", "--base-port=" + port, "--wait=120s", "--set=storage.min-free-bytes=0"))
+            assertThat(kvctl("up", "--nodes=1", "--base-port=" + port, wait, "--set=storage.min-free-bytes=0"))
                     .contains("  kvctl put greeting hello\n");
-            kvctl("put", "größe", "42 €", "--timeout=30s");
-            assertThat(kvctl("get", "größe", "--timeout=30s")).endsWith("42 €\n");
+            kvctl("put", "größe", "42 €", timeout);
+            assertThat(kvctl("get", "größe", timeout)).endsWith("42 €\n");
             assertThat(run(List.of(root.resolve("bin/ratis-kv-server").toString(), "--version")))
                     .isEqualTo("ratis-kv-server " + VERSION + "\n");
-            assertThat(kvctl("up", "--gateway-port=" + gatewayPort)).contains("etcdctl --endpoints");
+            assertThat(kvctl("up", "--gateway-port=" + (port + 1), wait)).contains("etcdctl --endpoints");
             assertThat(run(List.of(root.resolve("bin/ratis-kv-gateway").toString(), "--version")))
                     .isEqualTo("ratis-kv-gateway " + VERSION + "\n");
         } finally {

@@ -93,7 +93,7 @@ abstract class ArchiveTargetContract {
                     });
                 }
                 List<Boolean> outcomes = new ArrayList<>();
-                for (Future<Boolean> outcome : threads.invokeAll(creates, 1, TimeUnit.MINUTES)) {
+                for (Future<Boolean> outcome : threads.invokeAll(creates, TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
                     outcomes.add(outcome.get());
                 }
                 assertThat(outcomes).containsOnlyOnce(true);

@@ -1,5 +1,6 @@
 package io.ratiskv.cli.archive;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
@@ -82,7 +83,7 @@ final class S3FailuresTest {
     }
 
     private S3Target answering(HttpHandler... responses) {
-        return answering(Duration.ofSeconds(30), responses);
+        return answering(TIMEOUT, responses);
     }
 
     private S3Target answering(Duration stallMax, HttpHandler... responses) {

@@ -55,7 +55,7 @@ final class SagaCommandIT {
     }
 
     private KvClient client() {
-        return KvClient.builder().endpoints(endpoint).build();
+        return KvClient.builder().endpoints(endpoint).deadline(TIMEOUT).build();
     }
 
     /** Standard output, standard error, and the exit code unless it is 0. */
@@ -155,7 +155,7 @@ final class SagaCommandIT {
         };
         return Saga.named("buy", version, Codec.TEXT)
                 .pivot("pay", version == 1 ? fails : step -> {})
-                .within(Duration.ofMillis(version == 1 ? 1 : 30_000))
+                .within(version == 1 ? Duration.ofMillis(1) : BEYOND_TIMEOUT)
                 .step("ship", fails)
                 .within(Duration.ofMillis(1))
                 .endlessRetries(true)

@@ -1,5 +1,6 @@
 package io.ratiskv.cli.command.tx;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static io.ratiskv.transactions.testing.Callers.withoutWaiting;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -61,7 +62,7 @@ final class TxRecoverCommandIT {
     @BeforeAll
     static void start() throws Exception {
         member = EmbeddedMember.startAlone(directory.resolve("n1"));
-        db = KvClient.builder().endpoints(member.endpoint()).build();
+        db = KvClient.builder().endpoints(member.endpoint()).deadline(TIMEOUT).build();
         root = Transactions.of(withoutWaiting(db), "shop");
         server = PostgresServer.start(10);
         server.execute("CREATE ROLE shop LOGIN PASSWORD '" + PASSWORD + "'");
@@ -296,7 +297,7 @@ final class TxRecoverCommandIT {
         ByteArrayOutputStream all = new ByteArrayOutputStream();
         int exitCode = Kvctl.run(
                 TestConsole.of(directory, environment, "", all, all),
-                access -> KvClient.builder().endpoints(member.endpoint()).build(),
+                access -> KvClient.builder().endpoints(member.endpoint()).deadline(TIMEOUT).build(),
                 Stream.concat(Stream.of("tx", "recover"), Stream.of(words)).toArray(String[]::new));
         assertThat(all.toString(UTF_8)).doesNotContain(PASSWORD);
         return all.toString(UTF_8) + "= " + exitCode;
