@@ -31,6 +31,7 @@ final class LeaseKeepAliveTest {
 
     @Test
     @Tag("extended")
+    @Tag("real-time")
     void keep_alive_survives_a_short_outage_and_reports_the_lease_as_lost_after_its_ttl() {
         db.leases().grantOnce(Duration.ofSeconds(2), 5);
         CompletableFuture<Integer> run = keepAlive();

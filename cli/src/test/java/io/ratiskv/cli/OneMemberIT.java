@@ -201,7 +201,9 @@ final class OneMemberIT {
     @Test
     @Order(2)
     void connecting_to_a_non_client_port_or_with_tls_to_a_plaintext_port_reports_the_mistake() throws Exception {
-        assertThat(at(100).expect(3).err()).contains("this is not its port for clients");
+        // This call lasts until its deadline, and can name the mistake only if the port has responded by then.
+        await().untilAsserted(() -> assertThat(at(100, "--timeout=3s").expect(3).err())
+                .contains("this is not its port for clients"));
         assertThat(at(200).expect(5).err()).contains("it is not a member's port for clients");
 
         String files = directory.resolve("tls").toString();
@@ -219,7 +221,7 @@ final class OneMemberIT {
     private static Run at(int offset, String... options) throws IOException {
         String endpoint = "127.0.0.1:" + (kvctl.basePort() + offset);
         return kvctl.here(Stream.concat(
-                        Stream.of("get", "seen/1", "--endpoints", endpoint, "--timeout", "3s"), Stream.of(options))
+                        Stream.of("get", "seen/1", "--endpoints", endpoint), Stream.of(options))
                 .toArray(String[]::new));
     }
 

@@ -191,12 +191,16 @@ final class UpSecureIT {
         return kvctl.cluster().resolve(member).resolve("data");
     }
 
-    private void assertWrongPortsAreNamed(Path administrator) throws IOException {
-        assertThat(at(100)).contains("this is not its port for clients");
-        assertThat(at(300)).contains("this is not its port for clients");
-        assertThat(at(100, "--certificates", administrator.toString())).contains("or this port is not for clients");
-        assertThat(at(300, "--certificates", administrator.toString()))
-                .contains("it is not a member's port for clients");
+    private void assertWrongPortsAreNamed(Path administrator) {
+        awaitError(100, "this is not its port for clients");
+        awaitError(300, "this is not its port for clients");
+        awaitError(100, "or this port is not for clients", "--certificates", administrator.toString());
+        awaitError(300, "it is not a member's port for clients", "--certificates", administrator.toString());
+    }
+
+    /** A call may last until its deadline, and can name the mistake only if the port has responded by then. */
+    private void awaitError(int offset, String error, String... options) {
+        await().untilAsserted(() -> assertThat(at(offset, options)).contains(error));
     }
 
     /** Returns the error of a get at a client port plus an offset. */

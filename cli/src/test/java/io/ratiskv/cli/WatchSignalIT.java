@@ -47,10 +47,15 @@ final class WatchSignalIT {
     @Test
     void sigterm_waits_for_the_running_exec_command_and_its_failure_sets_the_exit_code()
             throws IOException, InterruptedException {
-        Process process = watch("--all", "--snapshot", "--exec", "echo $RATISKV_EVENT_KEY; sleep 1; echo done; exit 9");
+        Path unsignalled = Files.createFile(directory.resolve("unsignalled"));
+        // The last second lets kvctl handle the signal while the command is running.
+        String command = "echo $RATISKV_EVENT_KEY; while [ -e '" + unsignalled + "' ]; do sleep 0.05; done;"
+                + " sleep 1; echo done; exit 9";
+        Process process = watch("--all", "--snapshot", "--exec", command);
         try (BufferedReader out = process.inputReader(UTF_8)) {
             assertThat(out.readLine()).isEqualTo("a");
             process.toHandle().destroy();
+            Files.delete(unsignalled);
             assertThat(process.waitFor()).as(this::notes).isEqualTo(1);
             assertThat(out.lines()).containsExactly("done");
         }

@@ -1,12 +1,15 @@
 package io.ratiskv.cli.bench.load;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -16,6 +19,9 @@ final class BenchRunTest {
 
     private final Data data = new Data("b/", 500, 8, 16, 1);
     private final FakeTarget target = new FakeTarget(data);
+
+    /** How long a run waits for its last responses. It is short only where they never arrive. */
+    private Duration drain = TIMEOUT;
 
     @AfterEach
     void stop() {
@@ -48,12 +54,14 @@ final class BenchRunTest {
     @Test
     void a_redelivered_earlier_message_does_not_complete_the_operation_of_a_lost_message() throws Exception {
         target.losesMessages = true;
+        drain = SHORT;
         Result result = run("queue@1", settings(Duration.ZERO, SHORT));
         assertThat(result.counts().operations()).isZero();
         assertThat(result.counts().errors()).containsOnlyKeys(BenchRun.NO_ANSWER);
     }
 
     @Test
+    @Tag("real-time")
     void an_open_loop_measures_latency_from_the_scheduled_time_so_that_stalls_are_included() throws Exception {
         // With one operation in flight, the 200 that become due during the stall are sent after it and complete
         // immediately.
@@ -77,6 +85,7 @@ final class BenchRunTest {
     @Test
     void an_open_loop_keeps_its_rate_when_operations_are_scheduled_in_bursts() throws Exception {
         target.held = new CompletableFuture<>();
+        drain = SHORT;
         Workload together = new Workload(Kind.GET, new Workload.Open(1_000, 20, false));
         Result result = BenchRun.run(target, together, settings(Duration.ZERO, Duration.ofMillis(190), 10_000));
         // The operations due at 0, 20 ... 180 ms; the window may start after the first.
@@ -86,6 +95,7 @@ final class BenchRunTest {
     @Test
     void operations_that_an_open_loop_could_not_send_are_reported() throws Exception {
         target.held = new CompletableFuture<>();
+        drain = SHORT;
         Settings settings = settings(Duration.ofMillis(20), Duration.ofMillis(100), 10);
         Result result = run("get:1000/s", settings);
         assertThat(result.counts().unsent()).isPositive();
@@ -94,8 +104,10 @@ final class BenchRunTest {
     }
 
     @Test
+    @Tag("real-time")
     void an_operation_scheduled_in_the_window_that_gets_no_response_counts_as_an_error() throws Exception {
         target.held = new CompletableFuture<>();
+        drain = SHORT;
         Result result = run("get:1000/s", settings(Duration.ZERO, Duration.ofMillis(50), 10_000));
         assertThat(result.counts().errors()).containsOnlyKeys(BenchRun.NO_ANSWER);
         assertThat(result.counts().failed() + result.counts().unsent()).isBetween(49L, 51L);
@@ -105,7 +117,13 @@ final class BenchRunTest {
     @Test
     void errors_are_counted_by_type_and_the_first_is_reported() throws Exception {
         target.failure = new IllegalStateException("no room");
-        Result result = run("put@2", settings(Duration.ZERO, SHORT));
+        Result result = BenchRun.run(target, Workload.parse("put@2"), settings(Duration.ZERO, SHORT), moment -> {
+            // Keeps the window open until one of the two lanes has begun an operation, failed, and begun another.
+            if (moment.phase() == Progress.Phase.MEASURING) {
+                long before = target.requests.get();
+                await().until(() -> target.requests.get() > before + 2);
+            }
+        });
         assertThat(result.everythingFailed()).isTrue();
         assertThat(result.counts().errors()).containsOnlyKeys("IllegalStateException");
         assertThat(result.counts().firstError()).contains("no room");
@@ -201,10 +219,10 @@ final class BenchRunTest {
         return settings(data, warmup, measured, outstandingMax);
     }
 
-    private static Settings settings(Data data, Duration warmup, Duration measured, int outstandingMax) {
+    private Settings settings(Data keys, Duration warmup, Duration measured, int outstandingMax) {
         return new Settings(
-                data,
-                new Settings.Window(warmup, measured, Duration.ofMillis(100)),
+                keys,
+                new Settings.Window(warmup, measured, drain),
                 new Settings.Mix(Settings.Distribution.UNIFORM, 50, 8, 10, 3, outstandingMax),
                 java.util.List.of(),
                 1);

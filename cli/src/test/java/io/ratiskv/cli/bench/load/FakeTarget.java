@@ -23,6 +23,7 @@ final class FakeTarget implements Target {
     private final List<IntConsumer> watches = new CopyOnWriteArrayList<>();
     private final ExecutorService answering = Executors.newSingleThreadExecutor();
     private final AtomicLong revision = new AtomicLong();
+    final AtomicLong requests = new AtomicLong();
     final AtomicLong loaded = new AtomicLong();
     /** The number of further loads to reject. */
     final AtomicLong refusing = new AtomicLong();
@@ -165,6 +166,7 @@ final class FakeTarget implements Target {
     }
 
     private <T> CompletableFuture<T> answer(T value) {
+        requests.incrementAndGet();
         asked.complete(null);
         RuntimeException injected = failure;
         return injected != null

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Real programs under a lease whose state the test sets. */
+/** Real programs under a lease whose state the test sets. They run until they are signalled or the test ends. */
 @DisabledOnOs(OS.WINDOWS)
 final class LockedProcessTest {
     @TempDir
@@ -61,7 +61,7 @@ final class LockedProcessTest {
         try (LockedProcess held = held()) {
             var listener = held.acquired();
             CompletableFuture<Integer> run =
-                    running(held, "trap 'touch tidy; exit 0' TERM; touch up; for i in $(seq 100); do sleep 0.05; done");
+                    running(held, "trap 'touch tidy; exit 0' TERM; touch up; while [ -e up ]; do sleep 0.05; done");
             await().until(() -> Files.exists(directory.resolve("up")));
             listener.accept(Lease.State.AT_RISK);
             assertThat(run.join()).isEqualTo(ExitCode.LOST);
@@ -75,7 +75,7 @@ final class LockedProcessTest {
         try (LockedProcess held = held()) {
             var listener = held.acquired();
             CompletableFuture<Integer> run =
-                    running(held, "trap '' TERM; touch up; for i in $(seq 100); do sleep 0.05; done");
+                    running(held, "trap '' TERM; touch up; while [ -e up ]; do sleep 0.05; done");
             await().until(() -> Files.exists(directory.resolve("up")));
             listener.accept(Lease.State.AT_RISK);
             assertThat(run).isNotDone();
@@ -91,7 +91,7 @@ final class LockedProcessTest {
             var listener = held.acquired();
             CompletableFuture<Integer> run = running(
                     held,
-                    "sh -c 'trap \"sleep 0.3; touch tidy; exit\" TERM; touch up; for i in $(seq 100); do sleep 0.05; done' & wait");
+                    "sh -c 'trap \"sleep 0.3; touch tidy; exit\" TERM; touch up; while [ -e up ]; do sleep 0.05; done' & wait");
             await().until(() -> Files.exists(directory.resolve("up")));
             listener.accept(Lease.State.AT_RISK);
             assertThat(run.join()).isEqualTo(ExitCode.LOST);
@@ -106,7 +106,7 @@ final class LockedProcessTest {
             var listener = held.acquired();
             CompletableFuture<Integer> run = running(
                     held,
-                    "sh -c 'trap \"\" TERM; echo $$ > pid; touch up; for i in $(seq 100); do sleep 0.05; done' & wait");
+                    "sh -c 'trap \"\" TERM; echo $$ > pid; touch up; while [ -e up ]; do sleep 0.05; done' & wait");
             await().until(() -> Files.exists(directory.resolve("up")));
             String pid = Files.readString(directory.resolve("pid")).strip();
             listener.accept(Lease.State.AT_RISK);

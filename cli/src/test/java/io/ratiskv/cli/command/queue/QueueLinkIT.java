@@ -151,6 +151,7 @@ final class QueueLinkIT {
 
             await().until(() -> source.queues().purge("large", aboveRequest));
             awaitProblem(link, State.BLOCKED, "cannot accept message " + aboveQueue + " of large");
+            await().until(() -> arrived("large").size() > 1);
             assertThat(arrived("large")).extracting(Message::bodyText).containsExactly("other", "behind");
             assertThat(source.queues().peek("large", 0, 10))
                     .extracting(QueuedMessage::failures)
