@@ -1,5 +1,6 @@
 package io.ratiskv.cli.health;
 
+import static io.ratiskv.testing.Timeouts.BEYOND_TIMEOUT;
 import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -10,6 +11,7 @@ import io.ratiskv.client.AsyncQueues;
 import io.ratiskv.client.Consume;
 import io.ratiskv.client.Deliveries;
 import io.ratiskv.client.KvClient;
+import io.ratiskv.client.KvClientBuilder;
 import io.ratiskv.client.KvException;
 import io.ratiskv.client.Message;
 import io.ratiskv.client.QueueSpec;
@@ -113,9 +115,14 @@ final class MetricsInUseIT {
         for (int i = 0; i < 3; i++) {
             members.start(i);
         }
-        db = KvClient.builder().endpoints(members.endpoints()).deadline(TIMEOUT).build();
+        db = client(members.endpoints()).build();
         await().until(() -> members.total("ratiskv_member_ready_state") == 3);
         moved("ratiskv_member_ready_state");
+    }
+
+    /** The tests count requests, so a slow one must not be sent again. */
+    private static KvClientBuilder client(String... endpoints) {
+        return KvClient.builder().endpoints(endpoints).deadline(TIMEOUT).attemptTimeout(TIMEOUT);
     }
 
     @AfterAll
@@ -153,7 +160,7 @@ final class MetricsInUseIT {
         // Of each of the two followers, and no longer than a write may take.
         assertThat(members.values("ratis_appender_round_trip_seconds{quantile=\"0.99\"}"))
                 .hasSize(2)
-                .allSatisfy(seconds -> assertThat(seconds).isBetween(1e-5, 20.0));
+                .allSatisfy(seconds -> assertThat(seconds).isBetween(1e-5, (double) TIMEOUT.toSeconds()));
         moved("ratis_appender_round_trip_seconds");
     }
 
@@ -202,9 +209,7 @@ final class MetricsInUseIT {
         int follower = members.follower();
         grow(
                 () -> {
-                    try (KvClient lost = KvClient.builder()
-                            .endpoints(members.endpoint(follower))
-                            .build()) {
+                    try (KvClient lost = client(members.endpoint(follower)).build()) {
                         lost.put("key/0", "at last");
                     }
                 },
@@ -225,7 +230,7 @@ final class MetricsInUseIT {
                 "ratiskv_read_confirmed_rounds_total",
                 "ratiskv_read_round_seconds_bucket");
         double connections = members.total("ratiskv_transport_open_connections");
-        try (KvClient other = KvClient.builder().endpoints(members.endpoints()).build();
+        try (KvClient other = client(members.endpoints()).build();
                 WatchStream watch = other.watch(Watch.prefix("key/"))) {
             await().until(() -> members.total("ratiskv_watch_open_watches") == 1);
             assertThat(members.total("ratiskv_transport_open_connections")).isGreaterThan(connections);
@@ -239,12 +244,10 @@ final class MetricsInUseIT {
     @Test
     @Order(5)
     void leases_update_the_lease_metrics() throws Exception {
-        grow(
-                () -> {
-                    db.leases().grantOnce(Duration.ofSeconds(3));
-                    await().until(() -> members.total("ratiskv_lease_live_leases") == 3);
-                },
-                "ratiskv_lease_expired_leases_total");
+        long lease = db.leases().grantOnce(BEYOND_TIMEOUT);
+        await().until(() -> members.total("ratiskv_lease_live_leases") == 3);
+        db.leases().revoke(lease);
+        grow(() -> db.leases().grantOnce(Duration.ofMillis(100)), "ratiskv_lease_expired_leases_total");
         await().until(() -> members.total("ratiskv_lease_live_leases") == 0);
         // None ends early, and hardly any in the very millisecond that it is due.
         await().until(() -> {
@@ -348,8 +351,7 @@ final class MetricsInUseIT {
     void a_hanging_disk_and_the_writes_that_wait_for_it_appear_in_the_metrics_during_the_hang() throws Exception {
         int leader = members.leader();
         int member = members.follower();
-        assertThat(members.value(member, "ratiskv_raft_unfinished_log_write_seconds"))
-                .isZero();
+        await().until(() -> members.value(member, "ratiskv_raft_unfinished_log_write_seconds") == 0);
         for (int i = 0; i < 3; i++) {
             members.holdDisk(i, i != leader);
         }
@@ -373,14 +375,14 @@ final class MetricsInUseIT {
     @Order(8)
     void a_stopped_follower_and_a_leader_change_appear_in_the_metrics_of_the_other_members() throws Exception {
         int leader = members.leader();
-        assertThat(members.value(leader, "ratiskv_raft_reachable_members")).isEqualTo(3);
+        await().until(() -> members.value(leader, "ratiskv_raft_reachable_members") == 3);
         assertThat(members.value(leader, "ratiskv_raft_voting_members")).isEqualTo(3);
         double term = members.value(leader, "ratiskv_raft_current_term");
         int away = members.follower();
         members.stop(away);
         await().until(() -> members.value(leader, "ratiskv_raft_reachable_members") == 2);
         double first = members.total("ratis_server_peer_silent_seconds{peer=\"n" + away);
-        assertThat(first).isBetween(1.0, 60.0);
+        assertThat(first).isBetween(1.0, (double) TIMEOUT.toSeconds());
         await().until(() -> members.total("ratis_server_peer_silent_seconds{peer=\"n" + away) > first + 1);
         members.start(away);
         await().until(() -> members.value(leader, "ratiskv_raft_reachable_members") == 3);

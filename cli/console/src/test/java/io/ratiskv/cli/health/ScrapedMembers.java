@@ -10,9 +10,9 @@ import io.ratiskv.server.raft.RaftParts;
 import io.ratiskv.server.testing.EmbeddedCluster;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.concurrent.atomic.AtomicIntegerArray;
 import java.util.stream.IntStream;
 
@@ -102,16 +102,21 @@ final class ScrapedMembers implements AutoCloseable {
         return new String[] {endpoint(0), endpoint(1), endpoint(2)};
     }
 
-    int leader() throws IOException {
-        for (int member : running()) {
-            if (value(member, "ratiskv_raft_ready_leader_state") == 1) {
-                return member;
-            }
-        }
-        throw new AssertionError("nobody leads");
+    /** Waits for a leader. */
+    int leader() {
+        return await("a leader").until(this::readyLeader, OptionalInt::isPresent).getAsInt();
     }
 
-    int follower() throws IOException {
+    private OptionalInt readyLeader() throws IOException {
+        for (int member : running()) {
+            if (value(member, "ratiskv_raft_ready_leader_state") == 1) {
+                return OptionalInt.of(member);
+            }
+        }
+        return OptionalInt.empty();
+    }
+
+    int follower() {
         int leader = leader();
         return running().stream().filter(member -> member != leader).findFirst().orElseThrow();
     }
@@ -146,7 +151,7 @@ final class ScrapedMembers implements AutoCloseable {
     }
 
     String page(int member, String path) throws IOException {
-        return new MemberPages(Duration.ofSeconds(20))
+        return new MemberPages(TIMEOUT)
                 .get(cluster.member(member).httpEndpoint(), path);
     }
 

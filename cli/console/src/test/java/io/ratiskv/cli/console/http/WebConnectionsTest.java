@@ -92,9 +92,7 @@ final class WebConnectionsTest {
     void server_sent_events_are_streamed_until_the_publisher_closes() throws Exception {
         Socket browser = call("GET /events HTTP/1.1\r\nHost: h\r\n\r\n");
         requests.take();
-        while (events.getNumberOfSubscribers() == 0) {
-            Thread.onSpinWait();
-        }
+        await().until(events::hasSubscribers);
         events.submit("data: 1\n\n");
         events.submit("data: 2\n\n");
         events.close();
@@ -118,6 +116,7 @@ final class WebConnectionsTest {
         Socket browser = call("GET /events HTTP/1.1\r\nHost: h\r\n\r\n");
         requests.take();
         assertThat(browser.getInputStream().read()).isEqualTo('H');
+        await().until(events::hasSubscribers);
         browser.close();
         while (events.hasSubscribers()) {
             events.offer("data: x\n\n", null);
@@ -128,7 +127,8 @@ final class WebConnectionsTest {
     private Socket call(String words) throws IOException {
         Socket browser = new Socket(InetAddress.getLoopbackAddress(), port.port());
         browsers.add(browser);
-        browser.setSoTimeout((int) TIMEOUT.toMillis());
+        // Otherwise the idle timeout could close a connection that should have been closed after its response.
+        browser.setSoTimeout((int) WebConnection.IDLE_TIMEOUT.minusSeconds(10).toMillis());
         browser.getOutputStream().write(words.getBytes(UTF_8));
         return browser;
     }
