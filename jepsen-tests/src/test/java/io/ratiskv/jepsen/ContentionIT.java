@@ -1,5 +1,7 @@
 package io.ratiskv.jepsen;
 
+import static io.ratiskv.testing.Timeouts.BEYOND_TIMEOUT;
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -39,8 +41,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that competing transactions take turns, on a real member. */
 class ContentionIT {
-    private static final Duration TIMEOUT = Duration.ofMinutes(1);
-
     @TempDir
     static Path directory;
 
@@ -159,7 +159,7 @@ class ContentionIT {
         hasFailed.complete(true);
 
         all.forEach(call ->
-                assertThat(call).failsWithin(TIMEOUT.dividedBy(2)).withThrowableOfType(ExecutionException.class));
+                assertThat(call).failsWithin(TIMEOUT).withThrowableOfType(ExecutionException.class));
         assertThat(db.transactReporting(tx -> increment(tx, key)))
                 .extracting(Committed::value, Committed::attempts)
                 .containsExactly(1, 1);
@@ -218,7 +218,7 @@ class ContentionIT {
             List<CompletableFuture<Integer>> hot =
                     Stream.generate(() -> call.apply("hot")).limit(60).toList();
 
-            assertThat(call.apply("cold")).succeedsWithin(TIMEOUT.dividedBy(2)).isEqualTo(1);
+            assertThat(call.apply("cold")).succeedsWithin(TIMEOUT).isEqualTo(1);
 
             shared.close(Duration.ZERO);
             released.complete(true);
@@ -314,6 +314,7 @@ class ContentionIT {
     }
 
     private static KvClientBuilder client() {
-        return KvClient.builder().endpoints(member.endpoint()).deadline(TIMEOUT);
+        // A deadline must not end a wait that a test expects something else to end.
+        return KvClient.builder().endpoints(member.endpoint()).deadline(BEYOND_TIMEOUT);
     }
 }

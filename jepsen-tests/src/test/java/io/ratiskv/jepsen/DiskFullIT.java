@@ -45,10 +45,12 @@ class DiskFullIT {
             await().untilAsserted(() -> assertThat(member.status().orElseThrow().getAlarmsList())
                     .anyMatch(alarm -> alarm.contains("space")));
 
-            assertThatThrownBy(() -> client.put("refused", "1"))
+            // The client retries until its deadline, and can name the reason only if a response has arrived by then.
+            await().untilAsserted(() -> assertThatThrownBy(
+                            () -> client.withDeadline(Duration.ofSeconds(1)).put("refused", "1"))
                     .isInstanceOfSatisfying(
                             KvException.class, e -> assertThat(e.outcome()).isEqualTo(Outcome.NOT_APPLIED))
-                    .hasMessageContaining("space");
+                    .hasMessageContaining("space"));
             assertThat(client.get("before")).isPresent();
             client.delete("before");
             assertThat(client.get("before")).isEmpty();

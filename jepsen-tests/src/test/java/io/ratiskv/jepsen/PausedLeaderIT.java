@@ -19,7 +19,6 @@ import io.ratiskv.protocol.Response;
 import io.ratiskv.protocol.StatusResponse;
 import io.ratiskv.testing.RequiredTools;
 import java.io.IOException;
-import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -34,7 +33,6 @@ class PausedLeaderIT {
     private static final int SABOTAGED_ROUNDS_MAX = 18;
 
     private static final int READS_WAITING = 50;
-    private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(15);
 
     @Test
     void a_resumed_leader_never_serves_a_stale_read() throws IOException {
@@ -93,7 +91,7 @@ class PausedLeaderIT {
         client.put("x", "old " + round);
         Member old = cluster.awaitLeader(TIMEOUT);
         Reads reads = new Reads(0, 0, 0);
-        try (WireConnection connection = old.connect(ANSWER_TIMEOUT)) {
+        try (WireConnection connection = old.connect(TIMEOUT)) {
             // One read that the leader has confirmed. Ratis' own read then relies on that confirmation indefinitely.
             assertThat(connection.get("x", Consistency.LINEARIZABLE).hasRange()).isTrue();
             old.process().pause();

@@ -2,7 +2,6 @@ package io.ratiskv.jepsen;
 
 import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ratiskv.client.KvClient;
 import io.ratiskv.client.KvException;
@@ -12,6 +11,7 @@ import io.ratiskv.jepsen.fault.DiskFault;
 import io.ratiskv.jepsen.fault.NativeCode;
 import io.ratiskv.testing.RequiredTools;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 /** Acknowledged writes survive a power cut, regardless of earlier crashes. */
@@ -22,20 +22,23 @@ class PowerCutIT {
         try (LocalCluster cluster = LocalCluster.start(
                         Scenario.spec("power-cut-after-crash").members(1).diskFaults());
                 Scenario scenario = new Scenario()) {
-            KvClient client = scenario.client(cluster);
+            KvClient first = scenario.client(cluster);
             Member member = cluster.member("n1");
             DiskFault disk = member.disk().orElseThrow();
-            client.put("synced", "1");
+            first.put("synced", "1");
 
             // Written, never synced, and the member ends over it: the kernel's cache alone has the entry.
             disk.failSyncs(DiskFault.EIO, DiskFault.ALWAYS);
-            assertThatThrownBy(() -> client.withDeadline(Duration.ofSeconds(2)).put("unsynced", "1"))
-                    .isInstanceOf(KvException.class);
+            CompletableFuture<?> unsynced = first.async().put("unsynced", "1");
             assertThat(member.process().awaitExit(TIMEOUT)).isPresent();
+            // Otherwise it would repeat the write after the restart.
+            first.close(Duration.ZERO);
+            assertThat(unsynced).failsWithin(TIMEOUT).withThrowableThat().withCauseInstanceOf(KvException.class);
             disk.heal();
 
             member.start();
             cluster.awaitServing(TIMEOUT);
+            KvClient client = scenario.client(cluster);
             boolean thereAfterTheNextStart = client.get("unsynced").isPresent();
             client.put("acknowledged", "1");
             member.kill();

@@ -156,7 +156,8 @@ class QuotasIT {
 
     private static KvClient team(String name) {
         teams.add(name);
-        return teams.clientOf(name).build();
+        // The tests count refusals, so a slow request must not be sent again.
+        return teams.clientOf(name).attemptTimeout(TIMEOUT).build();
     }
 
     private static Quota set(String role, Resource resource, long limit) {

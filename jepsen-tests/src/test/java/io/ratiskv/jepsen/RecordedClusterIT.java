@@ -82,6 +82,7 @@ class RecordedClusterIT {
         try (LocalCluster cluster = LocalCluster.start(spec(data));
                 KvClient client = KvClient.builder()
                         .endpoints(List.of(cluster.endpoints().split(",")))
+                        .deadline(TIMEOUT)
                         .build()) {
             cluster.awaitSameState(TIMEOUT);
             for (Conversation.Line line : Conversation.read(release)) {

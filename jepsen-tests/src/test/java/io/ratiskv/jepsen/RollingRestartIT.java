@@ -16,7 +16,7 @@ class RollingRestartIT {
     /** Uses a long deadline, so that the result does not depend on how busy the build machine is. */
     @Test
     void a_rolling_restart_under_load_fails_no_request() throws InterruptedException {
-        restartUnderLoad(ClusterSpec.named("rolling-restart"), 1, 100, 25, Duration.ofSeconds(30));
+        restartUnderLoad(ClusterSpec.named("rolling-restart"), 1, 100, 25, TIMEOUT);
     }
 
     @Test

@@ -56,7 +56,9 @@ final class Scenario implements AutoCloseable {
     List<KvClient> clients(LocalCluster cluster, int count) {
         List<KvClient> opened = new ArrayList<>();
         for (int i = 0; i < count; i++) {
-            opened.add(Clients.open(cluster.endpoints(), "jepsen-" + i));
+            opened.add(Clients.builder(cluster.endpoints(), "jepsen-" + i)
+                    .deadline(TIMEOUT)
+                    .build());
         }
         clients.addAll(opened);
         return opened;

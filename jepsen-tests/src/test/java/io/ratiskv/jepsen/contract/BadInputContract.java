@@ -1,5 +1,6 @@
 package io.ratiskv.jepsen.contract;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -38,6 +39,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Invalid requests are rejected promptly, with a specific error, and do not affect other clients. */
@@ -165,6 +167,7 @@ interface BadInputContract extends ContractFixture {
     }
 
     @Test
+    @Tag("real-time")
     default void unreachable_endpoints_are_listed_in_the_exception_and_one_reachable_endpoint_suffices()
             throws IOException {
         Duration timeout = Duration.ofSeconds(1);
@@ -208,7 +211,7 @@ interface BadInputContract extends ContractFixture {
             server.setDaemon(true);
             server.start();
             try (KvClient lost = KvClient.builder()
-                    .deadline(DEADLINE)
+                    .deadline(TIMEOUT)
                     .endpoints("127.0.0.1:" + web.getLocalPort())
                     .build()) {
                 refused(ProtocolMismatchException.class, () -> lost.get(key("a")));
@@ -234,7 +237,7 @@ interface BadInputContract extends ContractFixture {
             {(byte) 0x80, 0, 0, 0}, // a negative length
         };
         for (byte[] bytes : wrong) {
-            try (WireConnection connection = WireConnection.open(port, DEADLINE)) {
+            try (WireConnection connection = WireConnection.open(port, TIMEOUT)) {
                 connection.sendRaw(bytes);
                 assertThat(connection.receive().hasError()).isTrue();
                 assertThatThrownBy(connection::receive).isInstanceOf(EOFException.class);
@@ -275,7 +278,6 @@ interface BadInputContract extends ContractFixture {
         assertThat(refused).isPositive();
         // The client itself may hold back for a moment after the last refusal.
         await("calls to go through again")
-                .atMost(DEADLINE)
                 .ignoreException(OverloadedException.class)
                 .until(() -> {
                     db().put(key("after"), "1");

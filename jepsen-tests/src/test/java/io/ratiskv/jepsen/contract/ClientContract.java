@@ -1,6 +1,5 @@
 package io.ratiskv.jepsen.contract;
 
-import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.awaitility.Awaitility.await;
@@ -18,6 +17,7 @@ import io.ratiskv.client.RangeResult;
 import io.ratiskv.client.StateHash;
 import io.ratiskv.client.TypedKv;
 import io.ratiskv.jepsen.cluster.Member;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -79,7 +79,7 @@ interface ClientContract extends ContractFixture {
         assertThat(db().admin().members()).hasSize(cluster().members().size());
         int leaders = 0;
         for (Member member : cluster().members()) {
-            await().atMost(DEADLINE)
+            await()
                     .until(() -> db().admin().status(member.endpoint()).revision() >= revision);
             MemberStatus status = db().admin().status(member.endpoint());
             assertThat(status.memberId()).isEqualTo(member.id());
@@ -89,7 +89,7 @@ interface ClientContract extends ContractFixture {
             assertThat(operator().snapshot(member.endpoint())).isPositive();
         }
         assertThat(leaders).isEqualTo(1);
-        await().atMost(DEADLINE)
+        await()
                 .until(() -> cluster().members().stream()
                                 .map(member -> operator().hash(member.endpoint()))
                                 .map(StateHash::hash)
@@ -119,7 +119,8 @@ interface ClientContract extends ContractFixture {
                         .retryable())
                 .isFalse();
         refused(ClientClosedException.class, () -> closing.get(key("a")));
-        await().atMost(DEADLINE).pollInterval(50, MILLISECONDS).until(() -> threadsOf(name) == 0);
+        // The idle threads of a pool that is left open would end by themselves after a minute.
+        await().atMost(Duration.ofSeconds(50)).until(() -> threadsOf(name) == 0);
     }
 
     private long threadsOf(String name) {

@@ -1,5 +1,6 @@
 package io.ratiskv.jepsen.contract;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
@@ -22,12 +23,6 @@ import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 
 /** The fixture of each test: a running cluster, two clients, and a key prefix of its own. */
 interface ContractFixture {
-    /** Long enough for a machine that does much else. */
-    Duration DEADLINE = Duration.ofSeconds(20);
-
-    /** What a call may take beyond its deadline before we call it late: the time to wake a thread up. */
-    Duration GRACE = Duration.ofSeconds(2);
-
     LocalCluster cluster();
 
     /** The client of this test's program. */
@@ -48,7 +43,9 @@ interface ContractFixture {
     default KvClientBuilder client() {
         return KvClient.builder()
                 .endpoints(List.of(cluster().endpoints().split(",")))
-                .deadline(DEADLINE);
+                .deadline(TIMEOUT)
+                // A call to one member, such as for its status, fails with its connection.
+                .connectTimeout(TIMEOUT);
     }
 
     default String key(String name) {
@@ -97,7 +94,7 @@ interface ContractFixture {
         long begun = System.nanoTime();
         E failure = catchThrowableOfType(type, call);
         assertThat(failure).as("a refusal").isNotNull();
-        assertThat(Duration.ofNanos(System.nanoTime() - begun)).isLessThan(DEADLINE.plus(GRACE));
+        assertThat(Duration.ofNanos(System.nanoTime() - begun)).isLessThan(TIMEOUT);
         assertThat(failure.outcome()).isEqualTo(Outcome.NOT_APPLIED);
         // Outside this test's own keys, which it may count.
         db().put("refused/" + prefix(), failure.getClass().getSimpleName());

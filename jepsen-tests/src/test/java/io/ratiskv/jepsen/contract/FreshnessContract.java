@@ -34,7 +34,7 @@ interface FreshnessContract extends ContractFixture {
             try (KvClient there = client().endpoints(member.endpoint())
                     .consistency(Consistency.LOCAL)
                     .build()) {
-                await().atMost(DEADLINE).until(() -> there.get(key("a")).isPresent());
+                await().until(() -> there.get(key("a")).isPresent());
             }
         }
     }
@@ -75,7 +75,7 @@ interface FreshnessContract extends ContractFixture {
     default void a_bounded_read_reports_an_age_within_its_bound_or_fails() {
         db().put(key("a"), "1");
         Duration bound = Duration.ofSeconds(5);
-        await().atMost(DEADLINE).until(() -> {
+        await().until(() -> {
             RangeResult read = db().withConsistency(Consistency.bounded(bound)).range(Range.key(key("a")));
             assertThat(read.age()).isBetween(Duration.ZERO, bound);
             return !read.entries().isEmpty();

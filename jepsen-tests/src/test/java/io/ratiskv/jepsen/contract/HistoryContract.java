@@ -80,7 +80,7 @@ interface HistoryContract extends ContractFixture {
         long now = other().put(key("later"), "1").revision();
         operator().compact(now);
         // A member that has not applied it yet may still serve the read, which is correct.
-        await().atMost(DEADLINE)
+        await()
                 .until(() -> cluster().members().stream()
                         .allMatch(
                                 member -> db().admin().status(member.endpoint()).compactRevision() >= now));

@@ -1,5 +1,6 @@
 package io.ratiskv.jepsen.contract;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ratiskv.client.Add;
@@ -76,13 +77,13 @@ interface KeysContract extends ContractFixture {
         long written =
                 db().put(Put.of(key("a"), "1").withTtl(Duration.ofHours(1))).revision();
         assertThat(db().get(key("a")).orElseThrow().expiresAt().orElseThrow())
-                .isBetween(inAnHour.minus(GRACE), inAnHour.plus(DEADLINE));
+                .isBetween(inAnHour.minusSeconds(2), inAnHour.plus(TIMEOUT));
 
         List<Event> events = new ArrayList<>();
         try (WatchStream changes = db().watch(Watch.key(key("a")).from(written + 1))) {
             db().put(Put.touch(Bytes.of(key("a"))).withTtl(Duration.ofMillis(50)));
             while (events.size() < 2) {
-                if (changes.poll(DEADLINE).orElseThrow() instanceof WatchItem.Changes changed) {
+                if (changes.poll(TIMEOUT).orElseThrow() instanceof WatchItem.Changes changed) {
                     events.addAll(changed.events());
                 }
             }

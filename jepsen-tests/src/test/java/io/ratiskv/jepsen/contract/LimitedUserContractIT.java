@@ -1,5 +1,6 @@
 package io.ratiskv.jepsen.contract;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static java.util.Objects.requireNonNull;
 
 import io.ratiskv.client.AccessControl;
@@ -36,7 +37,7 @@ class LimitedUserContractIT extends KvContract {
         operator = KvClient.builder()
                 .endpoints(cluster.endpoints())
                 .certificates(Identity.memberIn(cluster.directory().resolve("certificates")))
-                .deadline(DEADLINE)
+                .deadline(TIMEOUT)
                 .build();
         AccessControl access = operator.accessControl();
         access.grant(

@@ -1,5 +1,7 @@
 package io.ratiskv.jepsen.contract;
 
+import static io.ratiskv.testing.Timeouts.BEYOND_TIMEOUT;
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -54,7 +56,7 @@ interface QueuesContract extends ContractFixture {
                 .messagesMax(7)
                 .bytesMax(10_000)
                 .failuresMax(3)
-                .handlerTime(Duration.ofMinutes(1))
+                .handlerTime(BEYOND_TIMEOUT)
                 .dedupeTime(Duration.ofHours(1))
                 .deadLetterQueue(key("graves"))
                 .keepingExpired()
@@ -89,7 +91,7 @@ interface QueuesContract extends ContractFixture {
             assertThat(peeked)
                     .extracting(QueuedMessage::state)
                     .containsExactly(QueuedMessage.State.HELD, QueuedMessage.State.DELAYED);
-            assertThat(peeked.get(1).due().orElseThrow()).isBetween(Duration.ofMinutes(59), Duration.ofHours(1));
+            assertThat(peeked.get(1).due().orElseThrow()).isBetween(Duration.ofHours(1).minus(TIMEOUT), Duration.ofHours(1));
             assertThat(queues().peek(key("q"), peeked.get(0).id(), 10)).hasSize(1);
         }
     }
@@ -139,7 +141,7 @@ interface QueuesContract extends ContractFixture {
                     done.add(message.bodyText());
                     tx.put(key(message.bodyText()), "1");
                 })) {
-            await().atMost(DEADLINE)
+            await()
                     .until(() -> queues().find(queue).orElseThrow().messages() == 0);
             assertThat(consumer.trouble()).isEmpty();
         }

@@ -26,7 +26,7 @@ class ThreeMemberContractIT extends KvContract {
     @Test
     void without_a_quorum_writes_and_linearizable_reads_fail_and_the_outcome_is_resolved_after_recovery() {
         db().put(key("a"), "1");
-        Member leader = cluster().awaitLeader(DEADLINE);
+        Member leader = cluster().awaitLeader(TIMEOUT);
         List<Member> followers =
                 cluster().members().stream().filter(member -> member != leader).toList();
         try (KvClient client = client().deadline(TIMEOUT).build()) {
