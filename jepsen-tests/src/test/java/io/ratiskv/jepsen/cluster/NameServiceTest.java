@@ -23,7 +23,8 @@ class NameServiceTest {
             names.register("kv-1.shop", "127.1.1.1");
             names.unregister("kv-1.shop", "127.1.1.1");
             names.register("kv-1.shop", "127.1.1.2");
-            await().until(() -> Files.readString(first).contains("127.1.1.2 kv-1.shop"));
+            await().until(() -> Files.readString(first).contains("127.1.1.2 kv-1.shop")
+                    && Files.readString(second).contains("127.1.1.2 kv-1.shop"));
             assertThat(Files.readString(second))
                     .contains("127.1.1.2 kv-1.shop", "127.0.0.1 localhost")
                     .doesNotContain("127.1.1.1");

@@ -44,7 +44,7 @@ class ServerProcessTest {
     void a_paused_process_does_nothing_until_it_is_resumed() {
         try (ServerProcess process = new ServerProcess("n1", directory)) {
             process.start(sleeper("-Dgreeting=hello"));
-            awaitLine(process, "up");
+            awaitLine(process, "up, greeting=hello");
             process.pause();
             assertThat(process.isPaused()).isTrue();
             await().until(() -> state(process).equals("T"));
@@ -60,7 +60,7 @@ class ServerProcessTest {
     void a_process_prints_a_thread_dump_and_keeps_running() {
         try (ServerProcess process = new ServerProcess("n1", directory)) {
             process.start(sleeper("-Dgreeting=hello"));
-            awaitLine(process, "up");
+            awaitLine(process, "up, greeting=hello");
             assertThat(process.dumpThreads()).isTrue();
             assertThat(process.log()).contains("SIGQUIT", "at io.ratiskv.jepsen.cluster.Sleeper.main");
             assertThat(process.isAlive()).isTrue();

@@ -1,7 +1,6 @@
 package io.ratiskv.jepsen.fault;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.within;
 
 import io.ratiskv.testing.RequiredTools;
 import java.io.IOException;
@@ -22,14 +21,16 @@ class ClockFaultTest {
     void a_clock_step_moves_only_the_wall_clock_and_healing_reverts_it() throws IOException {
         ClockFault clock = clock();
         try (ProgramProcess program = program(clock)) {
-            assertThat(program.number("wall")).isCloseTo(System.currentTimeMillis(), within(5_000L));
+            assertWallClockOffset(program, 0);
             assertThat(clock.falseReadings()).isZero();
             clock.stepWall(Duration.ofHours(-1));
-            assertThat(program.number("wall")).isCloseTo(System.currentTimeMillis() - 3_600_000, within(5_000L));
-            assertThat(program.number("nano")).isCloseTo(System.nanoTime(), within(5 * SECOND));
+            assertWallClockOffset(program, -3_600_000);
+            long asked = System.nanoTime();
+            long answered = program.number("nano");
+            assertThat(answered).isBetween(asked - SECOND, System.nanoTime() + SECOND);
             assertThat(clock.falseReadings()).isPositive();
             clock.heal();
-            assertThat(program.number("wall")).isCloseTo(System.currentTimeMillis(), within(5_000L));
+            assertWallClockOffset(program, 0);
         }
     }
 
@@ -43,14 +44,22 @@ class ClockFaultTest {
             long began = System.nanoTime();
             // 200 ms by its own clock are 4 ms of ours.
             program.ask("park");
-            long gained = program.number("nano") - before;
             long passed = System.nanoTime() - began;
+            long gained = program.number("nano") - before;
             assertThat(gained).isGreaterThan(10 * passed).isGreaterThanOrEqualTo(SECOND / 5);
             clock.heal();
+            long healedAt = System.nanoTime();
             long healed = program.number("nano");
             assertThat(healed).isGreaterThanOrEqualTo(before + gained);
-            assertThat(program.number("nano") - healed).isLessThan(5 * SECOND);
+            long gainedSince = program.number("nano") - healed;
+            assertThat(gainedSince).isLessThan(System.nanoTime() - healedAt + SECOND);
         }
+    }
+
+    private static void assertWallClockOffset(ProgramProcess program, long offsetMillis) throws IOException {
+        long asked = System.currentTimeMillis();
+        long answered = program.number("wall") - offsetMillis;
+        assertThat(answered).isBetween(asked - 1_000, System.currentTimeMillis() + 1_000);
     }
 
     private ClockFault clock() {

@@ -16,7 +16,6 @@ import io.ratiskv.protocol.WatchRequest;
 import io.ratiskv.protocol.WatchResponse;
 import java.io.EOFException;
 import java.io.IOException;
-import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -85,12 +84,17 @@ class FrameProxyTest {
     }
 
     @Test
-    void a_dropped_response_times_out_although_the_member_received_the_request() throws IOException {
-        try (WireConnection connection = WireConnection.open(proxy.port(), SHORT)) {
+    void a_dropped_response_never_arrives_although_the_member_received_the_request() throws IOException {
+        try (WireConnection connection = WireConnection.open(proxy.port(), TIMEOUT)) {
             proxy.setFaults(ProxyFaults.lossy(1, 0));
-            assertThatThrownBy(() -> connection.put("k", "v")).isInstanceOf(SocketTimeoutException.class);
+            connection.sendRaw(Frames.frame(putRequest(7)));
+            await().until(() -> proxy.counts().droppedAnswers() == 1);
+
+            proxy.setFaults(ProxyFaults.NONE);
+            connection.sendRaw(Frames.frame(putRequest(8)));
+            assertThat(connection.receive().getRequestId()).isEqualTo(8);
         }
-        assertThat(member.requests()).isEqualTo(1);
+        assertThat(member.requests()).isEqualTo(2);
         assertThat(proxy.counts().droppedAnswers()).isEqualTo(1);
     }
 
