@@ -16,6 +16,7 @@ import io.ratiskv.jepsen.nemesis.Nemeses;
 import io.ratiskv.jepsen.nemesis.Nemesis;
 import io.ratiskv.testing.RequiredTools;
 import io.ratiskv.testing.TestSeed;
+import java.time.Duration;
 import java.util.List;
 import java.util.Random;
 import java.util.function.BiConsumer;
@@ -25,6 +26,9 @@ import org.junit.jupiter.api.Test;
 /** Members keep their host names and come back at different IP addresses. */
 class AddressChangeIT {
     private static final int MISSING_ENTRIES_MIN = 20;
+
+    /** Less than the two minutes after which TCP itself gives up a connection attempt to an old address. */
+    private static final Duration RECOVERY_TIMEOUT = Duration.ofSeconds(60);
 
     /**
      * Only the successor can be elected, and only with the vote of a member that has moved. The successor was leader
@@ -58,7 +62,7 @@ class AddressChangeIT {
                             .until(() -> appliedIndex(successor) - appliedIndex(voter) >= MISSING_ENTRIES_MIN);
                     hosts.takeOffline(leader);
 
-                    assertThat(cluster.awaitLeader(TIMEOUT).id()).isEqualTo(successor.id());
+                    assertThat(cluster.awaitLeader(RECOVERY_TIMEOUT).id()).isEqualTo(successor.id());
                     cluster.host(voter).acceptFrom(leadersAddress);
                     startElsewhere(cluster, leader);
                 });
@@ -102,7 +106,7 @@ class AddressChangeIT {
         cluster.movingHosts().orElseThrow().startElsewhere(member, new Random(1));
         // The time that a JVM needs to start depends on the machine and does not count.
         Poll.until(member.id() + " to listen", LocalCluster.START_TIMEOUT, member::greeting);
-        cluster.awaitServing(TIMEOUT);
+        cluster.awaitServing(RECOVERY_TIMEOUT);
     }
 
     private static void moveLeadership(LocalCluster cluster, KvClient operator, Member to) {

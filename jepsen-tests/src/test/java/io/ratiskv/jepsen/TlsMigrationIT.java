@@ -40,7 +40,7 @@ class TlsMigrationIT {
     private static final Duration DEADLINE = Duration.ofSeconds(10);
     private static final String ACCEPT_PLAINTEXT = "--security.accept-plaintext=true";
 
-    private final LocalCluster cluster = LocalCluster.start(Scenario.spec("tls-migration"));
+    private final LocalCluster cluster = LocalCluster.start(Scenario.specForElections("tls-migration"));
     private final Map<Member, ServerCommand> plainCommands =
             cluster.members().stream().collect(Collectors.toMap(member -> member, Member::command));
 

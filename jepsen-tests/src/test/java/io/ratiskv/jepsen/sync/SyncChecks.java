@@ -17,7 +17,8 @@ final class SyncChecks {
     private SyncChecks() {}
 
     static ClusterSpec spec(String name, int members) {
-        return ClusterSpec.named("sync-" + name).members(members).setting("storage.min-free-bytes", "0");
+        ClusterSpec spec = ClusterSpec.named("sync-" + name).members(members).setting("storage.min-free-bytes", "0");
+        return members > 1 ? spec.longElectionTimeouts() : spec;
     }
 
     /** Retries an assertion until it holds. */
