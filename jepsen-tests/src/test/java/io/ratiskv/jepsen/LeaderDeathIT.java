@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 /** A killed leader is replaced immediately because, unlike a paused one, its process cannot return. */
 class LeaderDeathIT {
-    private static final Duration ELECTION_TIMEOUT_MIN = Duration.ofSeconds(12);
+    private static final Duration ELECTION_TIMEOUT_MIN = Duration.ofSeconds(60);
 
     /** The leader sends two heartbeats per timeout, so no election timeout can expire before this. */
     private static final Duration SILENCE_MIN = ELECTION_TIMEOUT_MIN.dividedBy(2);
