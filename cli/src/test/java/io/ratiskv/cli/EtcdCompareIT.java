@@ -114,8 +114,8 @@ final class EtcdCompareIT {
     }
 
     private RealKvctl.Run kvctl(String line) {
-        Map<String, String> environment =
-                Map.of("KVCTL_ENDPOINTS", "127.0.0.1:7101", "KVCTL_TIMEOUT", TIMEOUT_TEXT, "HOME", directory.toString());
+        Map<String, String> environment = Map.of(
+                "KVCTL_ENDPOINTS", "127.0.0.1:7101", "KVCTL_TIMEOUT", TIMEOUT_TEXT, "HOME", directory.toString());
         return TestConsole.run(directory, environment, "", access -> cluster, line.split(" ", -1));
     }
 }

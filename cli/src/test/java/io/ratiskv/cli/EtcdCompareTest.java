@@ -232,8 +232,8 @@ final class EtcdCompareTest {
         List<String> line = new ArrayList<>(List.of(
                 "etcd", "compare", "http://127.0.0.1:" + server.getAddress().getPort()));
         line.addAll(List.of(options));
-        Map<String, String> environment =
-                Map.of("KVCTL_ENDPOINTS", "127.0.0.1:7101", "KVCTL_TIMEOUT", TIMEOUT_TEXT, "HOME", directory.toString());
+        Map<String, String> environment = Map.of(
+                "KVCTL_ENDPOINTS", "127.0.0.1:7101", "KVCTL_TIMEOUT", TIMEOUT_TEXT, "HOME", directory.toString());
         return TestConsole.run(directory, environment, "", access -> cluster, line.toArray(String[]::new));
     }
 }

@@ -71,7 +71,8 @@ final class LocalClusterIT {
     @Test
     void up_keeps_the_data_and_restarts_dead_members_and_top_and_doctor_show_which_members_are_up() throws Exception {
         String[] create = withLongElectionTimeouts("up", "--nodes=3", "--base-port=" + kvctl.basePort());
-        assertThat(kvctl.here(create).expect(0).err()).contains("http://127.0.0.1:" + (kvctl.basePort() + 200) + "/metrics");
+        assertThat(kvctl.here(create).expect(0).err())
+                .contains("http://127.0.0.1:" + (kvctl.basePort() + 200) + "/metrics");
         kvctl.here("put", "a", "1").expect(0);
         topAndDoctorSeeThree();
         assertThat(up("3").err()).contains("already running");
@@ -82,7 +83,10 @@ final class LocalClusterIT {
                         () -> assertThat(kvctl.here("status").expect(1).out()).contains("unreachable"));
         assertThat(kvctl.here("doctor").expect(1).out())
                 .contains("n2", "does not respond", "only 2 of 3 members respond", "restart it");
-        assertThat(kvctl.here("top", "--once", "--timeout", TIMEOUT_TEXT).expect(0).out()).containsAnyOf("unreachable", "no answer");
+        assertThat(kvctl.here("top", "--once", "--timeout", TIMEOUT_TEXT)
+                        .expect(0)
+                        .out())
+                .containsAnyOf("unreachable", "no answer");
         assertThat(up("3").err()).contains("starting n2");
         try (Stream<Path> files = Files.walk(kvctl.cluster())) {
             assertThat(files.filter(file -> file.toString().contains("librocksdbjni")))
@@ -117,7 +121,9 @@ final class LocalClusterIT {
     }
 
     private void topAndDoctorSeeThree() throws Exception {
-        String top = kvctl.here("top", "--once", "--timeout", TIMEOUT_TEXT, "-o", "json").expect(0).out();
+        String top = kvctl.here("top", "--once", "--timeout", TIMEOUT_TEXT, "-o", "json")
+                .expect(0)
+                .out();
         assertThat(top)
                 .contains("\"member\":\"n1\"", "\"member\":\"n2\"", "\"member\":\"n3\"", "\"role\":\"leader\"")
                 .containsPattern("\"lag\":[0-9]+")

@@ -41,14 +41,7 @@ final class OneMemberIT {
     @BeforeAll
     static void start_a_member() throws IOException, InterruptedException {
         kvctl = new RealKvctl(directory);
-        kvctl.run(
-                        "up",
-                        "--nodes",
-                        "1",
-                        "--base-port",
-                        Integer.toString(kvctl.basePort()),
-                        "--set",
-                        "http.console=full")
+        kvctl.run("up", "--nodes", "1", "--base-port", Integer.toString(kvctl.basePort()), "--set", "http.console=full")
                 .expect(0);
     }
 
@@ -202,8 +195,8 @@ final class OneMemberIT {
     @Order(2)
     void connecting_to_a_non_client_port_or_with_tls_to_a_plaintext_port_reports_the_mistake() throws Exception {
         // This call lasts until its deadline, and can name the mistake only if the port has responded by then.
-        await().untilAsserted(() -> assertThat(at(100, "--timeout=3s").expect(3).err())
-                .contains("this is not its port for clients"));
+        await().untilAsserted(() ->
+                assertThat(at(100, "--timeout=3s").expect(3).err()).contains("this is not its port for clients"));
         assertThat(at(200).expect(5).err()).contains("it is not a member's port for clients");
 
         String files = directory.resolve("tls").toString();
@@ -220,8 +213,7 @@ final class OneMemberIT {
     /** Runs a get at the member's client port plus an offset. */
     private static Run at(int offset, String... options) throws IOException {
         String endpoint = "127.0.0.1:" + (kvctl.basePort() + offset);
-        return kvctl.here(Stream.concat(
-                        Stream.of("get", "seen/1", "--endpoints", endpoint), Stream.of(options))
+        return kvctl.here(Stream.concat(Stream.of("get", "seen/1", "--endpoints", endpoint), Stream.of(options))
                 .toArray(String[]::new));
     }
 

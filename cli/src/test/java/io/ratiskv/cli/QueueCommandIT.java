@@ -138,6 +138,7 @@ final class QueueCommandIT {
     }
 
     private Map<String, String> environment() {
-        return Map.of("KVCTL_ENDPOINTS", MEMBER.endpoint(), "KVCTL_TIMEOUT", TIMEOUT_TEXT, "HOME", directory.toString());
+        return Map.of(
+                "KVCTL_ENDPOINTS", MEMBER.endpoint(), "KVCTL_TIMEOUT", TIMEOUT_TEXT, "HOME", directory.toString());
     }
 }

@@ -253,8 +253,7 @@ class SnapshotIT {
 
     private static void up(Path cluster, String nodes) throws IOException, InterruptedException {
         String[] up = {"up", "--dir", cluster.toString(), "--nodes", nodes, "--base-port", "" + kvctl.basePort()};
-        kvctl.run(nodes.equals("1") ? up : withLongElectionTimeouts(up))
-                .expect(0);
+        kvctl.run(nodes.equals("1") ? up : withLongElectionTimeouts(up)).expect(0);
     }
 
     private static String[] append(String[] words, String... more) {

@@ -158,8 +158,7 @@ class ContentionIT {
         failure.run();
         hasFailed.complete(true);
 
-        all.forEach(call ->
-                assertThat(call).failsWithin(TIMEOUT).withThrowableOfType(ExecutionException.class));
+        all.forEach(call -> assertThat(call).failsWithin(TIMEOUT).withThrowableOfType(ExecutionException.class));
         assertThat(db.transactReporting(tx -> increment(tx, key)))
                 .extracting(Committed::value, Committed::attempts)
                 .containsExactly(1, 1);

@@ -80,7 +80,12 @@ class RoundTripsIT {
                 .findFirst()
                 .orElseThrow()
                 .endpoint();
-        nearFollower = KvClient.builder().endpoints(follower).nearest(follower).deadline(TIMEOUT).attemptTimeout(TIMEOUT).build();
+        nearFollower = KvClient.builder()
+                .endpoints(follower)
+                .nearest(follower)
+                .deadline(TIMEOUT)
+                .attemptTimeout(TIMEOUT)
+                .build();
     }
 
     /** Each test has its own client, because one that has used locks makes writes in the background. */

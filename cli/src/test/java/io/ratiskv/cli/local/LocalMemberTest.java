@@ -47,13 +47,11 @@ final class LocalMemberTest {
     @DisabledOnOs(OS.WINDOWS)
     void the_last_log_lines_cover_only_the_latest_start_of_a_member() throws Exception {
         LocalMember first = new LocalMember(PLACE, directory);
-        Processes.awaitExit(
-                first.start(List.of("/bin/sh", "-c", "echo foo is unknown; exit 2")), TIMEOUT);
+        Processes.awaitExit(first.start(List.of("/bin/sh", "-c", "echo foo is unknown; exit 2")), TIMEOUT);
         assertThat(first.hasRefusedItsSettings()).isTrue();
         assertThat(first.lastLogLines(10)).containsExactly("foo is unknown");
         LocalMember second = new LocalMember(PLACE, directory);
-        Processes.awaitExit(
-                second.start(List.of("/bin/sh", "-c", "echo the disk is full; exit 1")), TIMEOUT);
+        Processes.awaitExit(second.start(List.of("/bin/sh", "-c", "echo the disk is full; exit 1")), TIMEOUT);
         assertThat(second.hasRefusedItsSettings()).isFalse();
         assertThat(second.lastLogLines(10)).containsExactly("the disk is full");
         assertThat(new LocalMember(PLACE, directory).lastLogLines(10)).hasSize(2);

@@ -68,7 +68,8 @@ class CheckScriptTest {
     }
 
     private String check(String arguments) throws IOException, InterruptedException {
-        ProcessBuilder builder = new ProcessBuilder("bash", root.resolve("check").toString()).redirectErrorStream(true);
+        ProcessBuilder builder =
+                new ProcessBuilder("bash", root.resolve("check").toString()).redirectErrorStream(true);
         builder.command().addAll(List.of(arguments.split(" ")));
         builder.environment().remove("MAVEN_ARGS");
         Process process = builder.start();

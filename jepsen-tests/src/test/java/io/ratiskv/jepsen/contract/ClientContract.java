@@ -79,8 +79,7 @@ interface ClientContract extends ContractFixture {
         assertThat(db().admin().members()).hasSize(cluster().members().size());
         int leaders = 0;
         for (Member member : cluster().members()) {
-            await()
-                    .until(() -> db().admin().status(member.endpoint()).revision() >= revision);
+            await().until(() -> db().admin().status(member.endpoint()).revision() >= revision);
             MemberStatus status = db().admin().status(member.endpoint());
             assertThat(status.memberId()).isEqualTo(member.id());
             assertThat(status.clusterId()).isEqualTo(cluster().clusterId());
@@ -89,13 +88,12 @@ interface ClientContract extends ContractFixture {
             assertThat(operator().snapshot(member.endpoint())).isPositive();
         }
         assertThat(leaders).isEqualTo(1);
-        await()
-                .until(() -> cluster().members().stream()
-                                .map(member -> operator().hash(member.endpoint()))
-                                .map(StateHash::hash)
-                                .distinct()
-                                .count()
-                        == 1);
+        await().until(() -> cluster().members().stream()
+                        .map(member -> operator().hash(member.endpoint()))
+                        .map(StateHash::hash)
+                        .distinct()
+                        .count()
+                == 1);
     }
 
     @Test

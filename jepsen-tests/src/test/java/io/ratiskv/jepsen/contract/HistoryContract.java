@@ -80,10 +80,8 @@ interface HistoryContract extends ContractFixture {
         long now = other().put(key("later"), "1").revision();
         operator().compact(now);
         // A member that has not applied it yet may still serve the read, which is correct.
-        await()
-                .until(() -> cluster().members().stream()
-                        .allMatch(
-                                member -> db().admin().status(member.endpoint()).compactRevision() >= now));
+        await().until(() -> cluster().members().stream()
+                .allMatch(member -> db().admin().status(member.endpoint()).compactRevision() >= now));
         CompactedException lost = refused(
                 CompactedException.class,
                 () -> pages.forEachRemaining(page -> assertThat(page.revision()).isEqualTo(first.revision())));

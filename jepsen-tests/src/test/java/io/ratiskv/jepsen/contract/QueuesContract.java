@@ -91,7 +91,8 @@ interface QueuesContract extends ContractFixture {
             assertThat(peeked)
                     .extracting(QueuedMessage::state)
                     .containsExactly(QueuedMessage.State.HELD, QueuedMessage.State.DELAYED);
-            assertThat(peeked.get(1).due().orElseThrow()).isBetween(Duration.ofHours(1).minus(TIMEOUT), Duration.ofHours(1));
+            assertThat(peeked.get(1).due().orElseThrow())
+                    .isBetween(Duration.ofHours(1).minus(TIMEOUT), Duration.ofHours(1));
             assertThat(queues().peek(key("q"), peeked.get(0).id(), 10)).hasSize(1);
         }
     }
@@ -141,8 +142,7 @@ interface QueuesContract extends ContractFixture {
                     done.add(message.bodyText());
                     tx.put(key(message.bodyText()), "1");
                 })) {
-            await()
-                    .until(() -> queues().find(queue).orElseThrow().messages() == 0);
+            await().until(() -> queues().find(queue).orElseThrow().messages() == 0);
             assertThat(consumer.trouble()).isEmpty();
         }
         for (int group = 0; group < 3; group++) {

@@ -525,9 +525,10 @@ class JtaSetupIT extends SharedCluster {
         for (String settings : List.of("ratis-kv.defaults=0.5", "ratis-kv.transactions.strict-startup=false")) {
             Runnable start = () -> runner.withPropertyValues("ratis-kv.defaults=0.6", settings)
                     .run(context -> await().pollInSameThread()
-                            .untilAsserted(() -> assertThat(StarterIT.healthOf(context.getBean("ratisKvHealthIndicator")))
-                                    .startsWith("UP")
-                                    .contains(problem)));
+                            .untilAsserted(
+                                    () -> assertThat(StarterIT.healthOf(context.getBean("ratisKvHealthIndicator")))
+                                            .startsWith("UP")
+                                            .contains(problem)));
             assertThat(Warnings.of(KvTransactional.class, start))
                     .singleElement()
                     .asString()

@@ -121,8 +121,8 @@ class StarterIT extends SharedCluster {
         test.queues().define(QueueSpec.of("orders"));
         try (ConfigurableApplicationContext shop = run(endpoints())) {
             Shop seen = shop.getBean(Shop.class);
-            await().untilAsserted(() -> assertThat(healthOf(shop.getBean("ratisKvHealthIndicator")))
-                    .startsWith("UP"));
+            await().untilAsserted(() ->
+                    assertThat(healthOf(shop.getBean("ratisKvHealthIndicator"))).startsWith("UP"));
 
             test.queues().send(Message.to("orders").body("apples"));
             await().untilAsserted(() -> assertThat(seen.shipped).containsExactly("apples"));

@@ -1,7 +1,7 @@
 package io.ratiskv.transactions;
 
 import static io.ratiskv.testing.Timeouts.BEYOND_TIMEOUT;
-import static io.ratiskv.transactions.Callers.revokeLeases;
+import static io.ratiskv.transactions.testing.Callers.revokeLeases;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
@@ -149,7 +149,8 @@ class FaultsIT extends DatabaseFixture {
     @Test
     @Tag("real-time")
     void a_root_paused_past_the_transaction_deadline_cannot_commit() throws Exception {
-        assertThatThrownBy(() -> transfer(SHORT_TIMEOUT, process -> process.before(BEFORE_DECISION, this::awaitNothingPrepared)))
+        assertThatThrownBy(() ->
+                        transfer(SHORT_TIMEOUT, process -> process.before(BEFORE_DECISION, this::awaitNothingPrepared)))
                 .isInstanceOf(RolledBackException.class)
                 .hasMessageContaining("found past its deadline");
         assertThat(databases.amounts()).isEqualTo("100 100");
@@ -157,8 +158,7 @@ class FaultsIT extends DatabaseFixture {
 
     @Test
     void a_root_paused_past_the_expiry_of_its_lease_cannot_commit() throws Exception {
-        assertThatThrownBy(() -> transfer(process -> process.before(
-                        BEFORE_DECISION, () -> revokeLeases(db))))
+        assertThatThrownBy(() -> transfer(process -> process.before(BEFORE_DECISION, () -> revokeLeases(db))))
                 .isInstanceOf(RolledBackException.class)
                 .hasMessageContaining("silent for longer than 10 s");
         assertThat(databases.amounts()).isEqualTo("100 100");
@@ -182,10 +182,9 @@ class FaultsIT extends DatabaseFixture {
 
     @Test
     void a_prepare_that_the_driver_reports_as_failed_counts_if_the_database_lists_the_branch() throws Exception {
-        transfer(
-                process -> process.before(BEFORE_DECISION - 1, () -> {
-                    throw new SQLException("the connection was lost");
-                }));
+        transfer(process -> process.before(BEFORE_DECISION - 1, () -> {
+            throw new SQLException("the connection was lost");
+        }));
         assertThat(databases.amounts()).isEqualTo("90 110");
         assertThat(databases.prepared()).isZero();
     }
@@ -228,7 +227,8 @@ class FaultsIT extends DatabaseFixture {
         databases.fill();
         try (Transactions root = Transactions.of(db, "shop")) {
             assertThatThrownBy(() -> root.run(
-                            BEYOND_TIMEOUT, t -> prepareIn(otherStock, t.header(), "UPDATE account SET amount = amount + 10")))
+                            BEYOND_TIMEOUT,
+                            t -> prepareIn(otherStock, t.header(), "UPDATE account SET amount = amount + 10")))
                     .isInstanceOf(RolledBackException.class);
             awaitNothingPrepared();
         }
@@ -261,11 +261,10 @@ class FaultsIT extends DatabaseFixture {
 
     @Test
     void a_manually_rolled_back_branch_of_a_committed_transaction_is_reported_as_damaged() throws Exception {
-        assertThatThrownBy(() -> transfer(
-                        process -> process.before(
-                                BEFORE_DECISION,
-                                () -> admin.finish(
-                                        "orders", databases.branches("orders").get(0), false))))
+        assertThatThrownBy(() -> transfer(process -> process.before(
+                        BEFORE_DECISION,
+                        () -> admin.finish(
+                                "orders", databases.branches("orders").get(0), false))))
                 .isInstanceOf(DamagedException.class)
                 .hasMessageContaining("[orders]");
         assertThat(databases.amounts()).isEqualTo("100 110");
@@ -340,7 +339,8 @@ class FaultsIT extends DatabaseFixture {
     @Test
     void branches_stay_prepared_while_the_store_is_down_and_are_rolled_back_after_its_restart() throws Exception {
         try {
-            assertThatThrownBy(() -> transfer(process -> process.before(BEFORE_DECISION, this::failDecisionInStoppedStore)))
+            assertThatThrownBy(() ->
+                            transfer(process -> process.before(BEFORE_DECISION, this::failDecisionInStoppedStore)))
                     .isInstanceOfAny(RolledBackException.class, DecisionUnknownException.class);
             assertThat(databases.prepared()).isEqualTo(2);
         } finally {

@@ -1,7 +1,7 @@
 package io.ratiskv.transactions;
 
 import static io.ratiskv.testing.Timeouts.TIMEOUT;
-import static io.ratiskv.transactions.Callers.revokeLeases;
+import static io.ratiskv.transactions.testing.Callers.revokeLeases;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;

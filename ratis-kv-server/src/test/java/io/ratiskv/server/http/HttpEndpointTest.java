@@ -368,7 +368,8 @@ class HttpEndpointTest {
         CountDownLatch goOn = new CountDownLatch(1);
         scrape = () -> {
             try {
-                assertThat(goOn.await(BEYOND_TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
+                assertThat(goOn.await(BEYOND_TIMEOUT.toSeconds(), TimeUnit.SECONDS))
+                        .isTrue();
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
             }

@@ -213,7 +213,9 @@ class MemberConnectionsTest {
             assertThat(hasty.termOf(peer)).isCompletedExceptionally();
 
             // On the event loop, which has then noted the time of each request.
-            loops.group().submit(() -> nanos.addAndGet(BEYOND_TIMEOUT.toNanos())).get();
+            loops.group()
+                    .submit(() -> nanos.addAndGet(BEYOND_TIMEOUT.toNanos()))
+                    .get();
             hasty.tick();
 
             assertThatThrownBy(() -> first.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS))

@@ -55,7 +55,8 @@ class MemberTlsTest {
             tls.reload();
             return !closed.isEmpty();
         });
-        assertThat(Instant.now()).isAfterOrEqualTo(ben.certificate().getNotAfter().toInstant());
+        assertThat(Instant.now())
+                .isAfterOrEqualTo(ben.certificate().getNotAfter().toInstant());
         assertThat(closed).containsOnly("ben");
     }
 

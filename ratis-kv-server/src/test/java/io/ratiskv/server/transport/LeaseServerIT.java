@@ -41,7 +41,8 @@ class LeaseServerIT {
 
     @BeforeEach
     void start_three_members() throws Exception {
-        cluster = EmbeddedCluster.numberedFrom(0, root, MEMBERS, RawClient.LONG_DEADLINE).start();
+        cluster = EmbeddedCluster.numberedFrom(0, root, MEMBERS, RawClient.LONG_DEADLINE)
+                .start();
         for (int i = 0; i < MEMBERS; i++) {
             clients.add(new RawClient(new InetSocketAddress(
                             InetAddress.getLoopbackAddress(), cluster.member(i).clientPort()))

@@ -62,7 +62,8 @@ class QueueServerIT {
 
     @BeforeEach
     void start_three_members() throws Exception {
-        cluster = EmbeddedCluster.numberedFrom(0, root, MEMBERS, RawClient.LONG_DEADLINE).start();
+        cluster = EmbeddedCluster.numberedFrom(0, root, MEMBERS, RawClient.LONG_DEADLINE)
+                .start();
         for (int i = 0; i < MEMBERS; i++) {
             clients.put(
                     i,

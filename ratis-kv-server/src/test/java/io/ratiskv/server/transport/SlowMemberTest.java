@@ -61,7 +61,8 @@ class SlowMemberTest {
 
     @Test
     void a_handshake_that_outlasts_the_timeouts_of_both_members_completes_on_a_retry() throws Exception {
-        Proxy proxy = new Proxy(securedMember(), chunk -> chunk == 0 ? REQUEST_TIMEOUT.multipliedBy(12) : Duration.ZERO);
+        Proxy proxy =
+                new Proxy(securedMember(), chunk -> chunk == 0 ? REQUEST_TIMEOUT.multipliedBy(12) : Duration.ZERO);
         MemberConnections connections = ticking(tls("n2"));
 
         awaitSuccess(() -> connections.identify(proxy.address()));
@@ -69,7 +70,8 @@ class SlowMemberTest {
 
     @Test
     void a_member_whose_welcome_outlasts_the_silence_limit_is_reached_on_a_retry() throws Exception {
-        Proxy proxy = new Proxy(member().address(), chunk -> chunk == 0 ? REQUEST_TIMEOUT.multipliedBy(6) : Duration.ZERO);
+        Proxy proxy =
+                new Proxy(member().address(), chunk -> chunk == 0 ? REQUEST_TIMEOUT.multipliedBy(6) : Duration.ZERO);
         MemberConnections connections = ticking(null);
 
         awaitSuccess(() -> connections.termOf(new Peer("n1", proxy.address())));

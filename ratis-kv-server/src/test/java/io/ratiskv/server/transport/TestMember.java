@@ -145,14 +145,7 @@ public final class TestMember implements AutoCloseable {
                 group, new FakeProbe(), readLimits.roundTimeout(), this::nanoTime, ReadObserver.NONE, roundsDue);
         AlarmClock readsDue = alarm();
         reads = new ReadService(
-                barrier,
-                state,
-                group::status,
-                pool,
-                new KeyReads(pool, pool, 1),
-                readLimits,
-                this::nanoTime,
-                readsDue);
+                barrier, state, group::status, pool, new KeyReads(pool, pool, 1), readLimits, this::nanoTime, readsDue);
         reads.applied(10, 1);
         AlarmClock watchesDue = alarm();
         watches = new WatchService(

@@ -104,7 +104,9 @@ final class ScrapedMembers implements AutoCloseable {
 
     /** Waits for a leader. */
     int leader() {
-        return await("a leader").until(this::readyLeader, OptionalInt::isPresent).getAsInt();
+        return await("a leader")
+                .until(this::readyLeader, OptionalInt::isPresent)
+                .getAsInt();
     }
 
     private OptionalInt readyLeader() throws IOException {
@@ -151,8 +153,7 @@ final class ScrapedMembers implements AutoCloseable {
     }
 
     String page(int member, String path) throws IOException {
-        return new MemberPages(TIMEOUT)
-                .get(cluster.member(member).httpEndpoint(), path);
+        return new MemberPages(TIMEOUT).get(cluster.member(member).httpEndpoint(), path);
     }
 
     @Override

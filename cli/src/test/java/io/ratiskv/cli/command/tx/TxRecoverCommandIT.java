@@ -297,7 +297,10 @@ final class TxRecoverCommandIT {
         ByteArrayOutputStream all = new ByteArrayOutputStream();
         int exitCode = Kvctl.run(
                 TestConsole.of(directory, environment, "", all, all),
-                access -> KvClient.builder().endpoints(member.endpoint()).deadline(TIMEOUT).build(),
+                access -> KvClient.builder()
+                        .endpoints(member.endpoint())
+                        .deadline(TIMEOUT)
+                        .build(),
                 Stream.concat(Stream.of("tx", "recover"), Stream.of(words)).toArray(String[]::new));
         assertThat(all.toString(UTF_8)).doesNotContain(PASSWORD);
         return all.toString(UTF_8) + "= " + exitCode;

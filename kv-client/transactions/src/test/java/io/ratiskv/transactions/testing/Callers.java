@@ -12,7 +12,7 @@ public final class Callers {
     private Callers() {}
 
     /** Has the effect of a silence of all processes for longer than their leases last. */
-    static void revokeLeases(KvClient client) {
+    public static void revokeLeases(KvClient client) {
         for (LeaseInfo lease : client.leases().list()) {
             try {
                 client.leases().revoke(lease.id());

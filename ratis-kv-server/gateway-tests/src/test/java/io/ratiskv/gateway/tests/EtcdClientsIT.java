@@ -182,7 +182,10 @@ class EtcdClientsIT {
     @Test
     void a_watch_starts_at_the_latest_revision_after_any_compaction_and_a_cancelled_one_ends_its_stream()
             throws Exception {
-        try (KvClient db = KvClient.builder().endpoints(member.endpoint()).deadline(TIMEOUT).build();
+        try (KvClient db = KvClient.builder()
+                        .endpoints(member.endpoint())
+                        .deadline(TIMEOUT)
+                        .build();
                 Stubs stubs = new Stubs(gateway.port());
                 var stream = stubs.open(Rpcs.WATCH)) {
             long revision = stubs.put("w", Stubs.bytes("1"));

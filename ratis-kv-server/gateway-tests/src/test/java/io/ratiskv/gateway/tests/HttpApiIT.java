@@ -738,7 +738,9 @@ class HttpApiIT {
                     "the waiter to join",
                     () -> db.leases().timeToLive(waiter, false).keyCount() == 1);
         }
-        awaitBeforePollsExpire("the waiter to leave", () -> db.leases().timeToLive(waiter, false).keyCount() == 0);
+        awaitBeforePollsExpire(
+                "the waiter to leave",
+                () -> db.leases().timeToLive(waiter, false).keyCount() == 0);
         awaitBeforePollsExpire("its watch to end", () -> api.gauge(WATCHES) == 0);
         api.ok("DELETE /v1/leases/" + holder, "");
 

@@ -77,7 +77,10 @@ class OwnMemberIT {
         try (EmbeddedMember member =
                         EmbeddedMember.startAlone(directory.resolve("n1")).awaitReady();
                 GatewayProcess gateway = GatewayProcess.start(member.endpoint(), directory);
-                KvClient db = KvClient.builder().endpoints(member.endpoint()).deadline(TIMEOUT).build();
+                KvClient db = KvClient.builder()
+                        .endpoints(member.endpoint())
+                        .deadline(TIMEOUT)
+                        .build();
                 Stubs stubs = new Stubs(gateway.port());
                 var watch = stubs.open(Rpcs.WATCH)) {
             long start = stubs.put("key", Stubs.bytes("1")) + 1;

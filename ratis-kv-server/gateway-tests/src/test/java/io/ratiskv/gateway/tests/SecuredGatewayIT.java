@@ -830,10 +830,8 @@ class SecuredGatewayIT {
     }
 
     private static String etcdctl(Path files, String... arguments) {
-        List<String> command = new ArrayList<>(List.of(
-                "etcdctl",
-                "--endpoints=https://" + gateway.endpoint(),
-                "--cacert=" + files.resolve("ca.crt")));
+        List<String> command = new ArrayList<>(
+                List.of("etcdctl", "--endpoints=https://" + gateway.endpoint(), "--cacert=" + files.resolve("ca.crt")));
         command.addAll(Programs.ETCDCTL_TIMEOUTS);
         if (Files.exists(files.resolve("tls.crt"))) {
             command.addAll(List.of("--cert=" + files.resolve("tls.crt"), "--key=" + files.resolve("tls.key")));

@@ -183,6 +183,9 @@ class ShopIT {
 
     private static ConfigurableApplicationContext start(Class<?> service) {
         return new SpringApplicationBuilder(service)
-                .run("--server.port=0", "--ratis-kv.deadline=" + TIMEOUT.toSeconds() + "s", "--ratis-kv.endpoints=" + String.join(",", db.endpoints()));
+                .run(
+                        "--server.port=0",
+                        "--ratis-kv.deadline=" + TIMEOUT.toSeconds() + "s",
+                        "--ratis-kv.endpoints=" + String.join(",", db.endpoints()));
     }
 }
