@@ -505,15 +505,19 @@ class MembershipServiceTest {
             assertThat(from).isEqualTo(members);
             wanted = to;
             changes++;
-            end = new CompletableFuture<>();
-            return end;
+            return begin();
         }
 
         @Override
         public CompletableFuture<Void> transferLeadership(MemberId to, Duration atMost) {
             heir = to;
+            return begin();
+        }
+
+        /** A dependent stage, like that of the real group, wraps its failure. */
+        private CompletableFuture<Void> begin() {
             end = new CompletableFuture<>();
-            return end;
+            return end.copy();
         }
 
         @Override

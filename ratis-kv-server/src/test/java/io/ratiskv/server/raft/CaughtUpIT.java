@@ -1,7 +1,6 @@
 package io.ratiskv.server.raft;
 
 import static io.ratiskv.server.raft.ScriptedGroup.eventually;
-import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ratiskv.server.apply.ReplicatedState;
@@ -9,7 +8,6 @@ import io.ratiskv.server.command.CommandBatch;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -38,9 +36,7 @@ class CaughtUpIT {
             group.stop("n3");
             group.putIncompressible("missed", MISSED_ENTRIES);
             if (path.equals("a snapshot")) {
-                awaitSilence(leader, "n3");
-                leader.snapshots().takeNow().get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
-                eventually().until(() -> leader.committedLog().start() > MISSED_ENTRIES / 2);
+                group.purgeLogWithout("n3");
             }
             group.put("last", 1);
             long goal = leader.log().status().commitIndex();
@@ -62,17 +58,6 @@ class CaughtUpIT {
             }
             assertThat(group.faults).isEmpty();
         }
-    }
-
-    /** Until then, the leader would begin a transfer to the stopped member, and wait for it to time out. */
-    private static void awaitSilence(RatisMember leader, String follower) {
-        KvStateMachine machine = (KvStateMachine) leader.division().getStateMachine();
-        eventually()
-                .until(() -> machine.appenders().stream()
-                        .filter(to -> to.getFollowerId().toString().equals(follower))
-                        .anyMatch(
-                                to -> to.getFollower().getLastRpcResponseTime().elapsedTimeMs()
-                                        > LocalGroup.ELECTION_TIMEOUT.toMillis()));
     }
 
     private RaftParts pausingAt(long goal) {

@@ -32,10 +32,10 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
-import org.apache.ratis.proto.RaftProtos.RaftRpcReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc.RaftServerProtocolServiceImplBase;
+import org.apache.ratis.server.impl.RatisMessages;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.storage.RaftStorageMetadata;
 import org.apache.ratis.server.storage.RaftStorageMetadataFile;
@@ -356,12 +356,7 @@ class ElectionFenceIT {
         @Override
         public void requestVote(RequestVoteRequestProto request, StreamObserver<RequestVoteReplyProto> replies) {
             Runnable grant = () -> {
-                replies.onNext(RequestVoteReplyProto.newBuilder()
-                        .setServerReply(RaftRpcReplyProto.newBuilder()
-                                .setReplyId(request.getServerRequest().getReplyId())
-                                .setSuccess(true))
-                        .setTerm(request.getCandidateTerm())
-                        .build());
+                replies.onNext(RatisMessages.voteReply(request, true, request.getCandidateTerm(), false));
                 replies.onCompleted();
             };
             if (!request.getPreVote()) {

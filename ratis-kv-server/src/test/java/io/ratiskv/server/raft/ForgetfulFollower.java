@@ -8,8 +8,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
-import org.apache.ratis.proto.RaftProtos.RaftRpcReplyProto;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.impl.RatisMessages;
 import org.apache.ratis.thirdparty.io.grpc.Server;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyServerBuilder;
 
@@ -17,9 +17,12 @@ import org.apache.ratis.thirdparty.io.grpc.netty.NettyServerBuilder;
 final class ForgetfulFollower implements AutoCloseable {
     private static final int REQUEST_BYTES_MAX = 1 << 20;
 
+    /** Counts the requests with entries that did not follow its log. */
     final AtomicInteger refusals = new AtomicInteger();
+
     private final Server port;
     private long next;
+    private long committed = -1;
 
     ForgetfulFollower(int raftPort) throws IOException {
         RaftServer ratis = (RaftServer) Proxy.newProxyInstance(
@@ -45,26 +48,23 @@ final class ForgetfulFollower implements AutoCloseable {
 
     synchronized void forgetFrom(long index) {
         next = index;
+        committed = Math.min(committed, index - 1);
     }
 
     private synchronized AppendEntriesReplyProto append(AppendEntriesRequestProto request) {
-        AppendEntriesReplyProto.Builder reply = AppendEntriesReplyProto.newBuilder()
-                .setServerReply(RaftRpcReplyProto.newBuilder()
-                        .setCallId(request.getServerRequest().getCallId()))
-                .setTerm(request.getLeaderTerm())
-                .setIsHearbeat(request.getEntriesCount() == 0)
-                .setFollowerCommit(-1);
-        if (request.getEntriesCount() == 0) {
-            return reply.setResult(AppendResult.SUCCESS).build();
+        boolean heartbeat = request.getEntriesCount() == 0;
+        long first = request.hasPreviousLog() ? request.getPreviousLog().getIndex() + 1 : 0;
+        if (!heartbeat && first <= committed) {
+            return RatisMessages.appendReply(request, AppendResult.INCONSISTENCY, committed + 1, committed);
         }
-        if (request.getEntries(0).getIndex() > next) {
-            refusals.incrementAndGet();
-            return reply.setResult(AppendResult.INCONSISTENCY)
-                    .setNextIndex(next)
-                    .build();
+        if (first > next) {
+            refusals.addAndGet(heartbeat ? 0 : 1);
+            return RatisMessages.appendReply(request, AppendResult.INCONSISTENCY, next, committed);
         }
-        next = request.getEntries(request.getEntriesCount() - 1).getIndex() + 1;
-        return reply.setResult(AppendResult.SUCCESS).setMatchIndex(next - 1).build();
+        long end = first + request.getEntriesCount();
+        next = Math.max(next, end);
+        committed = Math.max(committed, Math.min(request.getLeaderCommit(), end - 1));
+        return RatisMessages.appendReply(request, AppendResult.SUCCESS, heartbeat ? next : end, committed);
     }
 
     @Override

@@ -155,6 +155,21 @@ final class LocalGroup implements AutoCloseable {
         propose(key, bytes).get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     }
 
+    /** Has the leader purge the closed segments of its log, so that a stopped member needs a snapshot. */
+    void purgeLogWithout(String stopped) throws Exception {
+        RatisMember leader = member(leader());
+        // Until the member counts as silent, the leader would begin a transfer to it, and wait for that to time out.
+        await().until(() -> ((KvStateMachine) leader.division().getStateMachine())
+                .appenders().stream()
+                        .filter(to -> to.getFollowerId().toString().equals(stopped))
+                        .anyMatch(
+                                to -> to.getFollower().getLastRpcResponseTime().elapsedTimeMs()
+                                        > ELECTION_TIMEOUT.toMillis()));
+        long start = leader.committedLog().start();
+        leader.snapshots().takeNow().get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+        await().until(() -> leader.committedLog().start() > start);
+    }
+
     /** Until all that run have applied what is committed. */
     void awaitAllApplied() {
         await("all to have applied all").atMost(TIMEOUT).until(() -> {

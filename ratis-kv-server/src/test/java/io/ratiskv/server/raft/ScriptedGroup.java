@@ -165,6 +165,7 @@ final class ScriptedGroup implements AutoCloseable {
                 .setIndex(index)
                 .setStateMachineLogEntry(StateMachineLogEntryProto.newBuilder()
                         .setClientId(ClientId.randomId().toByteString())
+                        .setCallId(1)
                         .setLogData(ByteString.copyFrom(batch.toByteArray())))
                 .build();
     }
@@ -241,11 +242,15 @@ final class ScriptedGroup implements AutoCloseable {
                 chunks.add(InstallSnapshotRequestProto.newBuilder()
                         .setServerRequest(ClientProtoUtils.toRaftRpcRequestProtoBuilder(memberId("n2"), N1))
                         .setLeaderTerm(term)
-                        .setLastRaftConfigurationLogEntryProto(configuration)
+                        .setLastRaftConfigurationLogEntryProto(
+                                configuration.toBuilder().clearTerm())
                         .setSnapshotChunk(SnapshotChunkProto.newBuilder()
                                 .setRequestId(transfer)
                                 .setRequestIndex(chunks.size())
                                 .setTermIndex(last.toProto())
+                                .setTotalSize(files.stream()
+                                        .mapToLong(FileInfo::getFileSize)
+                                        .sum())
                                 .addFileChunks(reader.readFileChunk(Integer.MAX_VALUE))
                                 .setDone(chunks.size() == files.size() - 1))
                         .build());

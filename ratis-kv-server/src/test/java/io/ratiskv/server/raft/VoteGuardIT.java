@@ -22,6 +22,7 @@ import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.exceptions.GroupMismatchException;
 import org.apache.ratis.protocol.exceptions.ServerNotReadyException;
+import org.apache.ratis.server.impl.RatisMessages;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.storage.RaftStorageMetadata;
 import org.apache.ratis.thirdparty.io.grpc.Server;
@@ -220,15 +221,18 @@ class VoteGuardIT {
         return entry.build();
     }
 
+    /** The leader of term 1. Ratis confirms a removal only to a candidate that lacks the entry which completed it. */
     private final class Confirming extends RaftServerProtocolServiceImplBase {
+        private static final long REMOVAL_INDEX = 2;
+
         final List<RequestVoteRequestProto> questions = new CopyOnWriteArrayList<>();
 
         @Override
         public void requestVote(RequestVoteRequestProto request, StreamObserver<RequestVoteReplyProto> replies) {
             questions.add(request);
-            replies.onNext(RequestVoteReplyProto.newBuilder()
-                    .setShouldShutdown(isRemoved)
-                    .build());
+            boolean shouldShutdown =
+                    isRemoved && request.getCandidateLastEntry().getIndex() < REMOVAL_INDEX;
+            replies.onNext(RatisMessages.voteReply(request, false, 1, shouldShutdown));
             replies.onCompleted();
         }
     }
