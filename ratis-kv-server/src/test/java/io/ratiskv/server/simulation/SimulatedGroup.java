@@ -92,7 +92,8 @@ final class SimulatedGroup {
             uncommitted.subList(survives, uncommitted.size()).clear();
         }
         for (SimulatedLog voter : voters) {
-            voter.learn(term, elected);
+            voter.learn(term, voter == elected ? elected : null);
+            time.soon(COMMIT_MAX, () -> voter.hear(elected));
         }
         Entry first = new Entry(term, noCommands(), elected, numbers++);
         uncommitted.add(first);
@@ -122,7 +123,7 @@ final class SimulatedGroup {
             }
             long term = uncommitted.get(uncommitted.size() - 1).term;
             boolean ofThisTerm = entry.term == leader.term() && term == leader.term();
-            if (leader.isCut() || !majorityIsThere() || !ofThisTerm) {
+            if (leader.isCut() || !leader.leads() || !majorityIsThere() || !ofThisTerm) {
                 commitSoon(entry);
                 return;
             }

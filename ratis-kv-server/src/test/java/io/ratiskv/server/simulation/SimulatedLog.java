@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 final class SimulatedLog implements ReplicatedLog, Leadership {
     private static final Duration APPLY_MAX = Duration.ofMillis(5);
     private static final Duration TELL_MAX = Duration.ofMillis(5);
+    private static final Duration NOTICE_MAX = Duration.ofMillis(1_500);
 
     private final String id;
     private final SimulatedTime time;
@@ -35,6 +36,7 @@ final class SimulatedLog implements ReplicatedLog, Leadership {
     private long readyTerm = -1;
     private long knownCommit;
     private boolean cut;
+    private boolean candidate;
     private boolean applying;
 
     /** @param applied gets the index after each apply */
@@ -58,6 +60,10 @@ final class SimulatedLog implements ReplicatedLog, Leadership {
         return cut;
     }
 
+    boolean leads() {
+        return leader == this;
+    }
+
     long appliedIndex() {
         return appliedIndex;
     }
@@ -66,20 +72,43 @@ final class SimulatedLog implements ReplicatedLog, Leadership {
         return replica;
     }
 
-    /** Nothing reaches this member, and nothing it sends arrives, until healed. */
+    /** Cuts this member off from the others until it is healed. It may notice that, and forget its leader. */
     void cut() {
         cut = true;
+        time.soon(NOTICE_MAX, () -> {
+            if (cut) {
+                // A leader steps down within its term.
+                candidate = !leads();
+                leader = null;
+                giveUp();
+            }
+        });
     }
 
     void heal() {
         cut = false;
+        hear(group.leader());
         applySoon();
     }
 
-    /** Learns of a newer term. A leader of an older one must give up what it had under way, whatever became of it. */
-    void learn(long newTerm, SimulatedLog elected) {
+    /** Receives a heartbeat, if that member leads this member's term. */
+    void hear(SimulatedLog other) {
+        if (!cut && other.leads() && other.term == term) {
+            leader = other;
+            candidate = false;
+            applySoon();
+        }
+    }
+
+    /**
+     * Learns of a newer term. A leader of an older one must give up what it had under way, whatever became of it.
+     *
+     * @param elected null for a voter, which learns the result only from the first heartbeat
+     */
+    void learn(long newTerm, @Nullable SimulatedLog elected) {
         term = newTerm;
         leader = elected;
+        candidate = false;
         // Re-elected even: its entries may survive, but who waited gets no certain answer.
         giveUp();
         applySoon();
@@ -97,6 +126,9 @@ final class SimulatedLog implements ReplicatedLog, Leadership {
         CompletableFuture<List<byte[]>> outcome = new CompletableFuture<>();
         if (leader != this) {
             fail(outcome, new NotAppendedException(Reason.NOT_LEADER, "not the leader"));
+        } else if (readyTerm != term || time.chance(0.01)) {
+            // Ratis also refuses entries while it transfers the leadership.
+            fail(outcome, new NotAppendedException(Reason.UNAVAILABLE, "not ready"));
         } else if (time.chance(0.03)) {
             fail(outcome, new NotAppendedException(Reason.OVERLOADED, "queue full"));
         } else if (group.leader() != this) {
@@ -117,6 +149,14 @@ final class SimulatedLog implements ReplicatedLog, Leadership {
     }
 
     void applySoon() {
+        long committed = group.committedIndex();
+        // A leader, and so its followers, knows nothing new to be committed until an entry of its own term is.
+        if (!cut
+                && leader != null
+                && committed > 0
+                && group.committed(committed).term() == term) {
+            knownCommit = committed;
+        }
         if (applying || !hasNext()) {
             return;
         }
@@ -130,16 +170,12 @@ final class SimulatedLog implements ReplicatedLog, Leadership {
         });
     }
 
-    // Nothing comes from a leader of a term that this member does not know.
     private boolean hasNext() {
-        return !cut
-                && appliedIndex < group.committedIndex()
-                && group.committed(appliedIndex + 1).term() <= term;
+        return appliedIndex < knownCommit;
     }
 
     private void applyNext() {
         appliedIndex++;
-        knownCommit = appliedIndex;
         SimulatedGroup.Entry entry = group.committed(appliedIndex);
         boolean ofRaft = entry.batch().getLogTimeMs() < 0;
         List<byte[]> answers =
@@ -171,22 +207,21 @@ final class SimulatedLog implements ReplicatedLog, Leadership {
 
     @Override
     public LogStatus status() {
-        boolean leads = leader == this;
-        boolean reallyLeads = group.leader() == this;
+        boolean leads = leads();
         SimulatedLog known = leader;
         return new LogStatus(
-                leads ? LogStatus.Role.LEADER : LogStatus.Role.FOLLOWER,
+                leads ? LogStatus.Role.LEADER : candidate ? LogStatus.Role.CANDIDATE : LogStatus.Role.FOLLOWER,
                 term,
                 leads && readyTerm == term,
                 known == null ? null : known.id,
                 known == null ? null : known.id,
-                reallyLeads ? group.committedIndex() : knownCommit,
+                knownCommit,
                 appliedIndex);
     }
 
     @Override
     public LogPosition lastEntry() {
-        return new LogPosition(term, appliedIndex);
+        throw new UnsupportedOperationException("the simulation does not know which member has an uncommitted entry");
     }
 
     @Override
