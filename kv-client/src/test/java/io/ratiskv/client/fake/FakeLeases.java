@@ -82,7 +82,7 @@ public final class FakeLeases {
                     throw new Refused(ErrorCode.LEASE_NOT_FOUND);
                 }
                 ttls.remove(request.getLeaseRevoke().getId());
-                response.setLeaseRevoke(LeaseRevokeResponse.newBuilder().setRevision(1));
+                response.setLeaseRevoke(LeaseRevokeResponse.getDefaultInstance());
             }
             case LEASE_TIME_TO_LIVE ->
                 response.setLeaseTimeToLive(LeaseTimeToLiveResponse.newBuilder()

@@ -10,28 +10,69 @@ import io.ratiskv.protocol.ResolveRequest;
 import io.ratiskv.protocol.ResolveResponse;
 import io.ratiskv.protocol.Response;
 import io.ratiskv.protocol.WriteId;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** A session table as the protocol describes it. */
+/** A session table that decides as a member does, which {@code SimulatedMemberTest} verifies. */
 public final class FakeSessions {
+    private static final Duration RETENTION_DEFAULT = Duration.ofDays(1);
+
     private static final class Session {
         final long id;
         final String identity;
         long instance;
         long incarnation = 1;
-        long oldest;
+        long oldest = 1;
         long highest;
         final TreeMap<Long, Response> results = new TreeMap<>();
+        final Set<Long> pastInstances = new HashSet<>();
+        /** The start and the end of each range of sequences that an earlier incarnation has skipped. */
+        final TreeMap<Long, Long> skipped = new TreeMap<>();
+        /** The first sequence of each incarnation. */
+        final List<Long> firstSequences = new ArrayList<>(List.of(1L));
 
         Session(long id, String identity, long instance) {
             this.id = id;
             this.identity = identity;
             this.instance = instance;
+        }
+
+        long nextSequence() {
+            return Math.max(highest + 1, oldest);
+        }
+
+        void takeOver(long newInstance) {
+            long from = oldest;
+            for (long executed : results.keySet()) {
+                skipped.merge(from, executed, Math::max);
+                from = executed + 1;
+            }
+            skipped.merge(from, nextSequence(), Math::max);
+            pastInstances.add(instance);
+            instance = newInstance;
+            incarnation++;
+            firstSequences.add(nextSequence());
+        }
+
+        boolean wasSkipped(long sequence) {
+            return skipped.headMap(sequence, true).values().stream().anyMatch(end -> sequence < end);
+        }
+
+        /** Whether an incarnation cannot have executed the sequence, and never will. */
+        boolean isFenced(long writer, long sequence) {
+            boolean superseded = writer < incarnation;
+            if (wasSkipped(sequence) || (superseded && sequence >= firstSequences.get((int) writer))) {
+                return true;
+            }
+            return superseded && sequence >= oldest && !results.containsKey(sequence);
         }
     }
 
@@ -81,22 +122,28 @@ public final class FakeSessions {
             session = new Session(++lastId, request.getIdentity(), request.getInstance());
             byIdentity.put(session.identity, session);
             byId.put(session.id, session);
+        } else if (session.pastInstances.contains(request.getInstance())) {
+            throw new Refused(ErrorCode.SESSION_FENCED);
         } else if (session.instance != request.getInstance()) {
-            session.instance = request.getInstance();
-            session.incarnation++;
+            session.takeOver(request.getInstance());
         }
         return OpenSessionResponse.newBuilder()
                 .setSessionId(session.id)
                 .setIncarnation(session.incarnation)
-                .setNextSequence(session.highest + 1)
+                .setNextSequence(session.nextSequence())
+                .setRetentionMs(request.getRetentionMs() == 0 ? RETENTION_DEFAULT.toMillis() : request.getRetentionMs())
                 .addAllUnconfirmed(session.results.keySet())
                 .setWindow(window)
                 .build();
     }
 
     CloseSessionResponse close(CloseSessionRequest request) {
-        Session session = byId.remove(request.getSessionId());
+        Session session = byId.get(request.getSessionId());
         if (session != null) {
+            if (request.getIncarnation() < session.incarnation) {
+                throw new Refused(ErrorCode.SESSION_FENCED);
+            }
+            byId.remove(session.id);
             byIdentity.remove(session.identity);
         }
         return CloseSessionResponse.getDefaultInstance();
@@ -107,15 +154,17 @@ public final class FakeSessions {
         if (session == null) {
             throw new Refused(ErrorCode.SESSION_NOT_FOUND);
         }
+        if (id.getIncarnation() == session.incarnation) {
+            session.oldest = Math.max(session.oldest, id.getOldestUnanswered());
+            session.results.headMap(session.oldest).clear();
+        }
+        if (session.isFenced(id.getIncarnation(), id.getSequence())) {
+            throw new Refused(ErrorCode.SESSION_FENCED);
+        }
         Response before = session.results.get(id.getSequence());
         if (before != null) {
             return before;
         }
-        if (id.getIncarnation() < session.incarnation) {
-            throw new Refused(ErrorCode.SESSION_FENCED);
-        }
-        session.oldest = Math.max(session.oldest, id.getOldestUnanswered());
-        session.results.headMap(session.oldest).clear();
         if (id.getSequence() < session.oldest) {
             throw new Refused(ErrorCode.RESULT_DISCARDED);
         }
@@ -142,7 +191,7 @@ public final class FakeSessions {
         }
         return ResolveResponse.newBuilder()
                 .setState(
-                        request.getSequence() < session.oldest
+                        request.getSequence() < session.oldest && !session.wasSkipped(request.getSequence())
                                 ? ResolveResponse.State.CONFIRMED
                                 : ResolveResponse.State.NOT_FOUND)
                 .build();

@@ -95,7 +95,7 @@ public final class FakeStore {
     }
 
     /** What the revision did to the range, in the order of keys. */
-    synchronized List<Event> events(ByteString start, ByteString end, long at) {
+    public synchronized List<Event> events(ByteString start, ByteString end, long at) {
         NavigableMap<ByteString, KeyValue> before = within(at(at - 1), start, end);
         NavigableMap<ByteString, KeyValue> after = within(at(at), start, end);
         List<Event> events = new ArrayList<>();
@@ -244,6 +244,7 @@ public final class FakeStore {
                         .setMessage(request.getBodyCase().name()));
         }
         if (request.hasLeaseRevoke()) {
+            response.getLeaseRevokeBuilder().setRevision(revision);
             queues.leaseEnded(request.getLeaseRevoke().getId());
         }
         if (request.hasWriteId()) {

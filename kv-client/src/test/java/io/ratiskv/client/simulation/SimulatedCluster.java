@@ -42,6 +42,9 @@ final class SimulatedCluster {
     /** The bytes of all frames in both directions. */
     long bytes;
 
+    /** The committed entries, including the first of each leader. */
+    long entries;
+
     int proposedPuts;
     int reads;
 
@@ -109,12 +112,16 @@ final class SimulatedCluster {
             time.outside(electionNanos, () -> {
                 leader = healthy().toList().get(random.nextInt(members.size() - 1));
                 healthy().forEach(other -> other.follow(leader));
+                // It learns of the new leader unless the write of its term hangs too.
+                if (how == Failure.DISK_HANGS && random.nextBoolean()) {
+                    member.follow(leader);
+                }
+                committed();
             });
         }
         time.outside(electionNanos + absentNanos, () -> {
             member.follow(leader);
             member.recover();
-            member.sendEvents();
         });
     }
 
@@ -146,8 +153,13 @@ final class SimulatedCluster {
                     write,
                     response.getLeaseKeepAlive().getTtlMs(i));
         }
-        healthy().forEach(SimulatedMember::sendEvents);
+        committed();
         return response;
+    }
+
+    private void committed() {
+        entries++;
+        members.forEach(SimulatedMember::applyCommitted);
     }
 
     /** A lease expires at the earliest moment that the protocol permits. */

@@ -3,57 +3,79 @@ package io.ratiskv.client.simulation;
 import static io.ratiskv.client.simulation.SimulatedThread.MILLI;
 import static io.ratiskv.client.simulation.SimulatedThread.SECOND;
 
+import io.ratiskv.protocol.CancelResponse;
 import io.ratiskv.protocol.Error;
 import io.ratiskv.protocol.ErrorCode;
-import io.ratiskv.protocol.Event;
-import io.ratiskv.protocol.KeyValue;
 import io.ratiskv.protocol.LeaderHint;
+import io.ratiskv.protocol.Member;
 import io.ratiskv.protocol.Request;
 import io.ratiskv.protocol.Response;
 import io.ratiskv.protocol.StatusResponse;
 import io.ratiskv.protocol.Topology;
+import io.ratiskv.protocol.TunnelResponse;
 import io.ratiskv.protocol.WatchControlRequest;
 import io.ratiskv.protocol.WatchControlResponse;
-import io.ratiskv.protocol.WatchResponse;
 import io.ratiskv.protocol.Welcome;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Speaks the protocol for one member of a {@link SimulatedCluster}. */
+/**
+ * Speaks the protocol for one member of a {@link SimulatedCluster}, as a real member with the default settings does.
+ * {@link SimulatedMemberTest} compares the two.
+ */
 final class SimulatedMember {
     enum Failure {
         /** Its connections are reset, and new ones are refused. */
         KILLED,
         /** It accepts connections, and reads nothing until it recovers. */
         FROZEN,
-        /** It responds to pings, and holds other requests until it notices that it has no majority. */
+        /** It responds to pings, refuses reads, and holds writes until it notices that it has no majority. */
         CUT_OFF,
-        /** It responds to pings, and holds other requests until their deadlines. */
+        /** It responds to pings and holds writes. It serves reads until the others commit an entry, then holds them. */
         DISK_HANGS
     }
 
     private static final long STEP_DOWN_NANOS = 2 * SECOND;
 
+    /** {@code read.confirm-timeout} */
+    private static final long CONFIRM_NANOS = SECOND;
+
+    /** {@code watch.leaderless} */
+    private static final long LEADERLESS_NANOS = 5 * SECOND;
+
+    private static final int DEADLINE_MILLIS_DEFAULT = 5_000;
+    private static final int DEADLINE_MILLIS_MAX = 60_000;
+    private static final int RETRY_AFTER_MILLIS = 50;
+
     final String address;
+    private final String id;
     private final SimulatedThread time;
     private final SimulatedCluster cluster;
-    private final List<SimulatedSocket> sockets = new ArrayList<>();
-    private final List<Runnable> unread = new ArrayList<>();
+    private final List<ClientLink> links = new ArrayList<>();
+    private final Map<ClientLink, Tunnel> tunnels = new HashMap<>();
+    /** The topology that was sent last to each client that follows it. */
+    private final Map<ClientLink, Topology> announced = new LinkedHashMap<>();
+    /** What waits for this member to recover. */
+    private final List<Runnable> held = new ArrayList<>();
+
     private final Set<Pending> pending = new LinkedHashSet<>();
-    /** The revision up to which each watch has been sent. */
-    private final Map<Pending, Long> watches = new LinkedHashMap<>();
+    private final List<SimulatedWatch> watches = new ArrayList<>();
 
     private @Nullable Failure failure;
     private @Nullable SimulatedMember leader;
+    private long appliedEntries;
+    /** Since when it knows no leader, or applies none of its entries; -1 if it does. */
+    private long leaderlessSinceNanos = -1;
 
     SimulatedMember(int number, SimulatedThread time, SimulatedCluster cluster) {
+        this.id = "n" + number;
         this.address = "127.0.0.1:" + number;
         this.time = time;
         this.cluster = cluster;
@@ -64,15 +86,20 @@ final class SimulatedMember {
         final Request request;
         final long sentNanos;
         final long arrivedNanos = time.now();
-        private final SimulatedSocket socket;
+        private final ClientLink link;
         private final boolean responseLost;
         private boolean proposed;
+        private boolean watching;
 
-        private Pending(SimulatedSocket socket, Request request, long sentNanos) {
-            this.socket = socket;
+        private Pending(ClientLink link, Request request, long sentNanos) {
+            this.link = link;
             this.request = request;
             this.sentNanos = sentNanos;
             this.responseLost = !request.hasHello() && cluster.happens(cluster.lostShare);
+        }
+
+        boolean isOpen() {
+            return pending.contains(this) && link.isOpen();
         }
 
         void answer(Response.Builder response) {
@@ -81,18 +108,59 @@ final class SimulatedMember {
             }
         }
 
-        private void send(Response.Builder response) {
+        void send(Response.Builder response) {
             Response frame = response.setRequestId(request.getRequestId()).build();
             if (!responseLost) {
-                whenRunning(() -> socket.respond(frame, () -> cluster.onHandled.accept(this, frame)));
+                whenRunning(() -> link.respond(frame, () -> cluster.onHandled.accept(this, frame)));
             }
         }
 
         private void refuse(ErrorCode code) {
-            answer(Response.newBuilder()
-                    .setError(Error.newBuilder()
-                            .setCode(proposed ? ErrorCode.OUTCOME_UNKNOWN : code)
-                            .setLeader(hint())));
+            Error.Builder error = Error.newBuilder().setCode(code).setMessage("simulated");
+            if (code == ErrorCode.NOT_LEADER) {
+                error.setLeader(hint());
+            } else if (code == ErrorCode.OVERLOADED || (code == ErrorCode.UNAVAILABLE && !watching)) {
+                error.setRetryAfterMs(RETRY_AFTER_MILLIS);
+            }
+            answer(Response.newBuilder().setError(error));
+        }
+
+        private void expire() {
+            if (!watching) {
+                refuse(proposed ? ErrorCode.OUTCOME_UNKNOWN : ErrorCode.DEADLINE_EXCEEDED);
+            }
+        }
+    }
+
+    /** The connection from this member to another, to which it relays the frames of a client. */
+    private final class Tunnel implements ClientLink {
+        private final ClientLink client;
+        private final SimulatedMember target;
+
+        Tunnel(ClientLink client, SimulatedMember target) {
+            this.client = client;
+            this.target = target;
+        }
+
+        void relay(Runnable frame) {
+            if (failure != Failure.CUT_OFF && target.failure != Failure.CUT_OFF) {
+                whenRunning(frame);
+            }
+        }
+
+        @Override
+        public void respond(Response response, Runnable handled) {
+            relay(() -> client.respond(response, handled));
+        }
+
+        @Override
+        public void reset() {
+            client.reset();
+        }
+
+        @Override
+        public boolean isOpen() {
+            return client.isOpen();
         }
     }
 
@@ -115,33 +183,77 @@ final class SimulatedMember {
 
     void recover() {
         failure = null;
-        unread.forEach(Runnable::run);
-        unread.clear();
+        applyCommitted();
+        held.forEach(Runnable::run);
+        held.clear();
     }
 
     void follow(@Nullable SimulatedMember newLeader) {
         leader = newLeader;
-        List.copyOf(pending).forEach(held -> held.refuse(ErrorCode.NO_LEADER));
+        List.copyOf(pending).stream()
+                .filter(asked -> asked.proposed)
+                .forEach(write -> write.refuse(ErrorCode.OUTCOME_UNKNOWN));
+        Topology now = topology();
+        announced.keySet().removeIf(link -> !link.isOpen());
+        announced.replaceAll((link, known) -> {
+            if (!known.equals(now)) {
+                whenRunning(() ->
+                        link.respond(Response.newBuilder().setTopology(now).build(), () -> {}));
+            }
+            return now;
+        });
+        checkLeaderless();
+    }
+
+    /** Applies the cluster's entries, if it can. */
+    void applyCommitted() {
+        watches.removeIf(watch -> !watch.asked.isOpen());
+        if (isHealthy()) {
+            appliedEntries = cluster.entries;
+            watches.forEach(watch -> watch.applied(cluster.store.revision()));
+        }
+        checkLeaderless();
+    }
+
+    private boolean lags() {
+        return failure == Failure.DISK_HANGS && appliedEntries < cluster.entries;
+    }
+
+    private void checkLeaderless() {
+        if (leader != null && (leader == this || !lags())) {
+            leaderlessSinceNanos = -1;
+        } else if (leaderlessSinceNanos < 0) {
+            long since = time.now();
+            leaderlessSinceNanos = since;
+            time.outside(LEADERLESS_NANOS, () -> {
+                if (leaderlessSinceNanos == since) {
+                    watches.forEach(watch -> watch.asked.refuse(ErrorCode.UNAVAILABLE));
+                }
+            });
+        }
     }
 
     void resetConnections() {
-        sockets.forEach(SimulatedSocket::reset);
-        sockets.clear();
+        links.forEach(ClientLink::reset);
+        links.clear();
     }
 
-    boolean accept(SimulatedSocket socket) {
-        return failure != Failure.KILLED && sockets.add(socket);
+    boolean accept(ClientLink link) {
+        return failure != Failure.KILLED && links.add(link);
     }
 
-    void receive(SimulatedSocket socket, Request request, long sentNanos) {
-        if (request.hasHello() || !cluster.happens(cluster.lostShare)) {
-            whenRunning(() -> serve(new Pending(socket, request, sentNanos)));
+    void receive(ClientLink link, Request request, long sentNanos) {
+        Tunnel tunnel = tunnels.get(link);
+        if (tunnel != null) {
+            tunnel.relay(() -> tunnel.target.receive(tunnel, request, sentNanos));
+        } else if (request.hasHello() || !cluster.happens(cluster.lostShare)) {
+            whenRunning(() -> serve(new Pending(link, request, sentNanos)));
         }
     }
 
     private void whenRunning(Runnable task) {
         if (failure == Failure.FROZEN) {
-            unread.add(task);
+            held.add(task);
         } else {
             task.run();
         }
@@ -150,24 +262,37 @@ final class SimulatedMember {
     private void serve(Pending asked) {
         Request request = asked.request;
         pending.add(asked);
-        if (request.getDeadlineMs() > 0) {
-            time.outside(request.getDeadlineMs() * MILLI, () -> asked.refuse(ErrorCode.DEADLINE_EXCEEDED));
-        }
+        int deadlineMillis = request.getDeadlineMs() == 0 ? DEADLINE_MILLIS_DEFAULT : request.getDeadlineMs();
+        time.outside(Math.min(deadlineMillis, DEADLINE_MILLIS_MAX) * MILLI, asked::expire);
         if (request.hasHello()) {
-            asked.answer(Response.newBuilder().setWelcome(welcome()));
+            if (request.getHello().getFollowsTopology()) {
+                announced.put(asked.link, topology());
+            }
+            asked.answer(Response.newBuilder().setWelcome(welcome().setOpensTunnels(true)));
         } else if (request.hasStatus() && !request.getStatus().getFresh()) {
             if (!cluster.withholdsStatus) {
-                asked.answer(status());
+                asked.answer(status(asked));
             }
+        } else if (request.hasCancel()) {
+            asked.answer(Response.newBuilder().setCancel(CancelResponse.getDefaultInstance()));
+        } else if (cluster.happens(cluster.refusedShare)) {
+            asked.refuse(ErrorCode.OVERLOADED);
+        } else if (request.hasTunnel()) {
+            tunnel(asked);
         } else if (request.hasWatchControl()) {
             control(asked);
         } else if (leader == null) {
             asked.refuse(ErrorCode.NO_LEADER);
-        } else if (cluster.happens(cluster.refusedShare)) {
-            asked.refuse(ErrorCode.OVERLOADED);
-        } else if (request.hasStatus() || request.hasRange() || request.hasWatch()) {
+        } else if (request.hasStatus() || request.hasRange() || request.hasResolve()) {
             cluster.reads += request.hasRange() ? 1 : 0;
-            time.outside(cluster.readNanos, () -> read(asked));
+            whenFresh(asked, leader, () -> asked.answer(read(asked)));
+        } else if (request.hasWatch()) {
+            SimulatedWatch watch = new SimulatedWatch(asked, time, cluster.store);
+            watches.add(watch);
+            whenFresh(asked, leader, () -> {
+                asked.watching = true;
+                watch.create();
+            });
         } else if (leader != this) {
             asked.refuse(ErrorCode.NOT_LEADER);
         } else {
@@ -178,81 +303,116 @@ final class SimulatedMember {
         }
     }
 
-    private void read(Pending asked) {
-        if (!isHealthy() || !cluster.leader().isHealthy()) {
-            return;
+    /** A read index needs the network but no disk. The read then waits until this member has applied it. */
+    private void whenFresh(Pending asked, SimulatedMember ownLeader, Runnable read) {
+        if (isSilentToMembers() || ownLeader.isSilentToMembers()) {
+            time.outside(CONFIRM_NANOS, () -> asked.refuse(ErrorCode.UNAVAILABLE));
+        } else if (ownLeader.failure == Failure.KILLED || ownLeader != cluster.leader()) {
+            asked.refuse(ErrorCode.UNAVAILABLE);
+        } else {
+            Runnable unlessEnded = () -> {
+                if (asked.isOpen()) {
+                    read.run();
+                }
+            };
+            if (lags()) {
+                held.add(unlessEnded);
+            } else {
+                time.outside(cluster.readNanos, unlessEnded);
+            }
         }
-        if (!asked.request.hasWatch()) {
-            asked.answer(asked.request.hasStatus() ? status() : cluster.store.serve(asked.request).toBuilder());
-        } else if (pending.remove(asked)) {
-            long start = asked.request.getWatch().getStartRevision();
-            long position = start == 0 ? cluster.store.revision() : start - 1;
-            watches.put(asked, position);
-            asked.send(frame(WatchResponse.Kind.CREATED, position));
-            sendEvents();
-        }
+    }
+
+    private boolean isSilentToMembers() {
+        return failure == Failure.FROZEN || failure == Failure.CUT_OFF;
+    }
+
+    private Response.Builder read(Pending asked) {
+        return asked.request.hasStatus() ? status(asked) : cluster.store.serve(asked.request).toBuilder();
     }
 
     private void control(Pending asked) {
         WatchControlRequest control = asked.request.getWatchControl();
-        Optional<Pending> watch = watches.keySet().stream()
-                .filter(one -> one.socket.equals(asked.socket) && one.request.getRequestId() == control.getWatch())
+        Optional<SimulatedWatch> watch = watches.stream()
+                .filter(one -> one.asked.isOpen()
+                        && one.asked.link.equals(asked.link)
+                        && one.asked.request.getRequestId() == control.getWatch())
                 .findAny();
-        if (control.getCancel()) {
-            watch.ifPresent(watches::remove);
-        } else if (control.getProgress()) {
-            watch.ifPresent(
-                    one -> one.send(frame(WatchResponse.Kind.PROGRESS, Objects.requireNonNull(watches.get(one)))));
-        }
+        watch.ifPresent(one -> one.control(control));
         asked.answer(Response.newBuilder()
                 .setWatchControl(WatchControlResponse.newBuilder().setFound(watch.isPresent())));
     }
 
-    /** Sends one event for each new revision. */
-    void sendEvents() {
-        watches.keySet().removeIf(watch -> !watch.socket.isOpen());
-        watches.replaceAll((watch, position) -> {
-            for (long revision = position + 1; revision <= cluster.store.revision(); revision++) {
-                Response.Builder frame = frame(WatchResponse.Kind.EVENTS, revision);
-                frame.getWatchBuilder()
-                        .addEvents(Event.newBuilder()
-                                .setKv(KeyValue.newBuilder()
-                                        .setKey(watch.request.getWatch().getKey())
-                                        .setModRevision(revision)));
-                watch.send(frame);
+    private void tunnel(Pending asked) {
+        SimulatedMember target = cluster.members.stream()
+                .filter(member ->
+                        member.address.equals(asked.request.getTunnel().getClientAddress()))
+                .findAny()
+                .orElseThrow();
+        boolean silent = isSilentToMembers() || target.isSilentToMembers();
+        boolean reachable = !silent && target.failure != Failure.KILLED;
+        TunnelResponse.Builder response = TunnelResponse.newBuilder();
+        if (asked.request.getTunnel().getProbe()) {
+            response.setObstacle(reachable ? "" : "member " + id + " cannot reach it either");
+            time.outside(
+                    silent ? CONFIRM_NANOS : 0,
+                    () -> asked.answer(Response.newBuilder().setTunnel(response)));
+        } else if (reachable) {
+            Tunnel tunnel = new Tunnel(asked.link, target);
+            tunnels.put(asked.link, tunnel);
+            target.accept(tunnel);
+            if (announced.remove(asked.link) != null) {
+                target.announced.put(tunnel, target.topology());
             }
-            return cluster.store.revision();
-        });
-    }
-
-    private static Response.Builder frame(WatchResponse.Kind kind, long revision) {
-        return Response.newBuilder()
-                .setContinues(true)
-                .setWatch(WatchResponse.newBuilder().setKind(kind).setRevision(revision));
+            asked.answer(Response.newBuilder()
+                    .setTunnel(response.setWelcome(target.welcome().setTunneled(true))));
+        } else {
+            asked.refuse(ErrorCode.UNAVAILABLE);
+        }
     }
 
     private Welcome.Builder welcome() {
-        Topology.Builder topology =
-                Topology.newBuilder().setHistoryId("simulated").setHasLeader(leader != null);
-        cluster.members.forEach(member -> topology.addMembersBuilder().setClientAddress(member.address));
         return Welcome.newBuilder()
                 .setVersion(1)
-                .setMemberId(address)
+                .setClusterId("simulated")
+                .setMemberId(id)
+                .setIncarnation("1")
                 .setLeader(hint())
-                .setTopology(topology);
+                .setFrameBytesMax(1536 * 1024)
+                .setKeyBytesMax(16_384)
+                .setTxnOperationsMax(128)
+                .setInFlightMax(1_024)
+                .setCancelsReads(true)
+                .setSkipsDeletedKeys(true)
+                .setAcceptsJwt(true)
+                .setTopology(topology());
     }
 
-    private Response.Builder status() {
-        StatusResponse.Builder status =
-                StatusResponse.newBuilder().setMemberId(address).setLeaderId(hint().getClientAddress());
-        cluster.members.forEach(
-                member -> status.addMembersBuilder().setId(member.address).setClientAddress(member.address));
+    private Topology topology() {
+        Topology.Builder topology =
+                Topology.newBuilder().setHistoryId("simulated").setHasLeader(leader != null);
+        cluster.members.forEach(member -> topology.addMembers(Member.newBuilder()
+                .setId(member.id)
+                .setIncarnation("1")
+                .setRaftAddress(member.id + ":7200")
+                .setClientAddress(member.address)));
+        return topology.build();
+    }
+
+    private Response.Builder status(Pending asked) {
+        StatusResponse.Builder status = StatusResponse.newBuilder().setMemberId(id);
+        if (!asked.request.getStatus().getBrief()) {
+            status.setLeaderId(hint().getMemberId()).addAllMembers(topology().getMembersList());
+        }
         return Response.newBuilder().setStatus(status);
     }
 
     private LeaderHint hint() {
-        return LeaderHint.newBuilder()
-                .setClientAddress(leader == null ? "" : leader.address)
-                .build();
+        return leader == null
+                ? LeaderHint.getDefaultInstance()
+                : LeaderHint.newBuilder()
+                        .setMemberId(leader.id)
+                        .setClientAddress(leader.address)
+                        .build();
     }
 }

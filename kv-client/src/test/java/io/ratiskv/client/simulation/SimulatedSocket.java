@@ -22,7 +22,7 @@ import java.net.SocketAddress;
 import java.nio.ByteBuffer;
 
 /** A connection to a simulated member. It delivers bytes in order, with the cluster's delay and bandwidth. */
-final class SimulatedSocket extends AbstractChannel {
+final class SimulatedSocket extends AbstractChannel implements ClientLink {
     private static final int SEGMENT_BYTES = 8 * 1024;
 
     private final SimulatedThread time;
@@ -51,14 +51,14 @@ final class SimulatedSocket extends AbstractChannel {
         return cluster.members.get(address.getPort() - 1);
     }
 
-    /** Discards the data in transit, and closes the connection from the member's side. */
-    void reset() {
+    @Override
+    public void reset() {
         broken = true;
         atClient(cluster.oneWayNanos, this::close);
     }
 
-    /** Sends a frame, and runs {@code handled} when the client has read it. */
-    void respond(Response response, Runnable handled) {
+    @Override
+    public void respond(Response response, Runnable handled) {
         byte[] body = response.toByteArray();
         byte[] frame = ByteBuffer.allocate(Integer.BYTES + body.length)
                 .putInt(body.length)
