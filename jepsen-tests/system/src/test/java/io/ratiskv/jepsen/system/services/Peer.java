@@ -1,12 +1,11 @@
 package io.ratiskv.jepsen.system.services;
 
-import static io.ratiskv.testing.Timeouts.TIMEOUT;
-
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.http.client.SimpleClientHttpRequestFactory;
 import org.springframework.web.client.RestClient;
@@ -29,7 +28,8 @@ final class Peer {
 
     RestClient.Builder client() {
         SimpleClientHttpRequestFactory requests = new SimpleClientHttpRequestFactory();
-        requests.setReadTimeout(TIMEOUT);
+        // Not the tests' shared timeout, because a service runs without their fixtures.
+        requests.setReadTimeout(Duration.ofSeconds(30));
         return RestClient.builder().requestFactory(requests);
     }
 }
