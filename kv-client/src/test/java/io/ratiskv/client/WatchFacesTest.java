@@ -331,6 +331,6 @@ class WatchFacesTest {
         await().until(() -> member.seen().stream()
                 .anyMatch(request -> request.getWatchControl().getCancel()));
         await().until(() -> member.watches().open() == 0);
-        assertThat(uncaught).hasSize(1);
+        await().untilAsserted(() -> assertThat(uncaught).hasSize(1));
     }
 }
