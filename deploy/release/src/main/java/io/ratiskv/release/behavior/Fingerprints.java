@@ -49,7 +49,8 @@ final class Fingerprints {
     private static final Set<String> DESCRIPTIONS = Set.of("as", "describedAs", "withFailMessage");
 
     /** The name and the arguments of a call that does nothing but replace a default timeout. */
-    private static final String SETS_TIMEOUT = "(?i)(atMost|\\w*timeout|\\w*deadline) [^>]+|set.*election-timeout-.*";
+    private static final String SETS_TIMEOUT =
+            "(?i)(atMost|\\w*timeout|\\w*deadline) [^>]+|set.*election-timeout-.*|\\w*ElectionTimeouts ";
 
     /** The package and the name of a method whose arguments are expected values. */
     private static final String EXPECTS = "org.assertj.* (?!assertThat|.*Within).*";
@@ -123,7 +124,7 @@ final class Fingerprints {
             return variable.getInitializer() != null && isDuration(new TreePath(path, variable.getInitializer()));
         }
         return path.getLeaf() instanceof LiteralTree literal
-                ? String.valueOf(literal.getValue()).matches("(\\S+=)?[1-9]\\d*(ms|s|m|h)")
+                ? String.valueOf(literal.getValue()).matches("(\\S+[=:])?[1-9]\\d*(ms|s|m|h)}?")
                 : typeOf(path).matches("java.time.Duration|.*\\.TimeUnit")
                         && !path.getLeaf().toString().endsWith("ZERO");
     }

@@ -53,6 +53,7 @@ class FingerprintsTest {
             interface Store {
                 Store deadline(Duration deadline);
                 Store setting(String name, String value);
+                Store longElectionTimeouts();
                 Store start(String... options);
                 Store delay(Duration delay);
                 Duration grant(Duration timeToLive);
@@ -114,9 +115,11 @@ class FingerprintsTest {
             .deadline(Duration.ofSeconds(13))             | ''
             14s                                           | 1m
             .setting("raft.election-timeout-min", "14s")  | ''
+            .setting("raft.election-timeout-min", "14s")  | .longElectionTimeouts()
             "--ttl=15s"                                   | "--ttl=60s", "--raft.election-timeout-min=5s"
             (19)                                          | (60)
             24s                                           | 10m
+            24s                                           | ${checkout.timeout:10m}
             (25)                                          | (60)
             (26)                                          | (60)
             @Test                                         | @Tag("real-time") @Timeout(900) @Test
