@@ -23,6 +23,7 @@ class AbsentVoterIT {
     @BeforeEach
     void write_without_a_follower(@TempDir Path root) throws Exception {
         group = new LocalGroup(root, 3);
+        group.toleratePauses();
         group.retainLog();
         List<String> all = List.of("n1", "n2", "n3");
         for (String id : all) {
@@ -55,6 +56,8 @@ class AbsentVoterIT {
     void a_returning_voter_catches_up_from_the_log_of_a_new_leader_which_then_purges_it() throws Exception {
         group.stop(leader);
         group.start(absent);
+        // Saves the wait for the long election timeout.
+        group.member(other).handOver().standInPlaceOf(leader);
 
         group.awaitAllApplied();
 

@@ -28,6 +28,7 @@ class DamagedSnapshotIT {
     @Test
     void a_leader_replaces_a_damaged_snapshot_before_it_sends_one() throws Exception {
         try (LocalGroup group = new LocalGroup(root, 3)) {
+            group.electOnlyN1();
             group.start("n1");
             group.start("n2");
             flipBit(largest(snapshotThatReplacesTheLog(group), "MANIFEST-.*"));

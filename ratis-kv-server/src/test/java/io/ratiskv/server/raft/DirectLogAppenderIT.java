@@ -43,6 +43,7 @@ class DirectLogAppenderIT {
 
     @Test
     void entries_up_to_the_maximum_size_use_direct_connections_instead_of_grpc() throws Exception {
+        group.electOnlyN1();
         startAll();
         received.awaitDirect(group, IDS.size() - 1);
         received.overGrpc.set(0);
@@ -56,6 +57,7 @@ class DirectLogAppenderIT {
 
     @Test
     void reconnecting_under_load_causes_no_failed_write_no_election_and_no_snapshot_transfer() throws Exception {
+        group.toleratePauses();
         AtomicInteger snapshots = new AtomicInteger();
         IDS.forEach(id -> group.give(id, new RaftParts() {
             @Override
@@ -145,6 +147,7 @@ class DirectLogAppenderIT {
 
     @Test
     void a_leader_with_direct_connections_disabled_sends_entries_over_grpc() throws Exception {
+        group.electOnlyN1();
         group.useGrpcAlone();
         startAll();
         await("no entry over connections of our own")

@@ -29,7 +29,6 @@ import org.apache.ratis.util.ExitUtils;
 import org.awaitility.core.ConditionFactory;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -38,6 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
  * why it cannot.
  */
 class DivisionWatchdogIT {
+    private static final Duration ELECTION_TIMEOUT = Duration.ofMillis(800);
 
     @TempDir
     Path root;
@@ -48,14 +48,14 @@ class DivisionWatchdogIT {
     private final List<String> faults = new CopyOnWriteArrayList<>();
     private final List<RatisMember> members = new ArrayList<>();
 
-    @BeforeEach
-    void three_members_elect_a_leader() throws Exception {
+    /** Starts three members and waits for a leader; n0 has the short election timeout. */
+    private void startGroup(Duration timeoutOfOthers) throws Exception {
         ExitUtils.disableSystemExit();
         List<MemberAddresses> all = IntStream.range(0, 3)
                 .mapToObj(i -> new MemberAddresses("n" + i, "127.0.0.1:" + FreePorts.free(), "127.0.0.1:1"))
                 .toList();
         for (MemberAddresses one : all) {
-            members.add(start(one, all));
+            members.add(start(one, all, members.isEmpty() ? ELECTION_TIMEOUT : timeoutOfOthers));
         }
         eventually().until(this::isLed);
         for (RatisMember member : members) {
@@ -64,8 +64,8 @@ class DivisionWatchdogIT {
         }
     }
 
-    private RatisMember start(MemberAddresses one, List<MemberAddresses> all) throws IOException {
-        return RatisSetup.of(one, all, Duration.ofMillis(800))
+    private RatisMember start(MemberAddresses one, List<MemberAddresses> all, Duration timeout) throws IOException {
+        return RatisSetup.of(one, all, timeout)
                 .cluster(cluster)
                 .onFault((sentence, cause) -> faults.add(sentence))
                 .start(DataDirectory.open(root.resolve(one.id()), cluster, one.id()));
@@ -90,6 +90,7 @@ class DivisionWatchdogIT {
 
     @Test
     void survivors_that_could_not_write_their_votes_elect_a_leader_once_they_can() throws Exception {
+        startGroup(ELECTION_TIMEOUT);
         RatisMember leader = leader();
         members.remove(leader);
         for (RatisMember survivor : members) {
@@ -108,6 +109,7 @@ class DivisionWatchdogIT {
 
     @Test
     void a_term_that_could_not_be_written_is_written_once_it_can() throws Exception {
+        startGroup(ELECTION_TIMEOUT);
         RatisMember leader = leader();
         RatisMember follower =
                 members.stream().filter(m -> m != leader).findFirst().orElseThrow();
@@ -123,6 +125,7 @@ class DivisionWatchdogIT {
 
     @Test
     void a_dead_election_timer_of_a_follower_is_restarted_without_a_leader_change() throws Exception {
+        startGroup(ScriptedGroup.NO_ELECTIONS);
         RatisMember leader = leader();
         long term = leader.log().status().term();
         RatisMember follower =
@@ -139,6 +142,7 @@ class DivisionWatchdogIT {
 
     @Test
     void a_leader_whose_commit_thread_has_died_triggers_a_new_election() throws Exception {
+        startGroup(ELECTION_TIMEOUT);
         RatisMember leader = leader();
         long term = leader.log().status().term();
 
@@ -151,6 +155,7 @@ class DivisionWatchdogIT {
 
     @Test
     void a_member_whose_log_worker_has_died_stops_with_an_explanatory_fault() throws Exception {
+        startGroup(ScriptedGroup.NO_ELECTIONS);
         assertThat(members.get(0).stopped()).isFalse();
         // An interrupt during a write is reported as a failure of the disk, so the log must be idle.
         long last = leader().division().getRaftLog().getNextIndex() - 1;
@@ -164,6 +169,7 @@ class DivisionWatchdogIT {
 
     @Test
     void a_member_whose_removal_is_reported_after_its_group_has_closed_leaves_without_a_fault() throws Exception {
+        startGroup(ELECTION_TIMEOUT);
         RaftServer.Division division = members.get(0).division();
         AtomicBoolean reported = new AtomicBoolean();
         DivisionWatchdog.Departure reportedLate = new DivisionWatchdog.Departure() {

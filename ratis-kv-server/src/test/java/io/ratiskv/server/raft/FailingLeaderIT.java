@@ -17,15 +17,19 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
+import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.thirdparty.io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import org.apache.ratis.thirdparty.io.grpc.Metadata;
 import org.apache.ratis.thirdparty.io.grpc.ServerCall;
 import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
+import org.apache.ratis.util.TimeDuration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -39,6 +43,7 @@ class FailingLeaderIT {
     @Test
     void a_leader_that_cannot_read_an_entry_for_a_follower_stops_once_the_others_are_a_majority() throws Exception {
         try (LocalGroup group = new LocalGroup(root, 3)) {
+            group.electOnlyN1();
             for (String id : IDS) {
                 group.start(id);
             }
@@ -66,8 +71,19 @@ class FailingLeaderIT {
 
     @Test
     void while_a_member_is_being_added_a_leader_can_resign_to_the_preferred_member_or_step_down() throws Exception {
+        // A leader hands over only to a follower that has responded within its own election timeout.
+        RaftParts longElectionTimeouts = new RaftParts() {
+            @Override
+            public RaftProperties settings(RaftProperties safe) {
+                long millis = LocalGroup.LONG_ELECTION_TIMEOUT.toMillis();
+                RaftServerConfigKeys.Rpc.setTimeoutMin(safe, TimeDuration.valueOf(millis, TimeUnit.MILLISECONDS));
+                RaftServerConfigKeys.Rpc.setTimeoutMax(safe, TimeDuration.valueOf(2 * millis, TimeUnit.MILLISECONDS));
+                return safe;
+            }
+        };
         try (LocalGroup group = new LocalGroup(root, 3)) {
             for (String id : IDS) {
+                group.give(id, longElectionTimeouts);
                 group.start(id);
             }
             GroupMember absent = group.startOutside("n4");
@@ -79,7 +95,7 @@ class FailingLeaderIT {
             leader.handOver().prefers(preferred::equals);
             beginAdding(leader, absent);
 
-            assertThat(leader.handOver().toAnother()).isTrue();
+            assertThat(leader.handOver().to(id -> true, TIMEOUT)).isTrue();
             await().until(group::leader, preferred::equals);
 
             RatisMember successor = group.member(preferred);
@@ -110,6 +126,7 @@ class FailingLeaderIT {
     @Test
     void a_hung_read_of_the_log_is_work_without_progress_and_does_not_prevent_a_resignation() throws Exception {
         try (LocalGroup group = new LocalGroup(root, 3)) {
+            group.toleratePauses();
             for (String id : IDS) {
                 group.start(id);
             }
@@ -165,6 +182,7 @@ class FailingLeaderIT {
             }
         };
         try (LocalGroup group = new LocalGroup(root, 3)) {
+            group.electOnlyN1();
             for (String id : IDS) {
                 group.give(id, parts);
                 group.start(id);
@@ -195,6 +213,7 @@ class FailingLeaderIT {
     void a_leader_whose_heartbeats_arrive_but_whose_entries_do_not_can_resign() throws Exception {
         EntryLoss loss = new EntryLoss();
         try (LocalGroup group = new LocalGroup(root, 3)) {
+            group.toleratePauses();
             for (String id : IDS) {
                 group.give(id, loss);
                 group.start(id);

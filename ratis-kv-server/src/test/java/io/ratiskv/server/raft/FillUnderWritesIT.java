@@ -38,6 +38,7 @@ class FillUnderWritesIT {
     @Test
     void a_follower_catches_up_from_the_first_snapshot_sent_although_newer_ones_are_taken() throws Exception {
         try (LocalGroup group = new LocalGroup(root, 3)) {
+            group.electOnlyN1();
             group.start("n1");
             group.start("n2");
             writeAndTakeSnapshots(group, 3);
@@ -60,6 +61,7 @@ class FillUnderWritesIT {
     @Test
     void a_new_leader_restarts_the_transfer_and_nothing_is_left_of_the_interrupted_one() throws Exception {
         try (LocalGroup group = new LocalGroup(root, 3)) {
+            group.toleratePauses();
             group.start("n1");
             group.start("n2");
             writeAndTakeSnapshots(group, 3);
@@ -85,6 +87,7 @@ class FillUnderWritesIT {
     @Test
     void if_the_log_is_dropped_during_a_transfer_the_next_round_carries_only_new_tables() throws Exception {
         try (LocalGroup group = new LocalGroup(root, 3)) {
+            group.electOnlyN1();
             group.start("n1");
             group.start("n2");
             writeAndTakeSnapshots(group, 1);

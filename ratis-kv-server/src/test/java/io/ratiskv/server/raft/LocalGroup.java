@@ -32,6 +32,9 @@ final class LocalGroup implements AutoCloseable {
     /** The shortest. */
     static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(1);
 
+    /** An election timeout that outlasts a busy machine and the random pauses of the JVM. */
+    static final Duration LONG_ELECTION_TIMEOUT = Duration.ofSeconds(3);
+
     /** Largest entry, and so largest message of entries. */
     static final int ENTRY_BYTES_MAX = 64 << 10;
 
@@ -46,7 +49,7 @@ final class LocalGroup implements AutoCloseable {
     private final Map<String, RaftParts> parts = new HashMap<>();
     private boolean direct = true;
     private int entriesKept;
-    private boolean onlyN1Stands;
+    private Duration timeoutOfOthers = ELECTION_TIMEOUT;
 
     private record Running(DataDirectory directory, RatisMember member) {}
 
@@ -63,7 +66,7 @@ final class LocalGroup implements AutoCloseable {
         List<MemberAddresses> founders =
                 outside.stream().anyMatch(other -> other.id().equals(id)) ? List.of() : members;
         RaftMemberConfig.Bind bind = new RaftMemberConfig.Bind("127.0.0.1", raftPort(id), certificates.get(id), direct);
-        Duration electionTimeout = onlyN1Stands && !id.equals("n1") ? ScriptedGroup.NO_ELECTIONS : ELECTION_TIMEOUT;
+        Duration electionTimeout = id.equals("n1") ? ELECTION_TIMEOUT : timeoutOfOthers;
         RatisMember member = new RatisSetup(id, founders, bind, electionTimeout)
                 .log(new RaftMemberConfig.Log(256 << 10, entriesKept, ENTRY_BYTES_MAX))
                 .parts(parts.getOrDefault(id, RaftParts.STANDARD))
@@ -92,7 +95,15 @@ final class LocalGroup implements AutoCloseable {
 
     /** Of the members that start from now on, only n1 stands for election, so it stays the leader. */
     void electOnlyN1() {
-        onlyN1Stands = true;
+        timeoutOfOthers = ScriptedGroup.NO_ELECTIONS;
+    }
+
+    /**
+     * Of the members that start from now on, all but n1 have a long election timeout. The first election is quick, and
+     * any member can lead. A pause deposes no leader, because the others refuse the pre-vote of n1.
+     */
+    void toleratePauses() {
+        timeoutOfOthers = LONG_ELECTION_TIMEOUT;
     }
 
     /** Leaders that start from now on send everything over gRPC. */

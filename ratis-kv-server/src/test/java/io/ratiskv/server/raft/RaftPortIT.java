@@ -178,7 +178,9 @@ class RaftPortIT {
         for (MemberAddresses member : group) {
             DataDirectory disk = DataDirectory.open(root.resolve(member.id()), "test", member.id());
             disks.add(disk);
-            members.add(RatisSetup.of(member, group, Duration.ofMillis(500))
+            // Only n1 stands for election, so no change of the leader can fail a write.
+            Duration electionTimeout = member.id().equals("n1") ? Duration.ofMillis(500) : ScriptedGroup.NO_ELECTIONS;
+            members.add(RatisSetup.of(member, group, electionTimeout)
                     .onFault((sentence, cause) -> faults.add(sentence))
                     .start(disk));
         }

@@ -168,6 +168,7 @@ class RaftTlsIT {
 
     @Test
     void entries_use_direct_connections_with_tls() throws Exception {
+        group.electOnlyN1();
         try (ReceivedEntries received = new ReceivedEntries()) {
             start(false);
             received.awaitDirect(group, IDS.size() - 1);
