@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -201,9 +202,12 @@ class DivisionWatchdogIT {
     }
 
     private RatisMember leader() {
-        return members.stream()
-                .filter(m -> m.log().status().leaderReady())
-                .findFirst()
+        return eventually()
+                .until(
+                        () -> members.stream()
+                                .filter(m -> m.log().status().leaderReady())
+                                .findFirst(),
+                        Optional::isPresent)
                 .orElseThrow();
     }
 

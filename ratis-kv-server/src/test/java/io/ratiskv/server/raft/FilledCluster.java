@@ -186,8 +186,10 @@ public final class FilledCluster {
     }
 
     private OneMember leader() {
-        await("a leader").atMost(TIMEOUT).until(() -> running.values().stream().anyMatch(OneMember::leads));
-        return running.values().stream().filter(OneMember::leads).findFirst().orElseThrow();
+        return await("a leader")
+                .atMost(TIMEOUT)
+                .until(() -> running.values().stream().filter(OneMember::leads).findFirst(), Optional::isPresent)
+                .orElseThrow();
     }
 
     private void change(Consumer<List<GroupMember>> step) throws Exception {
