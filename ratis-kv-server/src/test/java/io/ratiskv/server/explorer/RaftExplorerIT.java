@@ -41,6 +41,7 @@ class RaftExplorerIT {
 
     /** Release 0.5 has failed each of these seeds: by new members that do not vote, and by a leader's damaged log. */
     @Test
+    @Tag("real-time") // The majority must serve within 30 s.
     void a_healthy_majority_serves_in_a_short_run() throws Exception {
         Explorer explorer = new Explorer(directory);
 
@@ -51,6 +52,7 @@ class RaftExplorerIT {
 
     @Test
     @Tag("soak")
+    @Tag("real-time") // The majority must serve within 30 s.
     void a_healthy_majority_serves_in_a_long_run() throws Exception {
         boolean repeat = Boolean.getBoolean("explorer.repeat");
 

@@ -29,6 +29,8 @@ class SlowFollowerIT {
     /** Ratis sends one when half the shortest election timeout has passed, and none within a quarter of it. */
     private static final long HEARTBEAT_MILLIS_MIN = LocalGroup.ELECTION_TIMEOUT.toMillis() / 4;
 
+    private static final int POLLS = 10;
+
     @TempDir
     Path root;
 
@@ -60,8 +62,11 @@ class SlowFollowerIT {
 
             heartbeats.set(0);
             long begun = System.nanoTime();
-            await().during(LocalGroup.ELECTION_TIMEOUT)
-                    .until(() -> writes.stream().noneMatch(CompletableFuture::isDone));
+            // Polls measure the election timeout, so that a pause of the JVM cannot use it up.
+            AtomicInteger polls = new AtomicInteger();
+            await().pollInterval(LocalGroup.ELECTION_TIMEOUT.dividedBy(POLLS))
+                    .until(() -> polls.incrementAndGet() >= POLLS);
+            assertThat(writes.stream().noneMatch(CompletableFuture::isDone)).isTrue();
 
             long elapsedMillis = Duration.ofNanos(System.nanoTime() - begun).toMillis();
             assertThat(heartbeats).hasValueBetween(1, (int) (elapsedMillis / HEARTBEAT_MILLIS_MIN) + 5);

@@ -27,6 +27,7 @@ import io.ratiskv.server.raft.disk.DurableFiles;
 import io.ratiskv.server.raft.disk.NewMemberDisk;
 import io.ratiskv.server.tls.CertificateDirectory;
 import io.ratiskv.testing.FreePorts;
+import io.ratiskv.testing.Timeouts;
 import io.ratiskv.testing.tls.TestCertificates;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -55,6 +56,9 @@ import org.junit.jupiter.api.io.TempDir;
 class LostDiskIT {
     private static final Request.Builder STATUS = Request.newBuilder().setStatus(StatusRequest.getDefaultInstance());
 
+    /** A founder that waits this long cannot found a cluster before a wait of the test fails. */
+    private static final String ENDLESS_WAIT = Timeouts.BEYOND_TIMEOUT.toMinutes() + "m";
+
     @TempDir
     Path root;
 
@@ -81,7 +85,7 @@ class LostDiskIT {
 
         for (int i : List.of(0, 2)) {
             wipe(i);
-            start(i, "2m");
+            start(i, ENDLESS_WAIT);
             awaitMember(i);
 
             assertThat(has(i, "paid")).isTrue();
@@ -154,7 +158,7 @@ class LostDiskIT {
         new NewMemberDisk(data(0), "test", "n0").make(state, 0, 0, "backup", false);
 
         start(1, "0s");
-        start(0, "2m");
+        start(0, ENDLESS_WAIT);
         await().until(() -> status(0).getOtherHistoriesCount() == 1 && status(1).getOtherHistoriesCount() == 1);
         put("after the restore", 0);
 

@@ -34,6 +34,7 @@ import org.apache.ratis.thirdparty.io.grpc.netty.NettyServerBuilder;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.RepeatedTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A gRPC server with this port, before a Ratis that appends as the test wants. */
@@ -143,6 +144,7 @@ class DirectPortTest {
     }
 
     @Test
+    @Tag("real-time") // The greeting must arrive within the timeout, and gRPC has no seam for its clock.
     void a_connection_outlives_the_grpc_handshake_timeout() throws Exception {
         restartWithLittleTimeForHandshakes();
         try (FollowerConnection connection = dial()) {

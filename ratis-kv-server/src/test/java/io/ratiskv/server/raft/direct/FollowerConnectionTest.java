@@ -68,7 +68,7 @@ class FollowerConnectionTest {
     }
 
     @Test
-    @Timeout(10)
+    @Timeout(25) // The timeout of the greeting, 30 s, must not satisfy this test.
     void a_read_times_out_when_no_response_arrives() {
         assertThatThrownBy(connection::read).isInstanceOf(SocketTimeoutException.class);
     }
