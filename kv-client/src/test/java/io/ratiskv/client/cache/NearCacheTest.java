@@ -239,13 +239,12 @@ class NearCacheTest {
         writer.put("k1", "1");
         try (NearCache cache = watching(cache())) {
             cache.get("k1");
-            long loadedNanos = System.nanoTime();
             await().until(() -> cache.get("k1").age().toMillis() > 50);
             // Not of the range: the watch has to be asked how far it is.
             writer.put("x", "1");
+            long secondLoadNanos = System.nanoTime();
             cache.get("k2");
-            await().until(() -> cache.get("k1").age().toNanos()
-                    < System.nanoTime() - loadedNanos - Duration.ofMillis(40).toNanos());
+            await().until(() -> cache.get("k1").age().toNanos() <= System.nanoTime() - secondLoadNanos);
             assertThat(asked()).isEqualTo(2);
         }
     }
