@@ -161,7 +161,8 @@ public final class MemberHealth implements Health.Source {
                 Check.of(
                         "caught-up",
                         caughtUp || !awaitsCatchUp,
-                        (caughtUp ? "has" : "has not yet") + " applied what was committed before its start"),
+                        (caughtUp ? "has" : "has not yet") + " applied what was committed before its start"
+                                + (awaitsCatchUp ? "" : "; not required, because http.ready-max-lag is set")),
                 Check.of("apply-lag", lag <= lagMax, Math.max(0, lag) + " entries behind; the limit is " + lagMax),
                 Check.of(
                         "apply-progress",

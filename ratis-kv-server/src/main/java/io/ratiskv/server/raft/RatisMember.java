@@ -276,8 +276,7 @@ public final class RatisMember implements AutoCloseable {
     public long knownCommitIndex() {
         return division.getCommitInfos().stream()
                 .mapToLong(CommitInfoProto::getCommitIndex)
-                .max()
-                .orElse(-1);
+                .reduce(leaderContact().commitIndex(), Math::max);
     }
 
     /** The index of the last entry of the log or the newest snapshot; -1 if there is none. */

@@ -116,8 +116,9 @@ class MemberHealthTest {
 
         assertThat(failed(health.readiness())).containsExactly("caught-up");
         assertThat(failed(health.liveness())).isEmpty();
-        assertThat(failed(new MemberHealth(facts, new HttpConfig.Readiness(10, false)).readiness()))
-                .isEmpty();
+        List<Check> chosen = new MemberHealth(facts, new HttpConfig.Readiness(10, false)).readiness();
+        assertThat(failed(chosen)).isEmpty();
+        assertThat(chosen.toString()).contains("not required, because http.ready-max-lag is set");
     }
 
     @Test

@@ -46,6 +46,15 @@ class LeaderContactIT {
     }
 
     @Test
+    void a_member_knows_its_lag_before_its_log_matches_that_of_the_leader() throws Exception {
+        group.append(2, TermIndex.valueOf(2, 3_000), 3_000);
+        assertThat(group.member().knownCommitIndex()).isEqualTo(3_000);
+
+        group.append(1, TermIndex.valueOf(1, 5), 5);
+        assertThat(group.member().knownCommitIndex()).isEqualTo(3_000);
+    }
+
+    @Test
     void a_heartbeat_without_a_previous_entry_sets_the_goal() throws Exception {
         group.append(1, null, 1);
         group.append(1, null, 1, entry(1, 0));

@@ -23,6 +23,7 @@ public final class LeaderContact {
     /** The term of a leader, and the first commit index that it announced. Guarded by {@code this}. */
     private @Nullable TermIndex goal;
 
+    private volatile long commitIndex = -1;
     private volatile long heardNanos = System.nanoTime();
 
     private volatile LongPredicate ownRateExceeds = bytesPerSecond -> false;
@@ -65,11 +66,19 @@ public final class LeaderContact {
     }
 
     /** A later leader replaces a goal that is not reached yet, which may have come from a deposed leader. */
-    private synchronized void announced(long term, long commitIndex) {
-        boolean isNews = goal == null || (term > goal.getTerm() && !hasCaughtUp());
-        if (isNews && term >= division.getInfo().getCurrentTerm()) {
-            goal = TermIndex.valueOf(term, commitIndex);
+    private synchronized void announced(long term, long index) {
+        if (term < division.getInfo().getCurrentTerm()) {
+            return;
         }
+        commitIndex = index;
+        if (goal == null || (term > goal.getTerm() && !hasCaughtUp())) {
+            goal = TermIndex.valueOf(term, index);
+        }
+    }
+
+    /** The commit index that the leader announced last, even if this member's log does not match; otherwise -1. */
+    public long commitIndex() {
+        return commitIndex;
     }
 
     /**
