@@ -148,8 +148,12 @@ final class PeerAuthenticator implements InternalProtocolNegotiator.ProtocolNego
 
     /** The channel's own close would let gRPC's open calls end first, and those of Raft never do. */
     private static void cut(Channel channel) {
-        LOG.info("The Raft port closes the connection of {}: it is no longer accepted", channel.remoteAddress());
-        channel.pipeline().firstContext().close();
+        // A connection that has just ended has no handlers.
+        ChannelHandlerContext first = channel.pipeline().firstContext();
+        if (first != null) {
+            LOG.info("The Raft port closes the connection of {}: it is no longer accepted", channel.remoteAddress());
+            first.close();
+        }
     }
 
     private static X509Certificate[] shown(SslHandler handshake) throws SSLPeerUnverifiedException {

@@ -61,6 +61,7 @@ class PeerAuthenticatorTest {
 
     private final EventLoopGroup loop = new NioEventLoopGroup(1);
     private final AtomicInteger questions = new AtomicInteger();
+    private final List<Channel> accepted = new CopyOnWriteArrayList<>();
     private CertificateDirectory files;
     private MemberTls follower;
     private int port;
@@ -76,6 +77,7 @@ class PeerAuthenticatorTest {
                 .childHandler(new ChannelInitializer<>() {
                     @Override
                     protected void initChannel(Channel channel) {
+                        accepted.add(channel);
                         channel.pipeline().addLast(entrance.newHandler(null));
                     }
                 })
@@ -134,6 +136,22 @@ class PeerAuthenticatorTest {
         assertThatThrownBy(() -> talk(leader)).isInstanceOf(IOException.class);
         loop.submit(() -> {}).syncUninterruptibly();
         assertThat(questions).hasValue(1);
+    }
+
+    @Test
+    void a_revocation_completes_although_a_connection_ends_between_its_check_and_its_closing() throws IOException {
+        try (Socket tcp = connect()) {
+            ask(files.client(MEMBERS.localMember("n2")).socketTo("localhost", port, tcp));
+            Channel channel = accepted.get(0);
+
+            follower.check().refuse(fingerprint -> {
+                channel.close();
+                await().until(() -> channel.pipeline().first() == null);
+                return true;
+            });
+
+            assertThat(channel.isOpen()).isFalse();
+        }
     }
 
     @Test
