@@ -101,7 +101,7 @@ final class SimulatedLog implements ReplicatedLog, Leadership {
     }
 
     /**
-     * Learns of a newer term. A leader of an older one must give up what it had under way, whatever became of it.
+     * Adopts a newer term. A leader of an older term fails its proposals in flight, even those that may commit.
      *
      * @param elected null for a voter, which learns the result only from the first heartbeat
      */
@@ -109,7 +109,7 @@ final class SimulatedLog implements ReplicatedLog, Leadership {
         term = newTerm;
         leader = elected;
         candidate = false;
-        // Re-elected even: its entries may survive, but who waited gets no certain answer.
+        // This holds even after a re-election: its entries may survive, but their outcome is unknown to the callers.
         giveUp();
         applySoon();
     }
