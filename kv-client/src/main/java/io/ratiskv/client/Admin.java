@@ -152,6 +152,33 @@ public interface Admin {
     WatchList watches(String endpoint);
 
     /**
+     * Returns the client sessions with the most bytes of stored responses, the largest first. Requires the
+     * {@link Grant.Verb#ADMIN} grant.
+     *
+     * @param limit the maximum number of sessions, from 1 to 1,000
+     * @throws ProtocolMismatchException if the member runs a version that does not list sessions
+     * @throws UnsupportedOperationException if the implementation has no sessions
+     */
+    default List<SessionInfo> sessions(int limit) {
+        throw new UnsupportedOperationException("sessions");
+    }
+
+    /**
+     * Closes a session and discards its stored responses. No write is applied twice: those whose responses its client
+     * still lacks have the outcome {@link Outcome#UNKNOWN} for good, and its next write opens a new session. Its leases
+     * are not affected. Only administrators may close the sessions of other users.
+     *
+     * <p>The call makes two requests, each with the client's deadline. It is idempotent, and can be repeated after an
+     * {@link UnavailableException} with the outcome {@code UNKNOWN}.
+     *
+     * @return false if there is no such session, or the caller may not use it
+     * @throws UnsupportedOperationException if the implementation has no sessions
+     */
+    default boolean closeSession(long id) {
+        throw new UnsupportedOperationException("closeSession");
+    }
+
+    /**
      * Protects a key range, so that every put and delete in it requires a {@link Fence}.
      *
      * @return false if the range was already protected

@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Thrown when no member could serve the call within its deadline. The operation was definitely not applied, unless it
- * is a {@linkplain Admin#change membership change}.
+ * is a {@linkplain Admin#change membership change} or {@linkplain Admin#closeSession closes a session}.
  */
 public sealed class UnavailableException extends KvException
         permits OverloadedException, StaleReadException, ConsumerStalledException {

@@ -209,6 +209,35 @@ class SessionTest extends SessionFixture {
         assertThat(KvClientBuilder.RANDOM_IDENTITY_RETENTION).isGreaterThan(Durations.DEADLINE_MAX);
     }
 
+    @Test
+    void listing_sessions_at_an_older_member_fails_with_advice_to_upgrade_it() {
+        member.script(request -> Action.error(ErrorCode.INVALID_ARGUMENT));
+        try (KvClient db = untimed(member).build()) {
+            assertThatThrownBy(() -> db.admin().sessions(10))
+                    .isInstanceOf(ProtocolMismatchException.class)
+                    .hasMessageContaining("does not list sessions; upgrade it");
+        }
+    }
+
+    @Test
+    void a_write_whose_session_an_operator_closes_before_its_retry_is_unknown_and_applied_once() {
+        try (KvClient db = untimed(member).build();
+                KvClient operator = untimed(member).build()) {
+            member.next(BodyCase.PUT, (serving, request, out) -> {
+                store.serve(request);
+                operator.admin().closeSession(request.getWriteId().getSessionId());
+                Action.BREAK.run(serving, request, out);
+            });
+
+            assertThatThrownBy(() -> db.put("a", "1"))
+                    .isInstanceOfSatisfying(
+                            SessionExpiredException.class,
+                            e -> assertThat(e.outcome()).isEqualTo(Outcome.UNKNOWN));
+            db.put("b", "1");
+            assertThat(db.get("a").orElseThrow().version()).isEqualTo(1);
+        }
+    }
+
     /** A copy of an earlier request can still arrive after its call has returned. */
     private static boolean writes(Request request, String value) {
         return request.getPut().getValue().toStringUtf8().equals(value);

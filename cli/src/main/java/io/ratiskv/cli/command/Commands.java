@@ -14,6 +14,7 @@ import io.ratiskv.cli.command.backup.StandbyCommand;
 import io.ratiskv.cli.command.bench.BenchCommand;
 import io.ratiskv.cli.command.bench.PlanCommand;
 import io.ratiskv.cli.command.cluster.CheckCommand;
+import io.ratiskv.cli.command.cluster.ClientSessionCommand;
 import io.ratiskv.cli.command.cluster.ConsoleCommand;
 import io.ratiskv.cli.command.cluster.DoctorCommand;
 import io.ratiskv.cli.command.cluster.DownCommand;
@@ -71,7 +72,7 @@ public final class Commands {
             new Group("Outboxes and table sync", "sync"),
             new Group("Transactions and sagas", "tx|saga"),
             new Group("Local clusters", "up|down|kill"),
-            new Group("Members and monitoring", "status|member|top|doctor|console|check"),
+            new Group("Members and monitoring", "status|member|session|top|doctor|console|check"),
             new Group("Security and quotas", "cert|user|role|quota|security|apply|export"),
             new Group("Backups and archives", "snapshot|archive|standby|restore"),
             new Group("Capacity", "plan|bench"),
@@ -95,6 +96,7 @@ public final class Commands {
         commands.put("kill", KillCommand::new);
         commands.put("status", StatusCommand::new);
         commands.put("member", MemberCommand::new);
+        commands.put("session", ClientSessionCommand::new);
         commands.put("cert", CertCommand::new);
         commands.put("user", UserCommand::new);
         commands.put("role", RoleCommand::new);

@@ -35,6 +35,7 @@ final class LineCommands implements AutoCloseable {
             "protect",
             "status",
             "member",
+            "session",
             "check",
             "doctor",
             "version",

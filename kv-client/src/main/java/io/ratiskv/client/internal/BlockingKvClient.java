@@ -9,6 +9,7 @@ import io.ratiskv.client.AsyncKvClient;
 import io.ratiskv.client.Backup;
 import io.ratiskv.client.BackupCheck;
 import io.ratiskv.client.BackupProgress;
+import io.ratiskv.client.ClientClosedException;
 import io.ratiskv.client.ClientSettings;
 import io.ratiskv.client.CompactResult;
 import io.ratiskv.client.History;
@@ -27,7 +28,10 @@ import io.ratiskv.client.Queues;
 import io.ratiskv.client.RequestId;
 import io.ratiskv.client.Resolution;
 import io.ratiskv.client.RevisionTimes;
+import io.ratiskv.client.SessionExpiredException;
+import io.ratiskv.client.SessionInfo;
 import io.ratiskv.client.StateHash;
+import io.ratiskv.client.UnavailableException;
 import io.ratiskv.client.Watch;
 import io.ratiskv.client.WatchItem;
 import io.ratiskv.client.WatchList;
@@ -179,6 +183,8 @@ public final class BlockingKvClient extends BlockingKv implements KvClient {
     }
 
     private record BlockingAdmin(Cluster cluster, CallOptions options) implements Admin {
+        private static final int SESSIONS_LISTED_MAX = 1_000;
+
         private <T> T call(Rpc<T> rpc) {
             return await(cluster.call(rpc, options));
         }
@@ -272,12 +278,40 @@ public final class BlockingKvClient extends BlockingKv implements KvClient {
 
         @Override
         public RevisionTimes revisionTimes() {
+            return callIfKnown(AdminRpcs.revisionTimes(), "record when revisions were written");
+        }
+
+        @Override
+        public List<SessionInfo> sessions(int limit) {
+            if (limit < 1 || limit > SESSIONS_LISTED_MAX) {
+                throw new InvalidArgumentException("limit", "must be 1 to " + SESSIONS_LISTED_MAX + ", is " + limit);
+            }
+            return callIfKnown(AdminRpcs.sessions(limit), "list sessions");
+        }
+
+        @Override
+        public boolean closeSession(long id) {
             try {
-                return call(AdminRpcs.revisionTimes());
+                // A member's response to closing does not tell whether the session existed.
+                call(AdminRpcs.requireSession(id));
+            } catch (SessionExpiredException none) {
+                return false;
+            }
+            try {
+                call(AdminRpcs.closeSession(id));
+                return true;
+            } catch (UnavailableException | ClientClosedException unanswered) {
+                throw unanswered.ofUnfinishedChange();
+            }
+        }
+
+        /** For a request that has no invalid arguments, so that only a member that does not know it reports one. */
+        private <T> T callIfKnown(Rpc<T> rpc, String feature) {
+            try {
+                return call(rpc);
             } catch (InvalidArgumentException unknownRequest) {
-                // The request has no arguments, so the member does not know it.
                 ProtocolMismatchException tooOld = new ProtocolMismatchException(
-                        "the member runs a version that does not record when revisions were written; upgrade it");
+                        "the member runs a version that does not " + feature + "; upgrade it");
                 tooOld.addSuppressed(unknownRequest);
                 throw tooOld;
             }

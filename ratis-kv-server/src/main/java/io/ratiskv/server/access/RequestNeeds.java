@@ -53,6 +53,7 @@ public final class RequestNeeds {
             case HASH -> request.getHash().hasComparison() ? MEMBER : cluster(Verb.OBSERVE);
             case SNAPSHOT -> cluster(Verb.OPERATE);
             case MEMBERSHIP -> membership(request.getMembership());
+            case SESSION_LIST -> cluster(Verb.ADMIN);
             case BACKUP -> cluster(Verb.BACKUP);
             case ACCESS_QUERY -> query(request.getAccessQuery());
             // A session belongs to the user who opened it, and a watch to its connection.

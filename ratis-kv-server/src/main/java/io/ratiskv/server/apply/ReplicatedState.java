@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.ratiskv.protocol.History;
 import io.ratiskv.protocol.ResolveRequest;
 import io.ratiskv.protocol.ResolveResponse;
+import io.ratiskv.protocol.SessionListResponse;
 import io.ratiskv.server.command.Command;
 import io.ratiskv.server.command.CommandBatch;
 import io.ratiskv.server.command.LogFormat;
@@ -429,6 +430,16 @@ public final class ReplicatedState implements AutoCloseable {
                             .setState(ResolveResponse.State.ANSWERED)
                             .setAnswer(ByteString.copyFrom(answer))
                             .build();
+        } finally {
+            writer.unlock();
+        }
+    }
+
+    /** Lists the sessions with the most bytes of stored responses. Waits while an entry is being applied. */
+    public SessionListResponse largestSessions(int limit, long nowMillis) {
+        writer.lock();
+        try {
+            return tables.sessions().largest(limit, tables.access().permissions(), nowMillis);
         } finally {
             writer.unlock();
         }

@@ -10,12 +10,14 @@ import io.ratiskv.protocol.OpenSessionResponse;
 import io.ratiskv.protocol.ResolveRequest;
 import io.ratiskv.protocol.ResolveResponse;
 import io.ratiskv.protocol.Response;
+import io.ratiskv.protocol.SessionListResponse;
 import io.ratiskv.protocol.WriteId;
 import io.ratiskv.server.access.Permissions;
 import io.ratiskv.server.access.UserShares;
 import io.ratiskv.server.storage.RocksStore;
 import io.ratiskv.server.storage.StoreBatch;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -45,6 +47,8 @@ final class SessionTable {
     static final long RETENTION_MILLIS_DEFAULT = TimeUnit.HOURS.toMillis(24);
     static final long RETENTION_MILLIS_MIN = TimeUnit.SECONDS.toMillis(1);
     static final long RETENTION_MILLIS_MAX = TimeUnit.DAYS.toMillis(30);
+
+    private static final int LISTED_MAX = 1_000;
 
     /** The approximate memory overhead of a stored response. */
     private static final long ANSWER_OVERHEAD_BYTES = 128;
@@ -248,6 +252,22 @@ final class SessionTable {
             response.setState(ResolveResponse.State.CONFIRMED);
         }
         return Optional.of(response.build());
+    }
+
+    /** Lists the sessions that retain the most, and among equals the oldest. */
+    SessionListResponse largest(int limit, Permissions permissions, long nowMillis) {
+        SessionListResponse.Builder response = SessionListResponse.newBuilder();
+        sessions.values().stream()
+                .sorted(Comparator.comparingLong(session -> -retained(session)))
+                .limit(limit > 0 ? Math.min(limit, LISTED_MAX) : LISTED_MAX)
+                .forEach(session -> response.addSessionsBuilder()
+                        .setId(session.id)
+                        .setIdentity(session.identity)
+                        .setUser(permissions.nameOf(session.owner))
+                        .setResponses(session.answers().size())
+                        .setResponseBytes(retained(session))
+                        .setIdleMs(Math.max(0, nowMillis - session.lastUsedMillis)));
+        return response.build();
     }
 
     int size() {

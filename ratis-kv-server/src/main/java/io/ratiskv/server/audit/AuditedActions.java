@@ -67,6 +67,8 @@ final class AuditedActions {
             case QUEUE -> queue(request.getQueue());
             case LEASE_REVOKE ->
                 about("lease_revoke", Long.toString(request.getLeaseRevoke().getId()), "");
+            case CLOSE_SESSION ->
+                about("close_session", Long.toString(request.getCloseSession().getSessionId()), "");
             case COMPACT ->
                 about("compact", "", Long.toString(request.getCompact().getRevision()));
             case MEMBERSHIP -> membership(request.getMembership());

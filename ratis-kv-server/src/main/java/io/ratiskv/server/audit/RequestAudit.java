@@ -56,6 +56,9 @@ public final class RequestAudit {
                 !request.getQueue().hasReceive()
                         && log.covers(request.getQueue().hasAcceptRestore() ? AuditLevel.CHANGES : AuditLevel.WRITES);
             case COMPACT, SNAPSHOT, MEMBERSHIP -> log.covers(AuditLevel.CHANGES);
+            // An operator's request; a client that closes its own session names its incarnation.
+            case CLOSE_SESSION ->
+                request.getCloseSession().getIncarnation() == Long.MAX_VALUE && log.covers(AuditLevel.CHANGES);
             case ACCESS -> !request.getAccess().hasRenewTokens() && log.covers(AuditLevel.CHANGES);
             // Requests for the chunks of a backup are not audited.
             case BACKUP -> request.getBackup().hasOpen() && log.covers(AuditLevel.CHANGES);
@@ -65,7 +68,7 @@ public final class RequestAudit {
                     TUNNEL,
                     RANGE,
                     OPEN_SESSION,
-                    CLOSE_SESSION,
+                    SESSION_LIST,
                     RESOLVE,
                     STATUS,
                     HASH,

@@ -17,6 +17,7 @@ import io.ratiskv.protocol.RangeResponse;
 import io.ratiskv.protocol.ResolveRequest;
 import io.ratiskv.protocol.ResolveResponse;
 import io.ratiskv.protocol.RevisionTimesResponse;
+import io.ratiskv.protocol.SessionListResponse;
 import io.ratiskv.protocol.TakeRequest;
 import io.ratiskv.protocol.TakeResponse;
 import io.ratiskv.protocol.TopicListRequest;
@@ -167,6 +168,11 @@ public final class LiveStateReader implements StateReader {
     @Override
     public ProtectedRangesResponse protectedRanges(Caller caller) {
         return answer(() -> state().leases().protectedRanges(caller));
+    }
+
+    @Override
+    public SessionListResponse largestSessions(int limit) {
+        return answer(() -> state().largestSessions(limit, logTime.atMostMs()));
     }
 
     @Override

@@ -30,6 +30,7 @@ final class CountedRequests {
                     REVISION_TIMES,
                     TOPIC_LIST,
                     WATCH_LIST,
+                    SESSION_LIST,
                     HASH,
                     SNAPSHOT,
                     ACCESS -> true;

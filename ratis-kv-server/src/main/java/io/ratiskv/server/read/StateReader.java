@@ -9,6 +9,7 @@ import io.ratiskv.protocol.RangeRequest;
 import io.ratiskv.protocol.RangeResponse;
 import io.ratiskv.protocol.ResolveResponse;
 import io.ratiskv.protocol.RevisionTimesResponse;
+import io.ratiskv.protocol.SessionListResponse;
 import io.ratiskv.server.access.Caller;
 import io.ratiskv.server.command.Command;
 import org.jspecify.annotations.Nullable;
@@ -69,6 +70,12 @@ public interface StateReader {
 
     /** The protected ranges that the caller may see, in the newest state. */
     ProtectedRangesResponse protectedRanges(Caller caller);
+
+    /** The sessions with the most bytes of stored responses, in the newest state. */
+    @SuppressWarnings("unused") // only a real store has sessions
+    default SessionListResponse largestSessions(int limit) {
+        return SessionListResponse.getDefaultInstance();
+    }
 
     /** When the revisions of the retained history were written. */
     RevisionTimesResponse revisionTimes();

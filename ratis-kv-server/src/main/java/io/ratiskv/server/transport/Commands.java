@@ -60,6 +60,7 @@ final class Commands {
                     QUEUE_STATUS,
                     PEEK,
                     REVISION_TIMES,
+                    SESSION_LIST,
                     RESERVATION,
                     TOPIC_LIST,
                     TAKE,

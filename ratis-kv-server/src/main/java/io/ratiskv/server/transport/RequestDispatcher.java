@@ -192,6 +192,7 @@ final class RequestDispatcher implements Dispatcher {
                             request,
                             reply,
                             Response.Builder::setRevisionTimes);
+                case SESSION_LIST -> sessions(request, reply);
                 case TAKE -> take(request, reply);
                 case RESERVATION -> {
                     long deadline = deadlineNanos(request, reply);
@@ -381,6 +382,18 @@ final class RequestDispatcher implements Dispatcher {
                         request.getResolve(),
                         deadlineNanos(request, reply),
                         streamed(request, reply, Response.Builder::setResolve));
+    }
+
+    /** The list delays applying while it sorts all sessions, so the permission is checked first. */
+    private void sessions(Request request, PendingReply reply) {
+        int limit = request.getSessionList().getLimit();
+        Runnable list = () -> ask(
+                Optional.empty(),
+                state -> state.largestSessions(limit),
+                request,
+                reply,
+                Response.Builder::setSessionList);
+        access.ifAllowed(request, reply, deadlineNanos(request, reply), () -> answering(request, reply, list));
     }
 
     private void take(Request request, PendingReply reply) {

@@ -44,6 +44,7 @@ public enum RequestKind {
                     HASH,
                     SNAPSHOT,
                     WATCH_LIST,
+                    SESSION_LIST,
                     IDENTIFY,
                     MEMBERSHIP,
                     BACKUP,

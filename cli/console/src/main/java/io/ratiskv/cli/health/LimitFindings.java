@@ -28,11 +28,11 @@ final class LimitFindings {
             // Storage has a finding for each member. Nothing is rejected at the limits on prefetch and tokens.
             if (!name.equals("storage")) {
                 Severity severity = name.matches("prefetch|tokens") ? Severity.NOTE : severity(limit);
-                findings.add(new Finding(
-                        severity,
-                        "",
-                        what,
-                        "docs/reference/monitoring.md#shared-limits has the remedy for each limit"));
+                String advice = (name.startsWith("response_bytes")
+                                ? "'kvctl session list' shows the clients that hold the most; "
+                                : "")
+                        + "docs/reference/monitoring.md#shared-limits has the remedy for each limit";
+                findings.add(new Finding(severity, "", what, advice));
             }
         }
         List<Map.Entry<String, Double>> queues = above(NEARLY_FULL, members, BLOCKING, "queue");

@@ -31,4 +31,11 @@ class LimitFindingsTest {
                         "WARNING the dead-letter queue of b is 90% full; at the limit, sends to b are rejected",
                         "NOTE dead-letter queues without a source queue: 3, such as c.dead");
     }
+
+    @Test
+    void the_finding_about_stored_responses_names_the_command_that_lists_sessions() {
+        MetricsText member = MetricsText.parse("ratiskv_limit_used_ratio{limit=\"response_bytes_of_user\"} 1\n");
+
+        assertThat(LimitFindings.of(List.of(member))).singleElement().asString().contains("'kvctl session list'");
+    }
 }

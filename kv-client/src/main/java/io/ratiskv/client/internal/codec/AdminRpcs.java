@@ -12,6 +12,7 @@ import io.ratiskv.client.MembershipProgress;
 import io.ratiskv.client.ProtectResult;
 import io.ratiskv.client.ProtectedRange;
 import io.ratiskv.client.RevisionTimes;
+import io.ratiskv.client.SessionInfo;
 import io.ratiskv.client.StateHash;
 import io.ratiskv.client.WatchList;
 import io.ratiskv.client.internal.cluster.Rpc;
@@ -31,6 +32,7 @@ import io.ratiskv.protocol.SnapshotRequest;
 import io.ratiskv.protocol.StatusRequest;
 import io.ratiskv.protocol.StatusResponse;
 import io.ratiskv.protocol.WatchListRequest;
+import java.time.Duration;
 import java.util.List;
 import java.util.function.Function;
 
@@ -100,6 +102,37 @@ public final class AdminRpcs {
                         Response::hasWatchList,
                         response -> Responses.watches(response.getWatchList()))
                 .to(Target.only(endpoint));
+    }
+
+    public static Rpc<List<SessionInfo>> sessions(int limit) {
+        return Rpc.query(
+                request -> request.getSessionListBuilder().setLimit(limit),
+                Response::hasSessionList,
+                response -> response.getSessionList().getSessionsList().stream()
+                        .map(one -> new SessionInfo(
+                                one.getId(),
+                                one.getIdentity(),
+                                one.getUser(),
+                                one.getResponses(),
+                                one.getResponseBytes(),
+                                Duration.ofMillis(one.getIdleMs())))
+                        .toList());
+    }
+
+    /** Fails unless the session exists and the caller may use it. No write has the sequence that it asks about. */
+    public static Rpc<?> requireSession(long id) {
+        return Rpc.query(
+                request -> request.getResolveBuilder().setSessionId(id).setSequence(Long.MAX_VALUE),
+                Response::hasResolve,
+                Response::getResolve);
+    }
+
+    /** Closes a session in whichever incarnation it is. It needs no session itself, and so no room for a response. */
+    public static Rpc<?> closeSession(long id) {
+        return Rpc.query(
+                request -> request.getCloseSessionBuilder().setSessionId(id).setIncarnation(Long.MAX_VALUE),
+                Response::hasCloseSession,
+                Response::getCloseSession);
     }
 
     /** Sends one step of a backup. */

@@ -584,6 +584,7 @@ public final class RetryingCall {
                             QUEUE_STATUS,
                             PEEK,
                             REVISION_TIMES,
+                            SESSION_LIST,
                             TOPIC_LIST,
                             TAKE -> false;
                     default -> true;
