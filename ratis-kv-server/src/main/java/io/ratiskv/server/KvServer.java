@@ -240,7 +240,6 @@ public final class KvServer implements AutoCloseable {
                 reading.reads(),
                 writing.space()::diskFull,
                 copier(),
-                reading.pool(),
                 BackupLimits.of(config.get(BackupConfig.BYTES_PER_SECOND)),
                 timer);
         PeriodicTask.aligned(timer, BACKUP_CHECK_MILLIS, "check backups", backups::tick);
@@ -263,6 +262,7 @@ public final class KvServer implements AutoCloseable {
                         && on.member().leaderContact().isRecent(),
                 writing.space(),
                 reading.pool(),
+                reading.statuses(),
                 reading.watches()::watches,
                 on.parts().formats().newest(),
                 reading.access(),

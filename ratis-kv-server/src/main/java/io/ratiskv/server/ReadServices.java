@@ -16,6 +16,7 @@ import io.ratiskv.server.read.FairReads;
 import io.ratiskv.server.read.KeyReads;
 import io.ratiskv.server.read.ReadBarrier;
 import io.ratiskv.server.read.ReadLimits;
+import io.ratiskv.server.read.ReadOwner;
 import io.ratiskv.server.read.ReadPool;
 import io.ratiskv.server.read.ReadService;
 import io.ratiskv.server.read.StateReader;
@@ -23,12 +24,12 @@ import io.ratiskv.server.runtime.AlarmClock;
 import io.ratiskv.server.watch.WatchLimits;
 import io.ratiskv.server.watch.WatchService;
 import java.util.List;
-import java.util.concurrent.Executor;
 import java.util.function.IntSupplier;
 
 /** Holds the services that serve the applied state: reads, watches and deliveries to consumers. */
 record ReadServices(
-        Executor pool,
+        FairReads pool,
+        FairReads statuses,
         IntSupplier queued,
         ReadBarrier barrier,
         ReadService reads,
@@ -72,11 +73,10 @@ record ReadServices(
     /** @param applied receives applied entries, and forwards them to these services from now on */
     static ReadServices open(CoreServices on, AppliedRelay applied) {
         ReadLimits limits = ReadLimits.of(on.config().settings());
-        ReadPool pool = pool(on, limits.threads(), limits);
-        Executor fair = new FairReads(pool, System::nanoTime);
+        FairReads pool = pool(on, limits.threads(), limits);
         boolean keysApart = on.config().settings().isDefault(ReadConfig.THREADS);
-        ReadPool warm = keysApart ? pool(on, limits.threads(), limits) : pool;
-        ReadPool cold = keysApart ? pool(on, COLD_THREADS, limits) : pool;
+        FairReads warm = keysApart ? pool(on, limits.threads(), limits) : pool;
+        FairReads cold = keysApart ? pool(on, COLD_THREADS, limits) : pool;
         int prefetchesMax = Math.min(limits.queueMax() / 2, (keysApart ? COLD_THREADS : limits.threads()) - 1);
         IntSupplier queued = () -> pool.queued() + (keysApart ? warm.queued() + cold.queued() : 0);
         AlarmClock roundsDue = on.alarm(System::nanoTime);
@@ -96,8 +96,8 @@ record ReadServices(
                 on.parts().readIndex(on.member(), barrier),
                 reader,
                 on.log()::status,
-                fair,
-                new KeyReads(keysApart ? warm : fair, keysApart ? cold : fair, prefetchesMax),
+                pool,
+                new KeyReads(warm, cold, prefetchesMax),
                 limits,
                 on.parts().readClock(),
                 readsDue);
@@ -109,13 +109,13 @@ record ReadServices(
                 reads::whenFresh,
                 new LiveHistory(state, on.faults()),
                 on.executor("watch"),
-                fair,
+                (link, task) -> pool.execute(new ReadOwner(link, WatchService.class, false), task),
                 System::nanoTime,
                 watchesDue);
         watchesDue.runs("maintain watches", watches::tick);
         AlarmClock deliveriesDue = on.alarm(System::nanoTime);
         // Consumers must not wait behind the pages of other clients' scans.
-        ReadPool deliveryPool = pool(on, limits.threads(), limits);
+        FairReads deliveryPool = pool(on, limits.threads(), limits);
         DeliveryService deliveries = new DeliveryService(
                 reader.queues(),
                 (deadline, ready, refused) -> reads.whenFresh(0, deadline, ready, refused),
@@ -126,12 +126,12 @@ record ReadServices(
         applied.relayTo(on.parts().applied(reads::applied));
         applied.events.relayTo(watches);
         applied.events.relayTo(deliveries);
-        return new ReadServices(fair, queued, barrier, reads, watches, deliveries, access(on));
+        return new ReadServices(pool, pool(on, 1, limits), queued, barrier, reads, watches, deliveries, access(on));
     }
 
-    private static ReadPool pool(CoreServices on, int threads, ReadLimits limits) {
-        ReadPool pool = new ReadPool(threads, limits);
+    private static FairReads pool(CoreServices on, int threads, ReadLimits limits) {
+        ReadPool pool = new ReadPool(threads);
         on.stops().push(pool::close);
-        return pool;
+        return new FairReads(pool, limits.queueMax(), System::nanoTime);
     }
 }

@@ -47,7 +47,6 @@ public final class BackupService {
     private final BackupSource source;
     private final LogFeed log;
     private final Executor copier;
-    private final Executor reads;
     private final BackupLimits limits;
     private final BackupTime time;
     private final SaveRate rate;
@@ -64,21 +63,13 @@ public final class BackupService {
     /**
      * @param home of the copies, on the file system of the store; what an earlier run left there is deleted
      * @param copier one thread
-     * @param reads bounded: rejects what is too much
      */
     public BackupService(
-            Path home,
-            BackupSource source,
-            LogSource log,
-            Executor copier,
-            Executor reads,
-            BackupLimits limits,
-            BackupTime time) {
+            Path home, BackupSource source, LogSource log, Executor copier, BackupLimits limits, BackupTime time) {
         this.home = home;
         this.source = source;
         this.log = new LogFeed(log, limits.pieceBytesMax());
         this.copier = copier;
-        this.reads = reads;
         this.limits = limits;
         this.time = time;
         this.rate = new SaveRate(limits.bytesPerSecond(), time.nanos());
@@ -87,18 +78,17 @@ public final class BackupService {
         copier.execute(this::recoverDirectory);
     }
 
-    /** Handles one step of a backup. The future fails with {@link BackupRefused}, or with the source's exception. */
-    public CompletableFuture<BackupResponse> handle(BackupRequest request, long deadlineNanos) {
-        return handle(request, deadlineNanos, reads);
-    }
-
-    /** As above; {@code logReads} may delay or drop a read of the log. */
-    public CompletableFuture<BackupResponse> handle(BackupRequest request, long deadlineNanos, Executor logReads) {
+    /**
+     * Handles one step of a backup. The future fails with {@link BackupRefused}, or with the source's exception.
+     *
+     * @param reads runs the step's reads, or rejects them
+     */
+    public CompletableFuture<BackupResponse> handle(BackupRequest request, long deadlineNanos, Executor reads) {
         return switch (request.getStepCase()) {
             case OPEN -> open(request.getOpen(), deadlineNanos);
-            case READ -> read(request.getRead());
+            case READ -> read(request.getRead(), reads);
             case CLOSE -> close(request.getClose());
-            case READ_LOG -> readLog(request.getReadLog(), deadlineNanos, logReads);
+            case READ_LOG -> readLog(request.getReadLog(), deadlineNanos, reads);
             case ARCHIVED -> {
                 CompletableFuture<BackupResponse> answer = new CompletableFuture<>();
                 run(reads, () -> answer.complete(log.archived(request.getArchived())), answer);
@@ -221,7 +211,7 @@ public final class BackupService {
         time.pause(rate.take(bytes, time.nanos()));
     }
 
-    private CompletableFuture<BackupResponse> read(BackupRead request) {
+    private CompletableFuture<BackupResponse> read(BackupRead request, Executor reads) {
         CompletableFuture<OpenBackup> copy = copies.get(request.getId());
         OpenBackup backup = copy == null ? null : made(copy);
         if (backup == null) {
@@ -273,11 +263,11 @@ public final class BackupService {
         }
     }
 
-    private CompletableFuture<BackupResponse> readLog(ArchiveRead request, long deadlineNanos, Executor logReads) {
+    private CompletableFuture<BackupResponse> readLog(ArchiveRead request, long deadlineNanos, Executor reads) {
         CompletableFuture<BackupResponse> answer = new CompletableFuture<>();
         source.whenFresh(
                 deadlineNanos,
-                () -> run(logReads, () -> answer.complete(log.read(request)), answer),
+                () -> run(reads, () -> answer.complete(log.read(request)), answer),
                 refusal -> answer.completeExceptionally(BackupRefused.because(refusal)));
         return answer;
     }

@@ -18,7 +18,8 @@ public final class ReadConfig {
             "read.queue",
             ValueType.count(16, 1_000_000),
             "10000",
-            "Maximum number of reads that wait for a thread. Further reads are rejected.");
+            "Maximum number of reads that wait for a thread. Further reads are rejected, unless their connection"
+                    + " has less than an equal share of this number.");
 
     public static final Setting<Duration> CONFIRM_TIMEOUT = Setting.of(
             "read.confirm-timeout",

@@ -4,6 +4,7 @@ import io.ratiskv.protocol.ErrorCode;
 import io.ratiskv.protocol.TakeRequest;
 import io.ratiskv.protocol.TakeResponse;
 import io.ratiskv.server.consensus.Refusal;
+import io.ratiskv.server.read.FairReads;
 import io.ratiskv.server.read.QueueReader;
 import io.ratiskv.server.read.ReadRefusedException;
 import io.ratiskv.server.read.ReadReply;
@@ -15,7 +16,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -42,7 +42,7 @@ public final class DeliveryService {
 
     private final QueueReader queues;
     private final Barrier barrier;
-    private final Executor pool;
+    private final FairReads pool;
     private final LongSupplier nanoTime;
     private final Alarm alarm;
     /** By consumer. A request that names a queue has a negative number of its own. */
@@ -62,7 +62,7 @@ public final class DeliveryService {
         void whenFresh(long deadlineNanos, Runnable ready, Consumer<Refusal> refused);
     }
 
-    public DeliveryService(QueueReader queues, Barrier barrier, Executor pool, LongSupplier nanoTime, Alarm alarm) {
+    public DeliveryService(QueueReader queues, Barrier barrier, FairReads pool, LongSupplier nanoTime, Alarm alarm) {
         this.queues = queues;
         this.barrier = barrier;
         this.pool = pool;
@@ -195,7 +195,7 @@ public final class DeliveryService {
         private void enqueue() {
             reply.woken(nanoTime.getAsLong());
             try {
-                pool.execute(this::ask);
+                pool.execute(reply.owner(), this::ask);
             } catch (RejectedExecutionException e) {
                 refuse(Refusal.of(ErrorCode.OVERLOADED, "too many reads wait on this member")
                         .retryAfter(RETRY_AFTER));

@@ -321,5 +321,15 @@ public final class LiveStateReader implements StateReader {
         public boolean isDone() {
             return done;
         }
+
+        @Override
+        public long heldBytes() {
+            return cursor.heldBytes();
+        }
+
+        @Override
+        public void suspend() {
+            cursor.suspend();
+        }
     }
 }

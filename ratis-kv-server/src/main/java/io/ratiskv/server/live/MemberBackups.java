@@ -71,7 +71,6 @@ public final class MemberBackups implements BackupSource {
             ReadService reads,
             Supplier<Optional<Refusal>> diskFull,
             Executor copier,
-            Executor pieces,
             BackupLimits limits,
             ScheduledExecutorService timer) {
         return new BackupService(
@@ -79,7 +78,6 @@ public final class MemberBackups implements BackupSource {
                 new MemberBackups(directory, clusterId, member, reads, diskFull),
                 new MemberLog(clusterId, directory, member.state(), member.committedLog()),
                 copier,
-                pieces,
                 limits,
                 new Clock(timer));
     }

@@ -24,6 +24,8 @@ import io.ratiskv.server.membership.GroupMember;
 import io.ratiskv.server.membership.HistoryCheck;
 import io.ratiskv.server.raft.RatisMember;
 import io.ratiskv.server.raft.SnapshotTaker;
+import io.ratiskv.server.read.FairReads;
+import io.ratiskv.server.read.ReadOwner;
 import io.ratiskv.server.runtime.Version;
 import io.ratiskv.server.transport.AccessCheck;
 import io.ratiskv.server.transport.MemberAdmin;
@@ -31,7 +33,6 @@ import java.io.IOException;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.function.IntSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -45,7 +46,8 @@ public final class MemberFacts implements MemberAdmin {
     private final RatisMember member;
     private final Predicate<Peer> connected;
     private final SpaceMonitor space;
-    private final Executor reads;
+    private final FairReads reads;
+    private final FairReads statuses;
     private final IntSupplier watches;
     private final int logFormatMax;
     private final AccessCheck access;
@@ -57,6 +59,7 @@ public final class MemberFacts implements MemberAdmin {
 
     /**
      * @param connected whether this member has a connection to another member's client port
+     * @param statuses has a thread that does not scan, because clients ping with a request for the status
      * @param figures supplies an otherwise empty response with the metrics and the failed readiness checks
      */
     public MemberFacts(
@@ -65,7 +68,8 @@ public final class MemberFacts implements MemberAdmin {
             RatisMember member,
             Predicate<Peer> connected,
             SpaceMonitor space,
-            Executor reads,
+            FairReads reads,
+            FairReads statuses,
             IntSupplier watches,
             int logFormatMax,
             AccessCheck access,
@@ -80,6 +84,7 @@ public final class MemberFacts implements MemberAdmin {
         this.connected = connected;
         this.space = space;
         this.reads = reads;
+        this.statuses = statuses;
         this.watches = watches;
         this.logFormatMax = logFormatMax;
         this.access = access;
@@ -94,13 +99,13 @@ public final class MemberFacts implements MemberAdmin {
     }
 
     @Override
-    public CompletableFuture<StatusResponse> status() {
-        return CompletableFuture.supplyAsync(this::describe, reads);
+    public CompletableFuture<StatusResponse> status(ReadOwner owner) {
+        return CompletableFuture.supplyAsync(this::describe, statuses.of(owner));
     }
 
     /** These fields are in memory, so no other thread has to wake up. */
     @Override
-    public CompletableFuture<StatusResponse> briefStatus() {
+    public CompletableFuture<StatusResponse> briefStatus(ReadOwner owner) {
         return CompletableFuture.completedFuture(brief(member.log().status()).build());
     }
 
@@ -113,21 +118,22 @@ public final class MemberFacts implements MemberAdmin {
     }
 
     @Override
-    public CompletableFuture<StatusResponse> figures() {
-        return status().thenCombine(
+    public CompletableFuture<StatusResponse> figures(ReadOwner owner) {
+        return status(owner)
+                .thenCombine(
                         figures.get(),
                         (status, more) -> status.toBuilder().mergeFrom(more).build());
     }
 
     @Override
-    public CompletableFuture<HashResponse> hash(HashRequest request) {
+    public CompletableFuture<HashResponse> hash(HashRequest request, ReadOwner owner) {
         return CompletableFuture.supplyAsync(
                 () -> request.hasComparison()
                         ? HashResponse.newBuilder()
                                 .setComparison(comparison.respond(request.getComparison()))
                                 .build()
                         : newestHash(),
-                reads);
+                reads.of(owner));
     }
 
     private HashResponse newestHash() {
@@ -145,8 +151,8 @@ public final class MemberFacts implements MemberAdmin {
     }
 
     @Override
-    public CompletableFuture<IdentifyResponse> identify() {
-        return CompletableFuture.supplyAsync(this::describeSelf, reads);
+    public CompletableFuture<IdentifyResponse> identify(ReadOwner owner) {
+        return CompletableFuture.supplyAsync(this::describeSelf, reads.of(owner));
     }
 
     private IdentifyResponse describeSelf() {

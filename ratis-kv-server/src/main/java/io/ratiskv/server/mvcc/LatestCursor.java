@@ -33,7 +33,7 @@ final class LatestCursor implements AutoCloseable {
     private final KeyInterval interval;
     private final long revision;
     private final boolean descending;
-    private final KeyTurnover turnover;
+    private KeyTurnover turnover;
     private final RowCodec.Head head = new RowCodec.Head();
     private final byte[] prefix = new byte[PREFIX_BYTES];
 
@@ -88,6 +88,20 @@ final class LatestCursor implements AutoCloseable {
         position = target;
         runStart = target;
         stepping = false;
+    }
+
+    /** Closes the store's cursor until the next row is needed, which is the current one again if {@code repeats}. */
+    void suspend(boolean repeats) {
+        if (repeats) {
+            jumpTo(descending ? after(key) : key);
+        }
+        if (rows != null) {
+            rows.close();
+            rows = null;
+        }
+        stepping = false;
+        lookedUp = RowCodec.NOTHING;
+        turnover = new KeyTurnover(mvcc.recent(), interval, revision);
     }
 
     byte[] key() {

@@ -59,6 +59,18 @@ public final class RangeCursor implements AutoCloseable {
         return next(pageBytes, Long.MAX_VALUE);
     }
 
+    /** Returns the heap that it holds while it is suspended. */
+    public long heldBytes() {
+        return scan == null ? 0 : scan.heldBytes();
+    }
+
+    /** Frees the rows and blocks that the next page can read again. The snapshot stays. */
+    public void suspend() {
+        if (scan != null) {
+            scan.suspend();
+        }
+    }
+
     @Override
     public void close() {
         if (scanner != null) {

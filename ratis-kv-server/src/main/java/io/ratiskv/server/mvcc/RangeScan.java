@@ -10,6 +10,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Executes one range query on a scanner, page by page. */
 final class RangeScan {
+    /** The objects of a suspended scan. It also has three copies of a key. */
+    private static final int SUSPENDED_BYTES = 4 * 1024;
+
     private final VersionScanner scanner;
     private final RangeQuery query;
     private final WorkBudget budget;
@@ -60,6 +63,16 @@ final class RangeScan {
         return new RangePage(page, done, done && more, done ? nextKey : null, done ? count() : OptionalLong.empty());
     }
 
+    long heldBytes() {
+        return SUSPENDED_BYTES + 3L * scanner.key().length + (scanner.hasOrderOf(query) ? 0 : budget.keptBytes());
+    }
+
+    void suspend() {
+        scanner.suspend(held != null);
+        counted -= held == null ? 0 : 1;
+        held = null;
+    }
+
     /** Fills a page straight from the scanner. Returns whether it is the last one. */
     private boolean fill(List<KeyVersion> page, int pageBytes) {
         long bytes = 0;
@@ -80,6 +93,9 @@ final class RangeScan {
             page.add(kv);
             bytes += kv.sizeBytes();
             answered++;
+            if (answered > page.size() && bytes + kv.sizeBytes() > pageBytes) {
+                return false; // The next one would probably be read twice. Only the first page must know if it is last.
+            }
             kv = nextMatch();
         }
         return !scanner.isPaused();

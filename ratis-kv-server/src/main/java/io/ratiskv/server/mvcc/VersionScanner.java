@@ -129,6 +129,16 @@ final class VersionScanner implements AutoCloseable {
         return state != null ? state : latest.head().of(key, latest.row());
     }
 
+    /**
+     * Frees what a scan of a snapshot can read again.
+     *
+     * @param repeats whether {@link #next} is to return the current key once more
+     */
+    void suspend(boolean repeats) {
+        decoded = null;
+        latest.suspend(repeats);
+    }
+
     @Override
     public void close() {
         latest.close();

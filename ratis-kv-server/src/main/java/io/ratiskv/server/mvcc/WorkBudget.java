@@ -52,6 +52,10 @@ final class WorkBudget {
         }
     }
 
+    long keptBytes() {
+        return bytes;
+    }
+
     void giveBack(long size) {
         bytes -= size;
     }

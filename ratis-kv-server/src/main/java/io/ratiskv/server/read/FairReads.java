@@ -1,90 +1,126 @@
 package io.ratiskv.server.read;
 
 import java.util.ArrayDeque;
+import java.util.Comparator;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.WeakHashMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.function.LongSupplier;
 
 /**
- * Shares a pool's threads between connections, so that a backlog of scans delays only its own clients. Connections take
- * turns. Those whose last turn was short get further turns in between, the newest first, as the sparse flows of FQ-CoDel
- * do. Within a connection, started ranges alternate with new ones, so that some finish however many wait. All tasks other
- * than ranges count as one connection.
+ * Shares the time of a pool's threads equally between flows (start-time fair queuing). A flow is the tasks of one kind
+ * that one connection has asked for, so a task queues only behind its like. The flow that has used the least time runs
+ * next, which is any light one. The flow of another member counts as much as all others together.
  *
  * <p>Thread-safe.
  */
-public final class FairReads implements Executor {
-    private static final long SHORT_NANOS_MAX = 10_000_000;
-    private static final int LIGHT_TURNS_MAX = 3;
+public final class FairReads {
+    /** The most that a flow can be ahead or behind, so that a pause of a thread costs it no more than one round. */
+    private static final long QUANTUM_NANOS = 10_000_000;
 
-    private static final class Client {
-        final Deque<Runnable> fresh = new ArrayDeque<>(1);
-        final Deque<Runnable> started = new ArrayDeque<>(1);
-        boolean tookStarted;
-        volatile boolean isLight = true;
+    /** After this time, the flow that has waited longest gets a quantum, however many new ones arrive. */
+    private static final long OLDEST_EVERY_NANOS = 4 * QUANTUM_NANOS;
 
-        Runnable take() {
-            tookStarted = fresh.isEmpty() || (!tookStarted && !started.isEmpty());
-            return (tookStarted ? started : fresh).remove();
-        }
+    private static final class Flow {
+        final Deque<Runnable> tasks = new ArrayDeque<>(1);
+        boolean isMember;
+        /** The virtual time of its next turn. */
+        long due;
+
+        long arrival;
     }
 
-    private final Executor pool;
+    private final Executor threads;
+    private final int queueMax;
     private final LongSupplier nanoTime;
-    private final Map<Object, Client> clients = new WeakHashMap<>();
-    // The clients that have tasks, and those of them that were light when they were added.
-    private final Set<Client> turns = new LinkedHashSet<>();
-    private final Deque<Client> light = new ArrayDeque<>();
-    private int lightTurns;
+    private final Map<Object, Map<Object, Flow>> flows = new WeakHashMap<>();
+    // Both have the flows with waiting tasks. Of equals the newest is first, so that a burst does not delay all others.
+    private final NavigableSet<Flow> byDue =
+            new TreeSet<>(Comparator.<Flow>comparingLong(flow -> flow.due).thenComparingLong(flow -> -flow.arrival));
+    private final Set<Flow> byWait = new LinkedHashSet<>();
+    private long virtualTime;
+    private long arrivals;
+    private long sinceOldestNanos;
+    private int queued;
 
-    /** @param pool bounds the waiting tasks, and runs them on other threads */
-    public FairReads(Executor pool, LongSupplier nanoTime) {
-        this.pool = pool;
+    /**
+     * @param threads runs tasks on other threads
+     * @param queueMax the waiting tasks from which a flow may not exceed an equal share of this number
+     */
+    public FairReads(Executor threads, int queueMax, LongSupplier nanoTime) {
+        this.threads = threads;
+        this.queueMax = queueMax;
         this.nanoTime = nanoTime;
     }
 
-    @Override
-    public synchronized void execute(Runnable task) {
-        pool.execute(this::runNext);
-        RangeTask range = task instanceof RangeTask own ? own : null;
-        Client client = clients.computeIfAbsent(range == null ? this : range.sender(), any -> new Client());
-        (range != null && range.isStarted() ? client.started : client.fresh).add(task);
-        if (turns.add(client) && client.isLight) {
-            light.addLast(client);
+    /** Returns an executor for the tasks of one flow. */
+    public Executor of(ReadOwner owner) {
+        return task -> execute(owner, task);
+    }
+
+    /** @throws RejectedExecutionException if too many tasks wait, or the threads have been stopped */
+    public synchronized void execute(ReadOwner owner, Runnable task) {
+        Flow flow = flows.computeIfAbsent(owner.connection(), any -> new HashMap<>(2))
+                .computeIfAbsent(owner.kind(), any -> new Flow());
+        if (queued >= queueMax && (long) flow.tasks.size() * byWait.size() >= queueMax) {
+            throw new RejectedExecutionException("too many reads wait");
+        }
+        threads.execute(this::runNext);
+        queued++;
+        flow.tasks.add(task);
+        if (byWait.add(flow)) {
+            flow.isMember = owner.isMember();
+            flow.due = Math.max(flow.due, virtualTime);
+            flow.arrival = arrivals++;
+            byDue.add(flow);
         }
     }
 
+    /** Returns the number of tasks that wait for a thread. */
+    public synchronized int queued() {
+        return queued;
+    }
+
     private void runNext() {
-        Client client;
+        Flow flow;
         Runnable task;
         synchronized (this) {
-            client = nextClient();
-            task = client.take();
-            turns.remove(client);
-            if (!(client.fresh.isEmpty() && client.started.isEmpty()) && turns.add(client) && client.isLight) {
-                light.addFirst(client);
+            boolean oldestIsNext = sinceOldestNanos >= OLDEST_EVERY_NANOS;
+            flow = oldestIsNext ? byWait.iterator().next() : byDue.first();
+            task = flow.tasks.remove();
+            queued--;
+            byWait.remove(flow);
+            byDue.remove(flow);
+            if (oldestIsNext) {
+                sinceOldestNanos = 0;
+                flow.due = virtualTime - QUANTUM_NANOS;
+            }
+            virtualTime = Math.max(virtualTime, flow.due);
+            flow.due++; // Other threads then prefer the flows that are not running.
+            if (!flow.tasks.isEmpty()) {
+                byWait.add(flow);
+                byDue.add(flow);
             }
         }
         long begun = nanoTime.getAsLong();
         task.run();
-        client.isLight = nanoTime.getAsLong() - begun <= SHORT_NANOS_MAX;
+        charge(flow, Math.min(nanoTime.getAsLong() - begun, QUANTUM_NANOS));
     }
 
-    private Client nextClient() {
-        while (lightTurns < LIGHT_TURNS_MAX && !light.isEmpty()) {
-            Client client = light.removeLast();
-            if (client.isLight) {
-                lightTurns++;
-                return client;
-            }
+    private synchronized void charge(Flow flow, long nanos) {
+        sinceOldestNanos += nanos;
+        boolean waits = byDue.remove(flow);
+        long charged = flow.isMember ? nanos / Math.max(1, byDue.size()) : nanos;
+        flow.due = Math.min(flow.due + charged, virtualTime + QUANTUM_NANOS);
+        if (waits) {
+            byDue.add(flow);
         }
-        lightTurns = 0;
-        Client client = turns.iterator().next();
-        light.remove(client);
-        return client;
     }
 }

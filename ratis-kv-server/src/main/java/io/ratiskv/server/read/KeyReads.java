@@ -1,6 +1,5 @@
 package io.ratiskv.server.read;
 
-import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.Semaphore;
 
@@ -8,7 +7,7 @@ import java.util.concurrent.Semaphore;
  * Runs the reads of single keys: on many threads while they wait for the disk, and otherwise on a few, because waking a
  * thread for each key costs as much as reading it from the page cache. Thread-safe.
  */
-public final class KeyReads implements Executor {
+public final class KeyReads {
     /** More than a read from the page cache takes, and less than one from a local SSD. */
     private static final long DISK_NANOS_MIN = 90_000;
 
@@ -17,20 +16,19 @@ public final class KeyReads implements Executor {
 
     private static final int SAMPLES = 64;
 
-    private final Executor few;
-    private final Executor many;
+    private final FairReads few;
+    private final FairReads many;
     private final Semaphore prefetches;
     private volatile long meanNanos;
 
-    public KeyReads(Executor few, Executor many, int prefetchesMax) {
+    public KeyReads(FairReads few, FairReads many, int prefetchesMax) {
         this.few = few;
         this.many = many;
         this.prefetches = new Semaphore(prefetchesMax);
     }
 
-    @Override
-    public void execute(Runnable read) {
-        (meanNanos < DISK_NANOS_MIN ? few : many).execute(read);
+    FairReads threads() {
+        return meanNanos < DISK_NANOS_MIN ? few : many;
     }
 
     /** Records a read, and returns whether it has waited for the disk. A concurrent sample may be lost. */
@@ -42,12 +40,12 @@ public final class KeyReads implements Executor {
     }
 
     /** Starts a read that only fills the caches, or returns false if too many are running. */
-    boolean prefetch(Runnable read) {
+    boolean prefetch(ReadOwner owner, Runnable read) {
         if (!prefetches.tryAcquire()) {
             return false;
         }
         try {
-            many.execute(() -> {
+            many.execute(owner, () -> {
                 try {
                     read.run();
                 } finally {

@@ -5,7 +5,6 @@ import static java.util.Objects.requireNonNull;
 import com.google.protobuf.CodedOutputStream;
 import io.ratiskv.protocol.Consistency;
 import io.ratiskv.protocol.ErrorCode;
-import io.ratiskv.protocol.KeyValue;
 import io.ratiskv.protocol.RangeRequest;
 import io.ratiskv.protocol.RangeResponse;
 import io.ratiskv.protocol.SortTarget;
@@ -21,8 +20,9 @@ import org.slf4j.LoggerFactory;
  * no keys to send, as during a count, it sends empty parts so that the client does not consider the member unresponsive
  * and retry. Before each turn it checks whether the client is still waiting.
  *
- * <p>The first page shows what the range needs. If there is no memory for the response, or for what the range holds
- * between pages, the task discards that page and waits without a view. A small range therefore waits for no budget.
+ * <p>Between turns it keeps only what it cannot read again, and reserves that much. If the reservation cannot grow, or
+ * there is no memory for the first page, the task releases everything, waits, and starts again; a sort of unknown size
+ * then reserves the most that it can need. A range of one page reserves nothing.
  *
  * <p>Thread: {@code read-*}, one at a time. {@link #start} and {@link #wake} may be called on any thread and do not
  * block.
@@ -41,10 +41,15 @@ final class RangeTask implements Runnable {
     // How long a range may wait for its client while other ranges wait for its memory; less than the default deadline.
     private static final long STALL_NANOS_MAX = TimeUnit.SECONDS.toNanos(4);
 
-    // The charge for a cursor and the blocks that it pins.
-    private static final int CURSOR_BYTES = 128 * 1024;
-
     private static final int PREFETCHED_KEYS_MAX = 64;
+
+    /** The kinds of turn, which do not queue behind each other. Ranges thus finish however many wait to begin. */
+    private enum Turn {
+        KEY,
+        BATCH,
+        FIRST,
+        LATER
+    }
 
     private final ReadService reads;
     private final RangeRequest request;
@@ -52,8 +57,10 @@ final class RangeTask implements Runnable {
     private final long deadlineNanos;
     private final ReadReply<RangeResponse> reply;
     private volatile Runnable wake = () -> {};
-    private @Nullable RangeBudget budget;
-    private long heldBytes;
+    /** What it holds of the budget, or waits for. */
+    private long wantedBytes;
+
+    private boolean sentKeys;
     private long revision;
     /** Whether a part has named the revision, which is then that of the result. */
     private boolean announced;
@@ -127,16 +134,12 @@ final class RangeTask implements Runnable {
         return ageMs == 0 ? page : page.toBuilder().setAgeMs(ageMs).build();
     }
 
-    Object sender() {
-        return reply.sender();
+    Object connection() {
+        return reply.owner().connection();
     }
 
-    boolean isStarted() {
-        return view != null;
-    }
-
-    long heldBytes() {
-        return heldBytes;
+    long wantedBytes() {
+        return wantedBytes;
     }
 
     /** Resumes the task if it waits for its {@link RangeBudget}. */
@@ -154,8 +157,8 @@ final class RangeTask implements Runnable {
                 refuse(Refusal.of(ErrorCode.CANCELLED, "the client cancelled the read"));
             } else if (deadlineNanos - reads.nanoTime() <= 0) {
                 refuse(Refusal.of(ErrorCode.DEADLINE_EXCEEDED, "the deadline passed before the range was read"));
-            } else if (budget != null && !budget.admits(this)) {
-                awaitBudget(budget);
+            } else if (view == null && wantedBytes > 0 && !reads.budget.admits(this)) {
+                awaitBudget();
             } else if (!reply.isWritable()) {
                 park(); // Responses to other requests have filled the client's buffer in the meantime.
             } else if (view != null) {
@@ -203,8 +206,8 @@ final class RangeTask implements Runnable {
             if (from.isDone() && request.getFurtherCount() > 0) {
                 page = withFurther(page);
             }
-            if (begins && i == 0 && !admitted(page, from.isDone())) {
-                closeView();
+            if (begins && i == 0 && !reply.accepts(responseBytes(page, from.isDone()))) {
+                close();
                 enqueue();
                 return;
             }
@@ -215,7 +218,16 @@ final class RangeTask implements Runnable {
             }
             long now = reads.nanoTime();
             boolean empty = page.getKvsCount() == 0;
+            revision = page.getRevision();
+            if (!sentKeys && !reserve(from.heldBytes(), empty)) {
+                closeView();
+                reads.budget.await(this);
+                enqueue();
+                return;
+            }
             if (!empty || now - silentSinceNanos >= progressNanos()) {
+                announced = true;
+                sentKeys |= !empty;
                 silentSinceNanos = now;
                 reply.part(page, true);
             }
@@ -223,33 +235,35 @@ final class RangeTask implements Runnable {
                 break; // The scan has passed many keys and is not finished.
             }
             if (!reply.isWritable()) {
-                park();
-                return;
+                break;
             }
         }
-        enqueue();
+        from.suspend();
+        continueLater();
     }
 
-    private boolean admitted(RangeResponse first, boolean isLast) {
-        if (isLast) {
-            return reply.accepts(first.getSerializedSize());
+    private void continueLater() {
+        if (reply.isWritable()) {
+            enqueue();
+        } else {
+            park();
         }
-        if (!reply.accepts(request.getCountOnly() ? 0 : Integer.MAX_VALUE)) {
-            return false;
+    }
+
+    /** The later pages of a range may have any size. */
+    private int responseBytes(RangeResponse first, boolean isLast) {
+        return isLast ? first.getSerializedSize() : request.getCountOnly() ? 0 : Integer.MAX_VALUE;
+    }
+
+    /** Reserves what the range holds now, or releases its reservation and sets what it must wait for. */
+    private boolean reserve(long heldBytes, boolean mayGrow) {
+        if (mayGrow && heldBytes <= wantedBytes) {
+            return true;
         }
-        if (budget == null) {
-            boolean sorts = request.getSortTarget() != SortTarget.KEY && !request.getCountOnly();
-            // A scan holds the key that did not fit into its page, which is assumed to resemble the others.
-            heldBytes = sorts
-                    ? sortBytes()
-                    : first.getKvsList().stream()
-                            .mapToInt(KeyValue::getSerializedSize)
-                            .reduce(CURSOR_BYTES, Math::max);
-            revision = first.getRevision();
-            budget = sorts && heldBytes == reads.limits.sortBytesMax() ? reads.sorts : reads.scans;
-            budget.request(this);
-        }
-        return budget.admits(this);
+        boolean reserved = reads.budget.resize(this, heldBytes);
+        boolean sorts = request.getSortTarget() != SortTarget.KEY && !request.getCountOnly();
+        wantedBytes = !reserved && mayGrow && sorts ? Math.max(heldBytes, sortBytes()) : heldBytes;
+        return reserved;
     }
 
     /** A sort keeps only as many keys as its limit, such as the first waiter of a lock. */
@@ -259,7 +273,7 @@ final class RangeTask implements Runnable {
         return request.getLimit() > 0 && request.getLimit() < most / keyBytes ? request.getLimit() * keyBytes : most;
     }
 
-    private void awaitBudget(RangeBudget awaited) {
+    private void awaitBudget() {
         long now = reads.nanoTime();
         if (now - silentSinceNanos >= progressNanos() && reply.accepts(0) && reply.isWritable()) {
             announced = true;
@@ -267,7 +281,7 @@ final class RangeTask implements Runnable {
             reply.part(RangeResponse.newBuilder().setRevision(revision).build(), true);
         }
         wake = reads.pause(now + Math.min(deadlineNanos - now, progressNanos()), this::enqueue);
-        if (awaited.admits(this)) {
+        if (reads.budget.admits(this)) {
             wake.run();
         }
     }
@@ -290,7 +304,9 @@ final class RangeTask implements Runnable {
     private int prefetch(int from, int to) {
         for (int i = from; i < to; i++) {
             RangeRequest further = request.getFurther(i);
-            if (isKey(further) && reply.mayInclude(further) && !reads.keys.prefetch(() -> load(further))) {
+            if (isKey(further)
+                    && reply.mayInclude(further)
+                    && !reads.keys.prefetch(reply.owner(), () -> load(further))) {
                 return i;
             }
         }
@@ -340,13 +356,15 @@ final class RangeTask implements Runnable {
 
     private void park() {
         long now = reads.nanoTime();
-        boolean blocksOthers =
-                budget != null && now - silentSinceNanos >= STALL_NANOS_MAX && reply.isStalled() && budget.hasWaiting();
-        if (blocksOthers || (view != null && !reads.parked(this))) {
+        if (view == null) {
+            close(); // It has not started, and does not wait with a reservation.
+        } else if (now - silentSinceNanos >= STALL_NANOS_MAX && reply.isStalled() && reads.budget.hasWaiting()) {
             refuse(reads.overloaded("too many ranges wait for their readers", 0));
             return;
+        } else {
+            reads.parked(this);
         }
-        long endNanos = budget == null ? deadlineNanos : now + Math.min(deadlineNanos - now, STALL_NANOS_MAX);
+        long endNanos = view == null ? deadlineNanos : now + Math.min(deadlineNanos - now, STALL_NANOS_MAX);
         reply.whenWritable(reads.pause(endNanos, () -> {
             reads.resumed(this);
             enqueue();
@@ -357,9 +375,11 @@ final class RangeTask implements Runnable {
         boolean readsKeys = isKey(request)
                 && (request.getFurtherCount() == 0
                         || request.getFurtherList().stream().allMatch(RangeTask::isKey));
-        if (!reads.execute(this, readsKeys)) {
-            refuse(reads.overloaded("too many reads wait on this member", 0));
-        }
+        Turn turn = view != null
+                ? Turn.LATER
+                : request.getFurtherCount() > 0 ? Turn.BATCH : readsKeys ? Turn.KEY : Turn.FIRST;
+        reads.execute(
+                readsKeys ? reads.keys.threads() : reads.pool, reply.owner().as(turn), this, this::refuse);
     }
 
     private void refuse(Refusal refusal) {
@@ -369,8 +389,9 @@ final class RangeTask implements Runnable {
 
     private void close() {
         closeView();
-        if (budget != null) {
-            budget.release(this);
+        if (wantedBytes > 0) {
+            reads.budget.release(this);
+            wantedBytes = 0;
         }
     }
 

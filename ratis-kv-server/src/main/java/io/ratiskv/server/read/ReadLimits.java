@@ -7,7 +7,7 @@ import io.ratiskv.server.config.ServerConfig;
 import java.time.Duration;
 
 /**
- * Limits of the read path. A request that exceeds one of the three counts is refused with OVERLOADED.
+ * Limits of the read path. A request that exceeds one of the two counts is refused with OVERLOADED.
  *
  * @param threads the size of the {@code read-*} pool
  * @param queueMax the number of reads that may wait for a thread of the pool
@@ -15,9 +15,7 @@ import java.time.Duration;
  * @param roundTimeout how long one confirmation round waits for the peers
  * @param pageBytesDefault the bytes in one page of a range, unless the request specifies another size
  * @param pageBytesMax the largest page size that a request may specify
- * @param openStreamsMax the number of multi-page ranges that may be parked, each holding a view of the store, until
- *     their clients accept more
- * @param rangeBytesMax the heap that sorted ranges hold between their pages; other ranges have as much
+ * @param rangeBytesMax the heap that ranges hold between their pages; small amounts have as much again
  * @param sortBytesMax the heap that one sorted range may need
  * @param retryAfter the retry delay suggested with OVERLOADED and UNAVAILABLE
  */
@@ -28,7 +26,6 @@ public record ReadLimits(
         Duration roundTimeout,
         int pageBytesDefault,
         int pageBytesMax,
-        int openStreamsMax,
         long rangeBytesMax,
         long sortBytesMax,
         Duration retryAfter) {
@@ -43,7 +40,6 @@ public record ReadLimits(
                 settings.get(ReadConfig.CONFIRM_TIMEOUT),
                 pageBytes,
                 pageBytes,
-                256,
                 Runtime.getRuntime().maxMemory() / 32,
                 settings.get(LimitsConfig.MAX_SORT_BYTES),
                 Duration.ofMillis(50));

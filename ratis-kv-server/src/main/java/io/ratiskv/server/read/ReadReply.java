@@ -43,10 +43,8 @@ public interface ReadReply<T> {
 
     void refused(Refusal refusal);
 
-    /** Identifies the connection, for sharing the threads. */
-    default Object sender() {
-        return this;
-    }
+    /** Returns the flow to which the time of the threads is charged. */
+    ReadOwner owner();
 
     /** Whether the client can accept more now. While it cannot, parts are neither read nor sent. */
     boolean isWritable();

@@ -44,7 +44,6 @@ public final class ReadService {
     private final IndexWaits readIndexes;
     private final StateReader state;
     private final Supplier<LogStatus> status;
-    private final Executor pool;
     final ReadLimits limits;
     private final LongSupplier nanoTime;
     private final Alarm alarm;
@@ -54,13 +53,12 @@ public final class ReadService {
     private final Set<Pause> pauses = ConcurrentHashMap.newKeySet();
     // The ranges that hold a view while they wait for their clients.
     private final Set<RangeTask> openStreams = ConcurrentHashMap.newKeySet();
-    final RangeBudget sorts;
-    final RangeBudget scans;
+    final RangeBudget budget;
+    final FairReads pool;
     final KeyReads keys;
     private volatile @Nullable Thread applying;
 
     /**
-     * @param pool bounded: rejects what is too much; see {@link ReadPool}
      * @param nanoTime the clock of deadlines and ages
      * @param alarm has {@link #tick} run
      */
@@ -68,7 +66,7 @@ public final class ReadService {
             ReadIndexSource readIndexes,
             StateReader state,
             Supplier<LogStatus> status,
-            Executor pool,
+            FairReads pool,
             KeyReads keys,
             ReadLimits limits,
             LongSupplier nanoTime,
@@ -78,8 +76,7 @@ public final class ReadService {
         this.status = status;
         this.pool = pool;
         this.keys = keys;
-        this.sorts = new RangeBudget(limits.rangeBytesMax());
-        this.scans = new RangeBudget(limits.rangeBytesMax());
+        this.budget = new RangeBudget(limits.rangeBytesMax());
         this.limits = limits;
         this.nanoTime = nanoTime;
         this.alarm = alarm;
@@ -167,6 +164,7 @@ public final class ReadService {
             }
         };
         onPool(
+                reply.owner(),
                 () -> {
                     try {
                         if (reply.isGone()) {
@@ -209,19 +207,23 @@ public final class ReadService {
      * Runs {@code admitted} unless the write would read too much while it is applied, and {@code refused} otherwise.
      * Most writes are admitted immediately on the calling thread; the others are probed on the pool.
      */
-    public void admitWrite(Command command, long deadlineNanos, Runnable admitted, Consumer<Refusal> refused) {
+    public void admitWrite(
+            ReadOwner owner, Command command, long deadlineNanos, Runnable admitted, Consumer<Refusal> refused) {
         if (!state.needsProbe(command)) {
             admitted.run();
             return;
         }
-        onPool(() -> probe(command, deadlineNanos).ifPresentOrElse(refused, admitted), refused);
+        onPool(owner, () -> probe(command, deadlineNanos).ifPresentOrElse(refused, admitted), refused);
     }
 
-    /** Runs a task that may read from the disk on the pool, or {@code refused} if the pool's queue is full. */
-    public void onPool(Runnable task, Consumer<Refusal> refused) {
-        if (!execute(task, false)) {
-            refused.accept(overloaded("too many reads wait on this member", limits.queueMax()));
-        }
+    /** Runs a task that may read from the disk on the pool, or {@code refused} if too many wait. */
+    public void onPool(ReadOwner owner, Runnable task, Consumer<Refusal> refused) {
+        execute(pool, owner, task, refused);
+    }
+
+    /** Returns an executor for such tasks, which throws {@link RejectedExecutionException} if too many wait. */
+    public Executor pool(ReadOwner owner) {
+        return pool.of(owner);
     }
 
     private Optional<Refusal> probe(Command command, long deadlineNanos) {
@@ -340,19 +342,17 @@ public final class ReadService {
         return nanoTime.getAsLong();
     }
 
-    /** Runs {@code task} on the pool, or returns false if its queue is full. */
-    boolean execute(Runnable task, boolean readsKeys) {
+    void execute(FairReads threads, ReadOwner owner, Runnable task, Consumer<Refusal> refused) {
         try {
-            (readsKeys ? keys : pool).execute(task);
-            return true;
+            threads.execute(owner, task);
         } catch (RejectedExecutionException e) {
-            return false;
+            refused.accept(overloaded("too many reads wait on this member", limits.queueMax()));
         }
     }
 
-    /** Whether the stream may be parked. If so, it must be {@link #resumed} later. */
-    boolean parked(RangeTask stream) {
-        return openStreams.size() < limits.openStreamsMax() && openStreams.add(stream);
+    /** Counts a stream until it is {@link #resumed}. */
+    void parked(RangeTask stream) {
+        openStreams.add(stream);
     }
 
     void resumed(RangeTask stream) {

@@ -121,5 +121,11 @@ public interface StateReader {
 
         /** Whether {@link #next} has returned the last page. */
         boolean isDone();
+
+        /** Returns the heap that it holds while it is suspended. That grows no further once a page has had keys. */
+        long heldBytes();
+
+        /** Frees what {@link #next} can read again. */
+        void suspend();
     }
 }

@@ -110,6 +110,7 @@ final class Connection extends ChannelInboundHandlerAdapter
     private @Nullable ChannelHandlerContext context;
     private @Nullable ReplyWriter writer;
     private volatile boolean greeted;
+    private volatile boolean isMember;
     private boolean closing;
     private long silentNanos;
     private volatile String clientName = "?";
@@ -149,6 +150,11 @@ final class Connection extends ChannelInboundHandlerAdapter
 
     RequestMemory requestMemory() {
         return requestMemory;
+    }
+
+    /** Returns whether another member has opened the connection for its own requests. */
+    boolean isMember() {
+        return isMember;
     }
 
     boolean isTunnel() {
@@ -648,7 +654,8 @@ final class Connection extends ChannelInboundHandlerAdapter
         greeted = true;
         greeting = hello;
         clientName = hello.getClientName();
-        if (hello.hasIntroduction() && (caller().isMember() || !security.isSecured())) {
+        isMember = hello.hasIntroduction() && (caller().isMember() || !security.isSecured());
+        if (isMember) {
             shared.introductions().accept(hello.getIntroduction());
         }
         reply(requestId, Response.newBuilder().setWelcome(welcome()).build().toByteArray());

@@ -6,6 +6,7 @@ import io.ratiskv.protocol.IdentifyResponse;
 import io.ratiskv.protocol.SnapshotResponse;
 import io.ratiskv.protocol.StatusResponse;
 import io.ratiskv.server.consensus.FailoverState;
+import io.ratiskv.server.read.ReadOwner;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 
@@ -17,23 +18,23 @@ import java.util.concurrent.CompletableFuture;
  * {@link io.ratiskv.server.consensus.NotAppendedException}, and otherwise as INTERNAL.
  */
 public interface MemberAdmin {
-    CompletableFuture<StatusResponse> status();
+    CompletableFuture<StatusResponse> status(ReadOwner owner);
 
     /** At least those fields of {@link #status} that a leader polls. */
-    default CompletableFuture<StatusResponse> briefStatus() {
-        return status();
+    default CompletableFuture<StatusResponse> briefStatus(ReadOwner owner) {
+        return status(owner);
     }
 
     /** Like {@link #status}, and also with the metrics and the failed readiness checks. */
-    CompletableFuture<StatusResponse> figures();
+    CompletableFuture<StatusResponse> figures(ReadOwner owner);
 
-    CompletableFuture<HashResponse> hash(HashRequest request);
+    CompletableFuture<HashResponse> hash(HashRequest request, ReadOwner owner);
 
     /** Returns the permission check. */
     AccessCheck access();
 
     /** Returns this member's identity and the members of its group. */
-    CompletableFuture<IdentifyResponse> identify();
+    CompletableFuture<IdentifyResponse> identify(ReadOwner owner);
 
     /** Takes a snapshot of this member now. */
     CompletableFuture<SnapshotResponse> snapshot();

@@ -20,6 +20,7 @@ import io.ratiskv.server.consensus.FailoverState;
 import io.ratiskv.server.consensus.NotAppendedException;
 import io.ratiskv.server.consensus.Refusal;
 import io.ratiskv.server.membership.MembershipRefused;
+import io.ratiskv.server.read.ReadOwner;
 import io.ratiskv.server.read.ReadService;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
@@ -27,7 +28,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -55,9 +56,10 @@ final class MemberRequests {
             case TERM -> term(request.getTerm(), reply);
             case READ_INDEX -> readIndex(request.getReadIndex(), reply);
             case STATUS -> status(request, deadlineNanos, reply);
-            case HASH -> answer(services.admin().hash(request.getHash()), reply, Response.Builder::setHash);
+            case HASH ->
+                answer(services.admin().hash(request.getHash(), reply.owner()), reply, Response.Builder::setHash);
             case SNAPSHOT -> answer(services.admin().snapshot(), reply, Response.Builder::setSnapshot);
-            case IDENTIFY -> answer(services.admin().identify(), reply, Response.Builder::setIdentify);
+            case IDENTIFY -> answer(services.admin().identify(reply.owner()), reply, Response.Builder::setIdentify);
             case MEMBERSHIP ->
                 answer(services.membership().handle(request.getMembership()), reply, Response.Builder::setMembership);
             case BACKUP -> backup(request.getBackup(), deadlineNanos, reply);
@@ -76,10 +78,10 @@ final class MemberRequests {
     private void status(Request request, long deadlineNanos, PendingReply reply) {
         MemberAdmin admin = services.admin();
         boolean figures = request.getStatus().getFigures();
-        Supplier<CompletableFuture<StatusResponse>> plain =
+        Function<ReadOwner, CompletableFuture<StatusResponse>> plain =
                 request.getStatus().getBrief() ? admin::briefStatus : admin::status;
         Runnable answerStatus =
-                () -> answer(figures ? figures(reply) : plain.get(), reply, Response.Builder::setStatus);
+                () -> answer(figures ? figures(reply) : plain.apply(reply.owner()), reply, Response.Builder::setStatus);
         if (request.getStatus().getFresh()) {
             services.reads().whenFresh(0, deadlineNanos, answerStatus, reply::refused);
         } else {
@@ -89,7 +91,7 @@ final class MemberRequests {
 
     private CompletableFuture<StatusResponse> figures(PendingReply reply) {
         MemberAdmin admin = services.admin();
-        return admin.figures()
+        return admin.figures(reply.owner())
                 .thenApply(status -> status.toBuilder()
                         .addAllHotKeys(contention.hottest(reply, admin.access().permissions()))
                         .build());
@@ -128,13 +130,20 @@ final class MemberRequests {
         ReadService reads = services.reads();
         BackupService backups = services.backups();
         StreamedReply<BackupResponse> parts = new StreamedReply<>(reply, Response.Builder::setBackup, () -> null);
-        parts.accepts(BackupFormat.PIECE_BYTES_MAX); // Nothing is read until there is memory for a whole piece.
+        // The log is read after a barrier, by when the connection may be full.
+        Executor pool = request.hasReadLog()
+                ? task -> reads.serve(respond -> task.run(), deadlineNanos, parts)
+                : reads.pool(reply.owner());
         if (request.hasRead()) {
+            parts.accepts(BackupFormat.PIECE_BYTES_MAX); // Nothing is read until there is memory for a whole piece.
+        }
+        if (request.hasRead() || request.hasReadLog()) {
             reads.serve(
-                    respond -> whenDone(backups.handle(request, deadlineNanos), reply, respond), deadlineNanos, parts);
+                    respond -> whenDone(backups.handle(request, deadlineNanos, pool), reply, respond),
+                    deadlineNanos,
+                    parts);
         } else {
-            Executor logReads = task -> reads.serve(respond -> task.run(), deadlineNanos, parts);
-            answer(backups.handle(request, deadlineNanos, logReads), reply, Response.Builder::setBackup);
+            answer(backups.handle(request, deadlineNanos, pool), reply, Response.Builder::setBackup);
         }
     }
 

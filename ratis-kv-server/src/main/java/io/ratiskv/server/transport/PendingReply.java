@@ -9,6 +9,7 @@ import io.ratiskv.server.audit.RequestAudit;
 import io.ratiskv.server.consensus.Refusal;
 import io.ratiskv.server.consensus.RequestOrigin;
 import io.ratiskv.server.propose.WriteReply;
+import io.ratiskv.server.read.ReadOwner;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
@@ -94,6 +95,10 @@ final class PendingReply implements WriteReply, RequestOrigin {
     @Override
     public Object sender() {
         return connection;
+    }
+
+    ReadOwner owner() {
+        return new ReadOwner(connection, body, connection.isMember());
     }
 
     @Override

@@ -290,7 +290,7 @@ final class RequestDispatcher implements Dispatcher {
         WriteGate gate = services.writeGate();
         if (gate.readsStore().test(command)) {
             Runnable decide = () -> passGate(gate.onPool().apply(command), command, request, reply);
-            services.reads().onPool(() -> answering(request, reply, decide), reply::refused);
+            services.reads().onPool(reply.owner(), () -> answering(request, reply, decide), reply::refused);
         } else {
             passGate(gate.atOnce().apply(command), command, request, reply);
         }
@@ -315,7 +315,8 @@ final class RequestDispatcher implements Dispatcher {
             long deadline = deadlineNanos(request, reply);
             Runnable submit = () -> services.writes().submit(admitted, deadline, reply);
             Runnable start = () -> services.reads()
-                    .admitWrite(admitted, deadline, () -> answering(request, reply, submit), reply::refused);
+                    .admitWrite(
+                            reply.owner(), admitted, deadline, () -> answering(request, reply, submit), reply::refused);
             if ((admitted.hasCommit() || admitted.hasTxn()) && request.getReservationId() != 0) {
                 reservations.whenDue(request, deadline, reply, () -> answering(request, reply, start));
             } else {

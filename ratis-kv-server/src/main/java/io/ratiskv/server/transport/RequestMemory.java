@@ -5,7 +5,10 @@ import io.ratiskv.protocol.Request;
 import io.ratiskv.protocol.TxnRequest;
 import java.util.List;
 
-/** Charges the decoded requests of one connection to the member's budget, wherever they wait. Thread-safe. */
+/**
+ * Charges the decoded requests of one connection to the member's budget, wherever they wait. The fuller the budget is,
+ * the smaller is the connection's share. Thread-safe.
+ */
 final class RequestMemory {
     /** The approximate heap of a request's reply and continuations, and of each operation or range in it. */
     private static final int REQUEST_BYTES = 512;
@@ -14,6 +17,9 @@ final class RequestMemory {
 
     /** Such writes include the release of a lock. The limit on the number of pending writes bounds them. */
     private static final int SMALL_WRITE_BYTES = 1536;
+
+    /** A connection may hold this many times what is free: alone, enough for all pending writes. */
+    private static final int SHARE_OF_FREE = 8;
 
     private final ByteBudget budget;
     private long heldBytes;
@@ -66,7 +72,7 @@ final class RequestMemory {
         }
         if (heldBytes + bytes <= ConnectionMemory.allowance(budget.held(), budget.bytesMax())) {
             budget.hold(bytes);
-        } else if (!budget.reserve(bytes)) {
+        } else if (heldBytes > SHARE_OF_FREE * (budget.bytesMax() - budget.held()) || !budget.reserve(bytes)) {
             return false;
         }
         heldBytes += bytes;

@@ -3,6 +3,7 @@ package io.ratiskv.server.transport;
 import io.ratiskv.protocol.RangeRequest;
 import io.ratiskv.protocol.Response;
 import io.ratiskv.server.consensus.Refusal;
+import io.ratiskv.server.read.ReadOwner;
 import io.ratiskv.server.read.ReadReply;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
@@ -95,8 +96,8 @@ final class StreamedReply<T> implements ReadReply<T> {
     }
 
     @Override
-    public Object sender() {
-        return reply.sender();
+    public ReadOwner owner() {
+        return reply.owner();
     }
 
     @Override

@@ -39,13 +39,20 @@ final class CatchUp {
         /** Nothing can be read now. */
         record Unavailable() implements Outcome {}
 
+        /** Nothing was read, because the hub has not yet taken earlier pages. */
+        record Postponed() implements Outcome {}
+
         record Failed(String why) implements Outcome {}
     }
 
     final Page page;
+    /** The connection that has asked for it first. */
+    final WatchConnection owner;
+
     final List<Watcher> watchers = new ArrayList<>();
 
-    CatchUp(Page page) {
+    CatchUp(Page page, WatchConnection owner) {
         this.page = page;
+        this.owner = owner;
     }
 }

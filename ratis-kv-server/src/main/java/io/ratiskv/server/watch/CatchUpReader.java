@@ -11,22 +11,22 @@ import io.ratiskv.server.mvcc.KeyVersion;
 import io.ratiskv.server.mvcc.RangePage;
 import io.ratiskv.server.mvcc.WaiterFilter;
 import io.ratiskv.server.watch.CatchUp.Outcome;
-import java.util.ArrayDeque;
 import java.util.Arrays;
-import java.util.Deque;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.Executor;
+import java.util.Set;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Reads history for lagging watches, one page at a time. It uses the read pool, because it accesses the disk and the
- * store is closed only after that pool. Few pages are read concurrently, so an ordinary read never waits behind many.
+ * store is closed only after that pool. A page takes its turn there as a task of the connection that asked first.
  * Watches that fell behind together are at the same position and share their pages.
  *
  * <p>Thread: {@code watch}; the reads themselves run on the pool.
@@ -34,21 +34,25 @@ import org.slf4j.LoggerFactory;
 final class CatchUpReader {
     private static final Logger LOG = LoggerFactory.getLogger(CatchUpReader.class);
 
+    /** The pages that may wait for the hub. */
+    private static final long UNTAKEN_BYTES_MAX = 4 * 1024 * 1024;
+
     private final HistorySource history;
     private final FrameEncoder encoder;
     private final WatchLimits limits;
-    private final Executor pool;
+    private final BiConsumer<WatchLink, Runnable> pool;
     private final BiConsumer<CatchUp, Outcome> done;
     private final Map<CatchUp.Page, CatchUp> open = new HashMap<>();
-    private final Deque<CatchUp> queue = new ArrayDeque<>();
-    private int running;
+    // The connections that may have a page to start.
+    private final Set<WatchConnection> changed = new LinkedHashSet<>();
+    private final AtomicLong untakenBytes = new AtomicLong();
 
     /** @param done called on the pool */
     CatchUpReader(
             HistorySource history,
             FrameEncoder encoder,
             WatchLimits limits,
-            Executor pool,
+            BiConsumer<WatchLink, Runnable> pool,
             BiConsumer<CatchUp, Outcome> done) {
         this.history = history;
         this.encoder = encoder;
@@ -61,9 +65,10 @@ final class CatchUpReader {
     void want(CatchUp.Page page, Watcher watcher) {
         CatchUp catchUp = open.get(page);
         if (catchUp == null) {
-            catchUp = new CatchUp(page);
+            catchUp = new CatchUp(page, watcher.connected);
             open.put(page, catchUp);
-            queue.add(catchUp);
+            catchUp.owner.catchUps.add(catchUp);
+            changed.add(catchUp.owner);
         }
         catchUp.watchers.add(watcher);
         watcher.reading = catchUp;
@@ -85,30 +90,52 @@ final class CatchUpReader {
 
     /** Starts the waiting reads, up to the concurrency limit. They read events up to {@code upTo}. */
     void start(long upTo) {
-        while (running < limits.catchUpsMax() && !queue.isEmpty()) {
-            CatchUp catchUp = queue.remove();
+        changed.removeIf(connected -> start(connected, upTo));
+    }
+
+    /** Returns false if the pool has rejected a read. */
+    private boolean start(WatchConnection connected, long upTo) {
+        while (connected.catchUpsRunning < limits.catchUpsMax() && !connected.catchUps.isEmpty()) {
+            CatchUp catchUp = connected.catchUps.remove();
             if (catchUp.watchers.isEmpty()) {
                 open.remove(catchUp.page);
                 continue;
             }
             try {
-                pool.execute(() -> done.accept(catchUp, read(catchUp.page, upTo)));
-                running++;
+                pool.accept(connected.link, () -> {
+                    Outcome outcome = read(catchUp.page, upTo);
+                    untakenBytes.addAndGet(bytesOf(outcome));
+                    done.accept(catchUp, outcome);
+                });
+                connected.catchUpsRunning++;
             } catch (RejectedExecutionException e) {
                 LOG.debug("Too many reads wait: history is read later");
-                queue.addFirst(catchUp);
-                return;
+                connected.catchUps.addFirst(catchUp);
+                return false;
             }
         }
+        return true;
     }
 
     /** The outcome of the read is being handled. */
-    void ended(CatchUp catchUp) {
-        running--;
+    void ended(CatchUp catchUp, Outcome outcome) {
+        untakenBytes.addAndGet(-bytesOf(outcome));
+        catchUp.owner.catchUpsRunning--;
+        changed.add(catchUp.owner);
         open.remove(catchUp.page);
     }
 
+    private static int bytesOf(Outcome outcome) {
+        EventFrame frame = outcome instanceof Outcome.Events events ? events.frame() : null;
+        return outcome instanceof Outcome.State state
+                ? state.frame().answer().length
+                : frame == null ? 0 : frame.answerBytes();
+    }
+
     private Outcome read(CatchUp.Page page, long upTo) {
+        if (untakenBytes.get() >= UNTAKEN_BYTES_MAX) {
+            return new Outcome.Postponed();
+        }
         try {
             HistoryPosition from = page.events();
             return from == null ? state(page) : events(page, from, upTo);

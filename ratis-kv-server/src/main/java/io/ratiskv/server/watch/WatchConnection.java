@@ -1,5 +1,7 @@
 package io.ratiskv.server.watch;
 
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -7,6 +9,11 @@ import java.util.Map;
 final class WatchConnection {
     final WatchLink link;
     final Map<Long, Watcher> watchers = new HashMap<>();
+
+    /** The pages of history that wait to be read for it, and the number of those that are being read. */
+    final Deque<CatchUp> catchUps = new ArrayDeque<>(1);
+
+    int catchUpsRunning;
 
     /** Something was sent that is not flushed yet. */
     boolean touched;

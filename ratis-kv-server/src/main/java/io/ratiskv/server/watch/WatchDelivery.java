@@ -155,7 +155,7 @@ final class WatchDelivery {
 
     /** A page was read. */
     void read(CatchUp catchUp, Outcome outcome) {
-        history.ended(catchUp);
+        history.ended(catchUp, outcome);
         for (Watcher watcher : List.copyOf(catchUp.watchers)) {
             watcher.reading = null;
             read(watcher, outcome);
@@ -175,6 +175,8 @@ final class WatchDelivery {
         } else if (outcome instanceof Outcome.Failed failed) {
             watches.refused(
                     watcher, Refusal.of(ErrorCode.INTERNAL, "reading history failed on this member: " + failed.why()));
+        } else if (outcome instanceof Outcome.Postponed) {
+            advance(watcher);
         } else {
             retry.add(watcher);
         }

@@ -13,7 +13,7 @@ import io.ratiskv.server.watch.CatchUp.Outcome;
 import io.ratiskv.server.watch.Watcher.State;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Executor;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -55,7 +55,7 @@ final class WatchHub {
             WatchLimits limits,
             WatchParts parts,
             HistorySource source,
-            Executor pool,
+            BiConsumer<WatchLink, Runnable> pool,
             Consumer<Runnable> later,
             LongSupplier nanoTime) {
         this.limits = limits;

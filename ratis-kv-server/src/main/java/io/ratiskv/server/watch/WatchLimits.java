@@ -19,7 +19,7 @@ import java.time.Duration;
  * @param recentBytesMax the encoded events retained for watches that are slightly behind, so that they need not read
  *     history
  * @param frameBytes the approximate bytes of events or keys in one frame; a single larger one gets its own frame
- * @param catchUpsMax the concurrent history reads; an ordinary read never waits behind more of their pages
+ * @param catchUpsMax the concurrent history reads of one connection
  * @param listBytesMax the size of the response that lists watches; those that do not fit are omitted
  */
 public record WatchLimits(

@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -49,7 +50,7 @@ public final class WatchService {
 
     /**
      * @param thread runs one task at a time
-     * @param pool reads history; bounded, may reject
+     * @param pool reads history on behalf of a connection; bounded, may reject
      * @param alarm has {@link #tick} run
      */
     public WatchService(
@@ -58,7 +59,7 @@ public final class WatchService {
             WatchBarrier barrier,
             HistorySource history,
             Executor thread,
-            Executor pool,
+            BiConsumer<WatchLink, Runnable> pool,
             LongSupplier nanoTime,
             Alarm alarm) {
         WatchLimits limits = parts.limits(configured);

@@ -22,6 +22,7 @@ import io.ratiskv.server.mvcc.ReadView;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import net.jqwik.api.Arbitraries;
 import net.jqwik.api.Arbitrary;
 import net.jqwik.api.Combinators;
@@ -145,17 +146,24 @@ class StatePropertiesTest {
         boolean valid =
                 new CommandValidator(CommandLimits.PROTOCOL).check(range).isEmpty();
         if (valid && revision <= model.keys.revision() && revision >= model.keys.compactRevision) {
-            assertThat(read(state, range)).isEqualTo(PlainKeys.range(model.keys.at(revision), range, revision));
+            RangeResponse expected = PlainKeys.range(model.keys.at(revision), range, revision);
+            assertThat(read(state, range)).isEqualTo(expected);
+            assertThat(read(state, range, RangeCursor::suspend)).as("suspended").isEqualTo(expected);
         }
     }
 
     private static RangeResponse read(ReplicatedState state, RangeRequest range) {
+        return read(state, range, cursor -> {});
+    }
+
+    private static RangeResponse read(ReplicatedState state, RangeRequest range, Consumer<RangeCursor> afterPage) {
         RangeResponse.Builder whole = RangeResponse.newBuilder();
         try (ReadView view = state.readAt(range.getRevision());
                 RangeCursor cursor = view.range(RangeMessages.query(range))) {
             RangePage page;
             do {
                 page = cursor.next(100);
+                afterPage.accept(cursor);
                 whole.mergeFrom(RangeMessages.response(view.revision(), page).build());
             } while (!page.isLast());
         }

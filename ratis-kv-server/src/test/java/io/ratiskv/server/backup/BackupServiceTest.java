@@ -191,7 +191,7 @@ class BackupServiceTest {
         opened(service, "two");
         assertRefused("too-many", () -> open(service, "three").join());
 
-        service.handle(close("one"), 0).join();
+        service.handle(close("one"), 0, reads).join();
         copier.runAll();
 
         assertThat(directory.resolve("one")).doesNotExist();
@@ -313,7 +313,7 @@ class BackupServiceTest {
         assertThat(directory.resolve("one")).doesNotExist();
 
         noSpace = Optional.empty();
-        duringPause = () -> service.handle(close("two"), 0).join();
+        duringPause = () -> service.handle(close("two"), 0, reads).join();
         CompletableFuture<BackupResponse> two = open(service, "two");
         copier.runAll();
         assertRefused("gone", two::join);
@@ -333,7 +333,7 @@ class BackupServiceTest {
         read(service, "cut-off", 1, 200).join();
         copier.runAll();
         assertThat(service.lastStreamedSeconds()).as("the middle is missing").isZero();
-        service.handle(close("cut-off"), 0).join();
+        service.handle(close("cut-off"), 0, reads).join();
         copier.runAll();
 
         opened(service, "the-same-again");
@@ -359,20 +359,21 @@ class BackupServiceTest {
         BackupService service = service();
         BackupOpen open =
                 BackupOpen.newBuilder().setId("checked").setWillCheck(true).build();
-        var manifest = service.handle(BackupRequest.newBuilder().setOpen(open).build(), 0);
+        var manifest = service.handle(BackupRequest.newBuilder().setOpen(open).build(), 0, reads);
         copier.runAll();
         assertThat(manifest).isCompleted();
         read(service, "checked", 0, 0).join();
         for (int at = 0; at < 250; at += 100) {
             read(service, "checked", 1, at).join();
         }
-        service.handle(close("checked"), 0).join();
+        service.handle(close("checked"), 0, reads).join();
         copier.runAll();
         assertThat(service.lastStreamedSeconds()).isZero();
 
         BackupClose checked =
                 BackupClose.newBuilder().setId("checked").setChecked(true).build();
-        service.handle(BackupRequest.newBuilder().setClose(checked).build(), 0).join();
+        service.handle(BackupRequest.newBuilder().setClose(checked).build(), 0, reads)
+                .join();
         copier.runAll();
         assertThat(service.lastStreamedSeconds()).isEqualTo(1_700_000_000);
     }
@@ -382,7 +383,7 @@ class BackupServiceTest {
         BackupService service = service();
         for (String id : List.of("one", "two")) {
             open(service, id);
-            service.handle(close(id), 0).join();
+            service.handle(close(id), 0, reads).join();
         }
         assertRefused("too-many", () -> open(service, "three").join());
 
@@ -458,14 +459,14 @@ class BackupServiceTest {
                 BackupRequest.newBuilder()
                         .setReadLog(ArchiveRead.newBuilder().setFromIndex(from).setOffset(offset))
                         .build(),
-                0);
+                0,
+                reads);
         reads.runAll();
         return answer;
     }
 
     private BackupService service() {
-        BackupService service =
-                new BackupService(directory, new TwoFiles(), new TwoEntries(), copier, reads, limits, time);
+        BackupService service = new BackupService(directory, new TwoFiles(), new TwoEntries(), copier, limits, time);
         copier.runAll();
         return service;
     }
@@ -476,12 +477,13 @@ class BackupServiceTest {
         return answer.join();
     }
 
-    private static CompletableFuture<BackupResponse> open(BackupService service, String id) {
+    private CompletableFuture<BackupResponse> open(BackupService service, String id) {
         return service.handle(
                 BackupRequest.newBuilder()
                         .setOpen(BackupOpen.newBuilder().setId(id))
                         .build(),
-                0);
+                0,
+                reads);
     }
 
     private CompletableFuture<BackupResponse> read(BackupService service, String id, int file, long offset) {
@@ -489,7 +491,8 @@ class BackupServiceTest {
                 BackupRequest.newBuilder()
                         .setRead(BackupRead.newBuilder().setId(id).setFile(file).setOffset(offset))
                         .build(),
-                0);
+                0,
+                reads);
         reads.runAll();
         return answer;
     }

@@ -11,6 +11,8 @@ import io.ratiskv.server.fakes.FakeQueues;
 import io.ratiskv.server.fakes.ManualClock;
 import io.ratiskv.server.fakes.RecordedAlarm;
 import io.ratiskv.server.fakes.TaskQueue;
+import io.ratiskv.server.read.FairReads;
+import io.ratiskv.server.read.ReadOwner;
 import io.ratiskv.server.read.ReadReply;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -27,8 +29,8 @@ class DeliveryServiceTest {
     private final FakeQueues queues = new FakeQueues();
     private final List<Runnable> barriers = new ArrayList<>();
     private final RecordedAlarm alarm = new RecordedAlarm();
-    private final DeliveryService service =
-            new DeliveryService(queues, (deadline, ready, refused) -> barriers.add(ready), pool, clock, alarm);
+    private final DeliveryService service = new DeliveryService(
+            queues, (deadline, ready, refused) -> barriers.add(ready), new FairReads(pool, 1_000, clock), clock, alarm);
 
     @Test
     void a_waiting_take_is_answered_as_soon_as_a_message_is_delivered() {
@@ -209,6 +211,11 @@ class DeliveryServiceTest {
         @Override
         public void whenWritable(Runnable resume) {
             resume.run();
+        }
+
+        @Override
+        public ReadOwner owner() {
+            return new ReadOwner(this, "take", false);
         }
 
         @Override

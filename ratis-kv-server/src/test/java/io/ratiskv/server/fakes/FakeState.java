@@ -14,6 +14,7 @@ import io.ratiskv.protocol.RangeResponse;
 import io.ratiskv.protocol.ResolveResponse;
 import io.ratiskv.protocol.Response;
 import io.ratiskv.protocol.RevisionTimesResponse;
+import io.ratiskv.protocol.SortTarget;
 import io.ratiskv.server.access.Caller;
 import io.ratiskv.server.command.Command;
 import io.ratiskv.server.consensus.Refusal;
@@ -27,6 +28,9 @@ import org.jspecify.annotations.Nullable;
 public final class FakeState implements StateReader {
     private final AtomicInteger openViews = new AtomicInteger();
     private final AtomicInteger pagesRead = new AtomicInteger();
+    private final AtomicInteger suspensions = new AtomicInteger();
+    private volatile long sortBytes;
+    private volatile long sortBytesPerPage;
     private volatile long revision = 1;
     private volatile long firstServedRevision;
     private volatile int pages = 1;
@@ -41,6 +45,16 @@ public final class FakeState implements StateReader {
         revision = newRevision;
         pages = newPages;
         pageBytes = newPageBytes;
+    }
+
+    /** From now on a sort holds this much more with each page that it reads, up to a total. */
+    public void sortsGrow(long bytesPerPage, long bytes) {
+        sortBytesPerPage = bytesPerPage;
+        sortBytes = bytes;
+    }
+
+    public int suspensions() {
+        return suspensions.get();
     }
 
     /** From now on the first page of a range is at hand, if it is the only one. */
@@ -173,6 +187,7 @@ public final class FakeState implements StateReader {
         public Pages range(RangeRequest request, int bytes) {
             return new Pages() {
                 private int next;
+                private int turns;
 
                 @Override
                 public RangeResponse next() {
@@ -183,6 +198,7 @@ public final class FakeState implements StateReader {
                         throw new InternalError("on purpose");
                     }
                     beforePage.run();
+                    turns++;
                     pagesRead.incrementAndGet();
                     if (pauses.getAndUpdate(left -> Math.max(0, left - 1)) > 0) {
                         return RangeResponse.newBuilder().setRevision(at).build();
@@ -198,6 +214,17 @@ public final class FakeState implements StateReader {
                 @Override
                 public boolean isDone() {
                     return next >= pages;
+                }
+
+                @Override
+                public long heldBytes() {
+                    boolean sorts = request.getSortTarget() != SortTarget.KEY;
+                    return 4 * 1024 + (sorts ? Math.min(sortBytes, (long) turns * sortBytesPerPage) : 0);
+                }
+
+                @Override
+                public void suspend() {
+                    suspensions.incrementAndGet();
                 }
             };
         }

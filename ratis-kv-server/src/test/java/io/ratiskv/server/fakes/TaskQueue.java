@@ -64,6 +64,10 @@ public final class TaskQueue implements ProposeThread {
         return tasks.size();
     }
 
+    public void runNext() {
+        tasks.remove().run();
+    }
+
     /** Runs until nothing is left, later tasks included. */
     public void runAll() {
         while (!tasks.isEmpty()) {

@@ -11,6 +11,7 @@ import io.ratiskv.protocol.WatchStatus;
 import io.ratiskv.server.live.WatchedState.Client;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -53,6 +54,38 @@ class SlowWatchTest {
             slow.consume();
         }
         assertThat(revisions(slow)).isEqualTo(revisions(fast));
+    }
+
+    @Test
+    void a_watch_does_not_wait_for_the_pages_of_a_hundred_watches_of_another_connection() {
+        member.apply(put("a", "1"));
+        WatchedState.Client heavy = new WatchedState.Client();
+        for (int i = 0; i < 100; i++) {
+            member.request(range("a", "z" + i).setSnapshot(true), heavy);
+        }
+        ReceivedEvents neighbor = member.request(range("a", "b").setSnapshot(true), new WatchedState.Client());
+
+        member.hub.runAll();
+        member.pool.runAll();
+        member.hub.runAll();
+
+        assertThat(neighbor.all()).anyMatch(response -> response.getKvsCount() == 1);
+        assertThat(member.statePagesRead).isEqualTo(LIMITS.catchUpsMax() + 1);
+    }
+
+    @Test
+    void few_large_pages_are_read_ahead_of_the_hub_and_the_others_follow() {
+        member.apply(put("a", "x".repeat(1_400_000)));
+        List<ReceivedEvents> all = IntStream.range(0, 20)
+                .mapToObj(i -> member.request(range("a", "z" + i).setSnapshot(true), new WatchedState.Client()))
+                .toList();
+
+        member.hub.runAll();
+        member.pool.runAll();
+        assertThat(member.statePagesRead).isEqualTo(3);
+
+        member.run();
+        assertThat(all).allMatch(watch -> watch.all().stream().anyMatch(response -> response.getKvsCount() == 1));
     }
 
     @Test

@@ -62,6 +62,7 @@ final class WatchedState implements AutoCloseable {
     private final EventRelay relay = new EventRelay();
     private boolean stopped;
     private long index;
+    int statePagesRead;
 
     WatchedState(WatchLimits limits, WatchParts parts) {
         try {
@@ -72,7 +73,14 @@ final class WatchedState implements AutoCloseable {
         state = ReplicatedState.open(directory.resolve("store"), SMALL);
         relay.opened(state);
         watches = new WatchService(
-                limits, parts, (min, deadline, ready, refused) -> ready.run(), new History(), hub, pool, clock, alarm);
+                limits,
+                parts,
+                (min, deadline, ready, refused) -> ready.run(),
+                new History(),
+                hub,
+                (link, task) -> pool.execute(task),
+                clock,
+                alarm);
         relay.relayTo(watches);
     }
 
@@ -165,9 +173,15 @@ final class WatchedState implements AutoCloseable {
     }
 
     ReceivedEvents open(WatchRequest.Builder request, Client client) {
+        ReceivedEvents watch = request(request, client);
+        run();
+        return watch;
+    }
+
+    /** Like {@link #open}, but runs no thread. */
+    ReceivedEvents request(WatchRequest.Builder request, Client client) {
         ReceivedEvents watch = new ReceivedEvents(this, client, ++client.ids);
         watches.open(request.build(), client, watch.id, Long.MAX_VALUE, watch);
-        run();
         return watch;
     }
 
@@ -224,6 +238,7 @@ final class WatchedState implements AutoCloseable {
         @Override
         public RangePage state(KeyInterval interval, long revision, int pageBytes) {
             requireStore();
+            statePagesRead++;
             try (ReadView view = state.readAt(revision);
                     RangeCursor cursor = view.range(RangeQuery.all(interval))) {
                 return cursor.next(pageBytes);

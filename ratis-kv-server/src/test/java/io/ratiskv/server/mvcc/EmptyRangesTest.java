@@ -9,6 +9,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.Random;
@@ -187,6 +188,44 @@ class EmptyRangesTest {
         }
 
         assertThat(numbers(0, MANY, mvcc.revision(), 0)).containsExactly(4_000);
+    }
+
+    @Test
+    void a_suspended_scan_keeps_its_result_although_its_keys_are_deleted_and_compacted() {
+        put(0, 1_000);
+        delete(100, 800);
+        List<List<Integer>> found = List.of(new ArrayList<>(), new ArrayList<>());
+        try (ReadView view = mvcc.viewAt(0);
+                RangeCursor up = view.range(counted(false));
+                RangeCursor down = view.range(counted(true))) {
+            List<RangeCursor> cursors = List.of(up, down);
+            for (int i = 0; i < 2; i++) {
+                add(cursors.get(i).next(500), found.get(i));
+                cursors.get(i).suspend();
+            }
+            delete(0, 1_000);
+            put(400, 10);
+            compact(mvcc.revision());
+            assertThat(numbers(0, 1_000, mvcc.revision(), 0)).hasSize(10);
+
+            for (int i = 0; i < 2; i++) {
+                RangePage page;
+                do {
+                    page = cursors.get(i).next(500, 30);
+                    add(page, found.get(i));
+                    cursors.get(i).suspend();
+                } while (!page.isLast());
+                assertThat(page.count()).hasValue(200);
+            }
+        }
+
+        assertThat(found.get(0)).hasSize(200).isSorted().doesNotHaveDuplicates().allMatch(n -> n < 100 || n >= 900);
+        Collections.reverse(found.get(1));
+        assertThat(found.get(1)).isEqualTo(found.get(0));
+    }
+
+    private static RangeQuery counted(boolean descending) {
+        return new RangeQuery(interval(0, 1_000), 0, RangeQuery.SortBy.KEY, descending, false, false, true, 0, 0, 0, 0);
     }
 
     @Test

@@ -9,12 +9,15 @@ import io.ratiskv.protocol.RangeRequest;
 import io.ratiskv.protocol.RangeResponse;
 import io.ratiskv.protocol.SortTarget;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class ReadBudgetsTest extends ServedReads {
+    private static final int MIB = 1 << 20;
     private static final RangeRequest SORT = request(Consistency.LOCAL).toBuilder()
             .setRangeEnd(ByteString.copyFromUtf8("l"))
             .setSortTarget(SortTarget.MOD)
@@ -51,7 +54,7 @@ class ReadBudgetsTest extends ServedReads {
 
         waiting.gone = true;
         pass(Duration.ofMillis(200));
-        assertThat(reads.sorts.hasWaiting()).isFalse();
+        assertThat(reads.budget.hasWaiting()).isFalse();
     }
 
     @Test
@@ -81,6 +84,7 @@ class ReadBudgetsTest extends ServedReads {
     @Test
     void a_sort_with_a_small_limit_does_not_wait_for_large_sorts() {
         stalledSorts(3);
+        state.sortsGrow(10_000, 10_000);
 
         Answer<RangeResponse> first = range(SORT.toBuilder().setLimit(1).build());
         pool.runAll();
@@ -98,6 +102,71 @@ class ReadBudgetsTest extends ServedReads {
         sorts.forEach(sort -> pass(Duration.ZERO));
 
         assertThat(sorts.get(2).parts).extracting(RangeResponse::getRevision).containsExactly(1L, 1L, 1L, 1L);
+    }
+
+    @Test
+    void sorts_reserve_what_they_hold_and_not_the_most_that_they_could() {
+        state.become(1, 3, 1);
+        state.sortsGrow(MIB, MIB);
+
+        List<Answer<RangeResponse>> sorts = startSorts(30, null);
+
+        assertThat(sorts).allSatisfy(sort -> assertThat(sort.continued).containsExactly(true));
+    }
+
+    @Test
+    void a_sort_that_outgrows_the_budget_waits_without_memory_and_then_reserves_the_most() {
+        List<Answer<RangeResponse>> stalled = stalledSorts(2);
+        state.sortsGrow(50_000, MIB);
+        state.pause(3);
+        Answer<RangeResponse> growing = new Answer<>(1);
+        reads.range(SORT, clock.in(Duration.ofMinutes(1)), growing);
+        pool.runAll();
+        assertThat(state.pagesRead())
+                .as("two stalled pages, and three of the growing sort")
+                .isEqualTo(5);
+        assertThat(state.openViews()).isEqualTo(2);
+
+        stalled.get(0).takeMore(10);
+        pool.runAll();
+        state.sortsGrow(MIB, MIB);
+        Answer<RangeResponse> later = new Answer<>(1);
+        reads.range(SORT, clock.in(Duration.ofMinutes(1)), later);
+        pool.runAll();
+        assertThat(state.openViews()).as("the later sort finds no room").isOne();
+
+        growing.takeMore(10);
+        pass(Duration.ZERO);
+        assertThat(growing.continued).endsWith(false);
+    }
+
+    @Test
+    void the_stalled_sorts_of_one_connection_leave_a_share_to_another() {
+        state.become(1, 3, 1);
+        state.sortsGrow(16 * MIB, 16 * MIB);
+        startSorts(10, "heavy");
+
+        Answer<RangeResponse> neighbor = range(SORT);
+        pool.runAll();
+
+        assertThat(neighbor.continued).endsWith(false);
+    }
+
+    @Test
+    void waiting_connections_take_turns_however_many_sorts_each_has() {
+        state.become(1, 3, 1);
+        state.sortsGrow(16 * MIB, 16 * MIB);
+        List<Answer<RangeResponse>> heavy = new ArrayList<>(startSorts(50, "first"));
+        heavy.addAll(startSorts(50, "second"));
+        Answer<RangeResponse> neighbor = startSorts(1, null).get(0);
+        heavy.addAll(startSorts(50, "first"));
+
+        heavy.forEach(sort -> sort.takeMore(10));
+        while (neighbor.parts.isEmpty() && heavy.stream().anyMatch(sort -> sort.parts.isEmpty())) {
+            pass(Duration.ZERO);
+        }
+
+        assertThat(heavy).filteredOn(sort -> sort.continued.contains(false)).hasSizeLessThanOrEqualTo(6);
     }
 
     @Test
@@ -139,10 +208,19 @@ class ReadBudgetsTest extends ServedReads {
 
     private List<Answer<RangeResponse>> stalledSorts(int count) {
         state.become(1, 3, 1);
+        state.sortsGrow(16 * MIB, 16 * MIB);
+        return startSorts(count, null);
+    }
+
+    /** Starts sorts whose clients take one part, on the given connection or else each on its own. */
+    private List<Answer<RangeResponse>> startSorts(int count, @Nullable Object connection) {
         List<Answer<RangeResponse>> sorts =
                 Stream.generate(() -> new Answer<RangeResponse>(1)).limit(count).toList();
-        sorts.forEach(sort -> reads.range(SORT, clock.in(Duration.ofMinutes(1)), sort));
-        pool.runAll();
+        for (Answer<RangeResponse> sort : sorts) {
+            sort.connection = connection == null ? sort : connection;
+            reads.range(SORT, clock.in(Duration.ofMinutes(1)), sort);
+            pool.runAll();
+        }
         return sorts;
     }
 

@@ -208,18 +208,19 @@ class ReadServiceTest extends ServedReads {
     }
 
     @Test
-    void streams_beyond_the_limit_are_refused_as_overloaded() {
+    void a_thousand_stalled_scans_are_suspended_and_do_not_block_another() {
         state.become(5, 100, 1);
-        List<Answer<RangeResponse>> answers = new ArrayList<>();
-        for (int i = 0; i < 6; i++) {
-            Answer<RangeResponse> answer = new Answer<>(1);
-            reads.range(request(Consistency.LOCAL), deadline(), answer);
-            pool.runAll();
-            answers.add(answer);
+        for (int i = 0; i < 1_000; i++) {
+            reads.range(request(Consistency.LOCAL), deadline(), new Answer<>(1));
         }
+        pool.runAll();
+        assertThat(state.suspensions()).isEqualTo(1_000);
 
-        assertThat(state.openViews()).isEqualTo(4);
-        assertThat(answers.get(5).refusal().code()).isEqualTo(ErrorCode.OVERLOADED);
+        Answer<RangeResponse> neighbor = range(request(Consistency.LOCAL));
+        pool.runAll();
+
+        assertThat(neighbor.continued).containsExactlyElementsOf(continuedButTheLast(100));
+        assertThat(reads.openStreams()).isEqualTo(1_000);
     }
 
     @Test

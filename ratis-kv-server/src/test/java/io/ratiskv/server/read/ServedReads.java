@@ -19,11 +19,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /** A fixture for reads of an in-memory state, in which the test completes the rounds and runs the threads. */
 abstract class ServedReads {
+    static final int QUEUE_MAX = 2_000;
+
     final ManualClock clock = new ManualClock();
     final ManualTimer timer = new ManualTimer(clock);
     final AlarmClock alarm = new AlarmClock(timer, clock);
@@ -31,9 +32,9 @@ abstract class ServedReads {
     final FakeState state = new FakeState();
     final List<CompletableFuture<Long>> rounds = new ArrayList<>();
     TaskQueue pool = new TaskQueue();
-    Executor ranges = task -> pool.execute(task);
+    final FairReads fair = new FairReads(task -> pool.execute(task), QUEUE_MAX, clock);
     final TaskQueue coldPool = new TaskQueue();
-    final KeyReads keys = new KeyReads(task -> pool.execute(task), coldPool, 8);
+    final KeyReads keys = new KeyReads(fair, new FairReads(coldPool, QUEUE_MAX, clock), 8);
     ReadService reads = service();
 
     void prove() {
@@ -66,13 +67,21 @@ abstract class ServedReads {
 
     ReadService service() {
         ReadLimits limits = new ReadLimits(
-                1, 100, 1_000, Duration.ofSeconds(1), 1 << 20, 1 << 20, 4, 32 << 20, 16 << 20, Duration.ofMillis(50));
+                1,
+                QUEUE_MAX,
+                1_000,
+                Duration.ofSeconds(1),
+                1 << 20,
+                1 << 20,
+                32 << 20,
+                16 << 20,
+                Duration.ofMillis(50));
         ReadIndexSource source = () -> {
             CompletableFuture<Long> round = new CompletableFuture<>();
             rounds.add(round);
             return round;
         };
-        return new ReadService(source, state, log::status, task -> ranges.execute(task), keys, limits, clock, alarm);
+        return new ReadService(source, state, log::status, fair, keys, limits, clock, alarm);
     }
 
     /** Takes so many parts, then no more until the test wants. */
@@ -83,7 +92,7 @@ abstract class ServedReads {
         @Nullable
         Refusal refused;
 
-        Object sender = this;
+        Object connection = this;
         boolean gone;
         boolean readsSlowly;
         private int capacity;
@@ -143,8 +152,8 @@ abstract class ServedReads {
         }
 
         @Override
-        public Object sender() {
-            return sender;
+        public ReadOwner owner() {
+            return new ReadOwner(connection, "query", false);
         }
 
         @Override

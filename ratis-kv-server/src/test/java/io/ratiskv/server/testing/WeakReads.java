@@ -198,6 +198,14 @@ final class WeakReads {
             public boolean isDone() {
                 return done;
             }
+
+            @Override
+            public long heldBytes() {
+                return from.size();
+            }
+
+            @Override
+            public void suspend() {}
         }
     }
 }

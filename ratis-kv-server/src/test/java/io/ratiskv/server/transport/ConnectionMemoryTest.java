@@ -28,6 +28,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -179,6 +180,17 @@ class ConnectionMemoryTest extends FrontEndStories {
             assertThat(client.ask(range(3)).hasRange()).isTrue();
             assertThat(budget.held()).isEqualTo(all);
         }
+    }
+
+    @Test
+    void the_requests_of_one_connection_leave_a_share_for_a_large_request_of_another() {
+        ByteBudget budget = new ByteBudget(80_000_000);
+        RequestMemory heavy = new RequestMemory(budget);
+        long admitted =
+                IntStream.range(0, 1_000).filter(i -> heavy.reserve(1_000_000)).count();
+
+        assertThat(admitted).isGreaterThan(64);
+        assertThat(new RequestMemory(budget).reserve(1_500_000)).isTrue();
     }
 
     private static int pages(RawClient client) throws IOException {

@@ -31,10 +31,12 @@ import io.ratiskv.server.propose.Batchers;
 import io.ratiskv.server.propose.ProposeThread;
 import io.ratiskv.server.propose.WriteBatcher;
 import io.ratiskv.server.propose.WriteObserver;
+import io.ratiskv.server.read.FairReads;
 import io.ratiskv.server.read.KeyReads;
 import io.ratiskv.server.read.ReadBarrier;
 import io.ratiskv.server.read.ReadLimits;
 import io.ratiskv.server.read.ReadObserver;
+import io.ratiskv.server.read.ReadOwner;
 import io.ratiskv.server.read.ReadPool;
 import io.ratiskv.server.read.ReadService;
 import io.ratiskv.server.runtime.Alarm;
@@ -128,7 +130,8 @@ public final class TestMember implements AutoCloseable {
                 tls);
         group = new FakeLeadership(FakeLog.leader(1), id, id);
         ReadLimits readLimits = ReadLimits.defaults();
-        pool = new ReadPool(readLimits.threads(), readLimits);
+        pool = new ReadPool(readLimits.threads());
+        FairReads fair = new FairReads(pool, readLimits.queueMax(), System::nanoTime);
         AlarmClock writesDue = alarm();
         writes = new WriteBatcher(
                 log,
@@ -145,11 +148,18 @@ public final class TestMember implements AutoCloseable {
                 group, new FakeProbe(), readLimits.roundTimeout(), this::nanoTime, ReadObserver.NONE, roundsDue);
         AlarmClock readsDue = alarm();
         reads = new ReadService(
-                barrier, state, group::status, pool, new KeyReads(pool, pool, 1), readLimits, this::nanoTime, readsDue);
+                barrier, state, group::status, fair, new KeyReads(fair, fair, 1), readLimits, this::nanoTime, readsDue);
         reads.applied(10, 1);
         AlarmClock watchesDue = alarm();
         watches = new WatchService(
-                watchLimits, WatchParts.STANDARD, reads::whenFresh, history, hub, pool, this::nanoTime, watchesDue);
+                watchLimits,
+                WatchParts.STANDARD,
+                reads::whenFresh,
+                history,
+                hub,
+                (link, task) -> pool.execute(task),
+                this::nanoTime,
+                watchesDue);
         watches.skipped(1, 0);
         writesDue.runs("tick writes", writes::tick);
         roundsDue.runs("tick rounds", barrier::tick);
@@ -163,7 +173,7 @@ public final class TestMember implements AutoCloseable {
                 reads,
                 watches,
                 new DeliveryService(
-                        state.queues(), (deadline, ready, refused) -> ready.run(), pool, this::nanoTime, Alarm.NONE),
+                        state.queues(), (deadline, ready, refused) -> ready.run(), fair, this::nanoTime, Alarm.NONE),
                 barrier,
                 new Admin(),
                 null,
@@ -259,24 +269,25 @@ public final class TestMember implements AutoCloseable {
         }
 
         @Override
-        public CompletableFuture<StatusResponse> status() {
+        public CompletableFuture<StatusResponse> status(ReadOwner owner) {
             return CompletableFuture.completedFuture(
                     StatusResponse.newBuilder().setMemberId("n1").build());
         }
 
         @Override
-        public CompletableFuture<StatusResponse> figures() {
-            return status().thenApply(status ->
-                    status.toBuilder().setMetrics("a_metric 1\n").build());
+        public CompletableFuture<StatusResponse> figures(ReadOwner owner) {
+            return status(owner)
+                    .thenApply(status ->
+                            status.toBuilder().setMetrics("a_metric 1\n").build());
         }
 
         @Override
-        public CompletableFuture<IdentifyResponse> identify() {
+        public CompletableFuture<IdentifyResponse> identify(ReadOwner owner) {
             return CompletableFuture.completedFuture(IdentifyResponse.getDefaultInstance());
         }
 
         @Override
-        public CompletableFuture<HashResponse> hash(HashRequest request) {
+        public CompletableFuture<HashResponse> hash(HashRequest request, ReadOwner owner) {
             return CompletableFuture.completedFuture(hash);
         }
 
