@@ -11,6 +11,7 @@ import io.ratiskv.gateway.wire.HeaderWire.ResponseHeader;
 import io.ratiskv.gateway.wire.KvWire.CompactionRequest;
 import io.ratiskv.gateway.wire.KvWire.PutRequest;
 import io.ratiskv.gateway.wire.KvWire.RangeRequest;
+import io.ratiskv.gateway.wire.KvWire.RangeResponse;
 import io.ratiskv.gateway.wire.KvWire.RequestOp;
 import io.ratiskv.gateway.wire.KvWire.TxnRequest;
 import io.ratiskv.gateway.wire.LeaseWire.LeaseGrantRequest;
@@ -29,6 +30,7 @@ import io.ratiskv.jepsen.cluster.GatewayProcess;
 import io.ratiskv.jepsen.cluster.LocalCluster;
 import io.ratiskv.jepsen.cluster.Member;
 import io.ratiskv.testing.TestSeed;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -86,7 +88,14 @@ class DifferentialIT {
     @Test
     @Order(1)
     void keys_transactions_leases_and_compactions_give_the_results_and_errors_of_etcd() {
+        List<RangeRequest> lists = new ArrayList<>();
         for (int i = 0; i < REQUESTS; i++) {
+            if (requests.oneIn(2)) {
+                page(lists);
+            }
+            if (requests.oneIn(4)) {
+                same(Rpcs.TXN, requests.readOnlyTxn());
+            }
             if (requests.oneIn(3)) {
                 same(Rpcs.RANGE, requests.range());
             } else if (requests.oneIn(60)) {
@@ -110,6 +119,17 @@ class DifferentialIT {
                         "OUT_OF_RANGE: etcdserver: mvcc: required revision has been compacted",
                         "OUT_OF_RANGE: etcdserver: mvcc: required revision is a future revision");
         assertThat(outcomes.get("Txn")).isGreaterThan(REQUESTS / 20);
+        assertThat(outcomes.get("pages with a successor")).isGreaterThan(REQUESTS / 20);
+    }
+
+    /** Reads the next page of one of up to three lists, between which other requests write and compact. */
+    private static void page(List<RangeRequest> lists) {
+        int list = requests.random.nextInt(3);
+        RangeRequest request = list < lists.size() ? lists.remove(list) : requests.firstPage();
+        if (same(Rpcs.RANGE, request) instanceof RangeResponse page && page.getMore()) {
+            lists.add(requests.nextPage(request, page));
+            outcomes.merge("pages with a successor", 1, Integer::sum);
+        }
     }
 
     @Test

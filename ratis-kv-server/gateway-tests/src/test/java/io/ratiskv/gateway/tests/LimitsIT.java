@@ -7,8 +7,10 @@ import static org.awaitility.Awaitility.await;
 import com.google.protobuf.ByteString;
 import io.grpc.Status;
 import io.ratiskv.gateway.wire.KvWire.PutRequest;
+import io.ratiskv.gateway.wire.KvWire.RangeRequest;
 import io.ratiskv.gateway.wire.KvWire.RequestOp;
 import io.ratiskv.gateway.wire.KvWire.TxnRequest;
+import io.ratiskv.gateway.wire.KvWire.TxnResponse;
 import io.ratiskv.gateway.wire.LeaseWire.LeaseGrantRequest;
 import io.ratiskv.gateway.wire.WatchWire.WatchCreateRequest;
 import io.ratiskv.gateway.wire.WatchWire.WatchProgressRequest;
@@ -18,6 +20,7 @@ import io.ratiskv.jepsen.cluster.GatewayProcess;
 import io.ratiskv.server.testing.EmbeddedMember;
 import java.nio.file.Path;
 import java.util.Base64;
+import java.util.Collections;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -61,6 +64,30 @@ class LimitsIT {
         }
         assertThat(json.post("kv/put", inLines(fits)).status()).isEqualTo(200);
         assertThat(json.post("kv/put", inLines(exceeds)).body().toString()).contains("request is too large");
+    }
+
+    @Test
+    void a_transaction_of_ranges_has_the_members_limit_on_operations_but_not_that_on_results() {
+        RequestOp get = RequestOp.newBuilder()
+                .setRequestRange(RangeRequest.newBuilder().setKey(Stubs.bytes("read")))
+                .build();
+        TxnRequest longest = TxnRequest.newBuilder()
+                .addAllSuccess(Collections.nCopies(1024, get))
+                .build();
+        try (Stubs stubs = new Stubs(gateway.port())) {
+            // Together, more than a write may return.
+            long revision = stubs.put("read", ByteString.copyFrom(new byte[10_000]));
+
+            TxnResponse response = stubs.call(Rpcs.TXN, longest);
+
+            assertThat(response.getHeader().getRevision()).isEqualTo(revision);
+            assertThat(response.getResponsesList())
+                    .hasSize(1024)
+                    .allMatch(read -> read.getResponseRange().getKvs(0).getModRevision() == revision);
+            assertThat(stubs.outcome(
+                            Rpcs.TXN, longest.toBuilder().addSuccess(get).build()))
+                    .isEqualTo("INVALID_ARGUMENT: etcdserver: too many operations in txn request");
+        }
     }
 
     @Test

@@ -7,6 +7,7 @@ import io.ratiskv.gateway.wire.KvWire.Compare;
 import io.ratiskv.gateway.wire.KvWire.DeleteRangeRequest;
 import io.ratiskv.gateway.wire.KvWire.PutRequest;
 import io.ratiskv.gateway.wire.KvWire.RangeRequest;
+import io.ratiskv.gateway.wire.KvWire.RangeResponse;
 import io.ratiskv.gateway.wire.KvWire.RequestOp;
 import io.ratiskv.gateway.wire.KvWire.TxnRequest;
 import io.ratiskv.gateway.wire.WatchWire.WatchCreateRequest;
@@ -119,6 +120,74 @@ final class RandomRequests {
         return oneIn(100) ? manyCompares() : txn;
     }
 
+    /** Returns a transaction that has only ranges, and no comparison. */
+    TxnRequest readOnlyTxn() {
+        return oneIn(15) ? manyRanges() : readOnlyTxn(0);
+    }
+
+    private TxnRequest readOnlyTxn(int depth) {
+        TxnRequest.Builder txn = TxnRequest.newBuilder();
+        for (int i = random.nextInt(depth == 0 && oneIn(5) ? 20 : 5); i > 0; i--) {
+            RequestOp.Builder operation = depth < 2 && oneIn(5)
+                    ? RequestOp.newBuilder().setRequestTxn(readOnlyTxn(depth + 1))
+                    : RequestOp.newBuilder().setRequestRange(rangeInTxn());
+            if (oneIn(5)) {
+                txn.addFailure(operation);
+            } else {
+                txn.addSuccess(operation);
+            }
+        }
+        return txn.build();
+    }
+
+    /** Like {@link #manyCompares}, with ranges in either branch. */
+    private TxnRequest manyRanges() {
+        RequestOp get = RequestOp.newBuilder()
+                .setRequestRange(RangeRequest.newBuilder().setKey(KEYS.get(1)))
+                .build();
+        List<RequestOp> gets = Collections.nCopies(random.nextInt(125, 131), get);
+        TxnRequest.Builder txn = oneIn(3)
+                ? TxnRequest.newBuilder().addAllFailure(gets)
+                : TxnRequest.newBuilder().addAllSuccess(gets);
+        return oneIn(2)
+                ? txn.build()
+                : TxnRequest.newBuilder()
+                        .addSuccess(RequestOp.newBuilder().setRequestTxn(txn))
+                        .build();
+    }
+
+    private RangeRequest rangeInTxn() {
+        RangeRequest range = range();
+        boolean isStillReadable = range.getRevision() == compacted - 1 || range.getRevision() < 0;
+        return isStillReadable ? range.toBuilder().clearRevision().build() : range;
+    }
+
+    /** Returns the first page of a list in either direction, with any other options. */
+    RangeRequest firstPage() {
+        return range().toBuilder()
+                .setKey(KEYS.get(random.nextInt(3)))
+                .setRangeEnd(oneIn(2) ? TO_THE_LAST : KEYS.get(random.nextInt(7, KEYS.size())))
+                .setLimit(random.nextInt(1, 4))
+                .setCountOnly(false)
+                .setSortOrderValue(random.nextInt(3))
+                .setSortTargetValue(oneIn(5) ? random.nextInt(5) : 0)
+                .build();
+    }
+
+    /** Continues after the last key as etcd's mirror does, after an earlier one as kube-apiserver may, or at one. */
+    RangeRequest nextPage(RangeRequest request, RangeResponse page) {
+        ByteString key = page.getKvs(oneIn(3) ? random.nextInt(page.getKvsCount()) : page.getKvsCount() - 1)
+                .getKey();
+        RangeRequest.Builder next = request.toBuilder().setLimit(request.getLimit() + random.nextInt(2));
+        if (request.getRevision() <= 0 && !oneIn(4)) {
+            next.setRevision(page.getHeader().getRevision());
+        }
+        return (request.getSortOrder() == RangeRequest.SortOrder.DESCEND
+                        ? next.setRangeEnd(key)
+                        : next.setKey(oneIn(5) ? key : key.concat(TO_THE_LAST)))
+                .build();
+    }
+
     /** Returns a nested transaction that is near the limit of 128 operations, on either side. */
     private TxnRequest manyCompares() {
         Compare compare = Compare.newBuilder().setKey(KEYS.get(1)).build();
@@ -158,10 +227,7 @@ final class RandomRequests {
                 operation.setRequestTxn(txn(depth + 1, mayDelete && !nestedBefore));
                 nestedBefore = true;
             } else if (!oneIn(100)) {
-                RangeRequest range = range();
-                boolean isStillReadable = range.getRevision() == compacted - 1 || range.getRevision() < 0;
-                operation.setRequestRange(
-                        isStillReadable ? range.toBuilder().clearRevision().build() : range);
+                operation.setRequestRange(rangeInTxn());
             }
             operations.add(operation.build());
         }

@@ -190,6 +190,8 @@ class SecuredGatewayIT {
 
         for (String forbidden : List.of(
                 "success { request_range { key: 'top-secret' } }",
+                "failure { request_range { key: 'top-secret' } }",
+                "success { request_range { key: 'team/a' } } failure { request_range { key: 'team/' range_end: 'u' } }",
                 "success { request_put { key: 'top-secret' } }",
                 "failure { request_delete_range { key: 'top-secret' } }",
                 "compare { key: 'top-secret' target: VALUE value: '1' }")) {

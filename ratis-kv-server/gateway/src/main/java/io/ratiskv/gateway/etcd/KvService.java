@@ -6,6 +6,7 @@ import io.ratiskv.client.MemberStatus;
 import io.ratiskv.client.Op;
 import io.ratiskv.client.OpResult;
 import io.ratiskv.client.Range;
+import io.ratiskv.client.TxnResult;
 import io.ratiskv.gateway.call.Call;
 import io.ratiskv.gateway.call.LargeWrites;
 import io.ratiskv.gateway.cluster.ClusterView;
@@ -53,15 +54,19 @@ final class KvService {
 
     private CompletableFuture<RangeResponse> range(RangeRequest request, Call call) {
         RangeQuery query = new RangeQuery(request);
-        if (request.getRevision() > 0 && request.getRevision() < lastCompaction.get()) {
-            throw EtcdError.COMPACTED.exception();
-        }
+        requireUncompacted(request.getRevision());
         Range read = request.getSerializable() ? ranges.serializable(query.read()) : query.read();
         return ranges.read(read, call).thenApply(result -> {
             // A watch from the header's revision must miss nothing, so it is the revision that was read, if the latest.
             long revision = read.revision() == 0 ? result.revision() : Math.max(result.revision(), cluster.revision());
             return query.response(result, cluster.header(revision));
         });
+    }
+
+    private void requireUncompacted(long revision) {
+        if (revision > 0 && revision < lastCompaction.get()) {
+            throw EtcdError.COMPACTED.exception();
+        }
     }
 
     private CompletableFuture<PutResponse> put(PutRequest request, Call call) {
@@ -78,10 +83,24 @@ final class KvService {
     }
 
     private CompletableFuture<TxnResponse> txn(TxnRequest request, Call call) {
+        return ReadOnlyTxn.of(request)
+                .map(txn -> read(request, txn, call))
+                .orElseGet(() -> write(request, call))
+                .thenApply(result -> Results.txn(request, result, cluster.header(result.revision())));
+    }
+
+    private CompletableFuture<TxnResult> read(TxnRequest request, ReadOnlyTxn txn, Call call) {
+        return Operations.checkLength(request, txn.operations(), call)
+                .thenCompose(checked -> ranges.read(txn.ranges(), call, (revision, results) -> {
+                    txn.ranges().forEach(range -> requireUncompacted(range.revision()));
+                    return ReadOnlyTxn.result(request, revision, results.iterator());
+                }));
+    }
+
+    private CompletableFuture<TxnResult> write(TxnRequest request, Call call) {
         int operations = Math.max(request.getSuccessCount(), request.getFailureCount());
         return LargeWrites.run(call, operations, () -> call.resume(call.db().txn(Operations.txn(request))))
-                .thenCompose(result -> locks.check(request, result, call).thenApply(checked -> result))
-                .thenApply(result -> Results.txn(request, result, cluster.header(result.revision())));
+                .thenCompose(result -> locks.check(request, result, call).thenApply(checked -> result));
     }
 
     /**

@@ -7,7 +7,9 @@ import io.ratiskv.client.KeyRange;
 import io.ratiskv.client.Op;
 import io.ratiskv.client.Put;
 import io.ratiskv.client.Range;
+import io.ratiskv.client.TooLargeException;
 import io.ratiskv.client.Txn;
+import io.ratiskv.gateway.call.Call;
 import io.ratiskv.gateway.rpc.EtcdError;
 import io.ratiskv.gateway.rpc.RpcException;
 import io.ratiskv.gateway.wire.KvWire;
@@ -15,13 +17,23 @@ import io.ratiskv.gateway.wire.KvWire.DeleteRangeRequest;
 import io.ratiskv.gateway.wire.KvWire.PutRequest;
 import io.ratiskv.gateway.wire.KvWire.RequestOp;
 import io.ratiskv.gateway.wire.KvWire.TxnRequest;
+import io.ratiskv.protocol.platform.Futures;
 import io.vertx.grpc.common.GrpcStatus;
+import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 
 /** Validates write requests and transactions in the order in which etcd does, and converts them for the client. */
 final class Operations {
     /** The largest limit that a member can have. Members apply their own, which is 128 by default, as etcd's is. */
     private static final int OPERATIONS_MAX = 1024;
+
+    private static final int OPERATIONS_DEFAULT = 128;
+
+    /** Has no effect, and exceeds the limit of every member. */
+    private static final Txn TOO_LONG =
+            new Txn(List.of(), List.of(), Collections.nCopies(OPERATIONS_MAX + 1, Range.key("limit")));
 
     private Operations() {}
 
@@ -52,6 +64,22 @@ final class Operations {
 
     static Txn txn(TxnRequest request) {
         return txn(request, OPERATIONS_MAX).withEtcdCompares();
+    }
+
+    /**
+     * Applies the members' limit to a transaction that they will not see, unless it is within the default. The client
+     * knows the limit, and reports it when it refuses to send a transaction.
+     */
+    static CompletableFuture<?> checkLength(TxnRequest request, int operations, Call call) {
+        if (operations <= OPERATIONS_DEFAULT) {
+            return CompletableFuture.completedFuture(null);
+        }
+        return call.resume(call.db().txn(TOO_LONG)).handle((none, failure) -> {
+            if (Futures.cause(failure) instanceof TooLargeException refused) {
+                return txn(request, (int) refused.limit());
+            }
+            throw new CompletionException(failure);
+        });
     }
 
     private static Txn txn(TxnRequest request, int operationsMax) {

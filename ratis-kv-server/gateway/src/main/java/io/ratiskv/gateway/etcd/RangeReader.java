@@ -1,8 +1,13 @@
 package io.ratiskv.gateway.etcd;
 
+import io.ratiskv.client.Bytes;
 import io.ratiskv.client.CompactedException;
 import io.ratiskv.client.Consistency;
+import io.ratiskv.client.InvalidRequestException;
+import io.ratiskv.client.KeyRange;
 import io.ratiskv.client.KeyValue;
+import io.ratiskv.client.KvClient;
+import io.ratiskv.client.PermissionDeniedException;
 import io.ratiskv.client.Range;
 import io.ratiskv.client.RangeResult;
 import io.ratiskv.gateway.call.BusyException;
@@ -10,12 +15,17 @@ import io.ratiskv.gateway.call.Call;
 import io.ratiskv.gateway.call.RangeSlots;
 import io.ratiskv.gateway.call.ReadMemory;
 import io.ratiskv.gateway.cluster.ClusterView;
+import io.ratiskv.gateway.etcd.RangeCounts.Count;
+import io.ratiskv.gateway.etcd.RangeCounts.Snapshot;
 import io.ratiskv.gateway.rpc.EtcdError;
 import io.ratiskv.protocol.platform.Futures;
+import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -31,6 +41,10 @@ final class RangeReader {
     /** More than the request of a range holds of the budget, with its two keys. */
     private static final int REQUEST_BYTES_MAX = 64 << 10;
 
+    /** How many ranges of one transaction are read at a time. */
+    private static final int CONCURRENT_MAX = 8;
+
+    private final RangeCounts counts = new RangeCounts();
     private final ClusterView cluster;
     private final RangeSlots slots;
 
@@ -47,19 +61,164 @@ final class RangeReader {
     }
 
     CompletableFuture<RangeResult> read(Range range, Call call) {
-        if (range.keys().isSingleKey() || range.countOnly()) {
-            return ReadMemory.run(
-                    call,
-                    memory -> call.resume(call.db().range(range))
-                            .thenCompose(result -> charged(result, true, memory, call)));
+        return attempt(List.of(range), call, 1, read -> read.range(range, true));
+    }
+
+    /**
+     * Reads linearizable ranges at one revision, except those that name an earlier one.
+     *
+     * @param combine gets that revision, and the results in the order of the ranges
+     */
+    <T> CompletableFuture<T> read(List<Range> ranges, Call call, BiFunction<Long, List<RangeResult>, T> combine) {
+        return attempt(ranges, call, 1, read -> read.ranges(ranges, combine));
+    }
+
+    private <T> CompletableFuture<T> attempt(
+            List<Range> ranges, Call call, int attempt, Function<Read, CompletableFuture<T>> reads) {
+        return ReadMemory.run(call, memory -> {
+                    Read read = new Read(call, memory);
+                    return reads.apply(read).thenApply(read::ofOneHistory);
+                })
+                .exceptionallyCompose(failure -> Futures.cause(failure) instanceof CompactedException compacted
+                                && ranges.stream()
+                                        .noneMatch(range ->
+                                                range.revision() > 0 && range.revision() < compacted.oldestRevision())
+                                && attempt < ATTEMPTS_MAX
+                        ? attempt(ranges, call, attempt + 1, reads)
+                        : CompletableFuture.failedFuture(failure));
+    }
+
+    /** One attempt to read the ranges of a request. */
+    private final class Read {
+        private final Call call;
+        private final ReadMemory memory;
+        private final KvClient client;
+        private final long history;
+
+        Read(Call call, ReadMemory memory) {
+            this.call = call;
+            this.memory = memory;
+            client = call.caller().client();
+            history = client.historyChanges();
         }
-        if (!range.order().equals(Range.Order.BY_KEY)) {
-            return ReadMemory.run(
-                    call,
-                    memory -> inSlot(call, () -> call.db().range(range))
-                            .thenCompose(result -> charged(result, true, memory, call)));
+
+        /** A rebuilt cluster uses the same revisions for other writes. */
+        <T> T ofOneHistory(T result) {
+            if (client.historyChanges() != history) {
+                throw new CompactedException("the cluster was restored or rebuilt during the read", 0, null);
+            }
+            return result;
         }
-        return collect(range, call, 1);
+
+        <T> CompletableFuture<T> ranges(List<Range> ranges, BiFunction<Long, List<RangeResult>, T> combine) {
+            Range first = ranges.get(0);
+            boolean givesRevision = first.revision() == 0;
+            Range latest =
+                    givesRevision ? first : Range.key(first.keys().start()).withKeysOnly();
+            return range(latest, ranges.size() == 1).thenCompose(head -> {
+                List<CompletableFuture<RangeResult>> reads = new ArrayList<>();
+                CompletableFuture<RangeResult> begun = CompletableFuture.completedFuture(head);
+                for (Range range : ranges) {
+                    int index = reads.size();
+                    reads.add(
+                            index == 0 && givesRevision
+                                    ? begun
+                                    : (index < CONCURRENT_MAX ? begun : reads.get(index - CONCURRENT_MAX))
+                                            .thenCompose(any -> at(head.revision(), range, ranges.size() == 1)));
+                }
+                // All must have ended before their memory is released, and etcd reports the first failure.
+                return CompletableFuture.allOf(reads.toArray(CompletableFuture[]::new))
+                        .handle((any, failure) -> combine.apply(
+                                head.revision(),
+                                reads.stream().map(CompletableFuture::join).toList()));
+            });
+        }
+
+        private CompletableFuture<RangeResult> at(long latest, Range range, boolean isLast) {
+            if (range.revision() > latest) {
+                throw EtcdError.FUTURE_REVISION.exception();
+            }
+            return range(range.revision() == 0 ? range.atRevision(latest) : range, isLast);
+        }
+
+        CompletableFuture<RangeResult> range(Range range, boolean isLast) {
+            boolean isPage = range.wantsCount()
+                    && range.limit() > 0
+                    && range.order().by() == Range.SortBy.KEY
+                    && !range.keys().isSingleKey();
+            return isPage
+                    ? entries(uncounted(range), isLast).thenCompose(page -> counted(range, page))
+                    : entries(range, isLast);
+        }
+
+        private CompletableFuture<RangeResult> entries(Range range, boolean isLast) {
+            if (range.keys().isSingleKey() || range.countOnly()) {
+                return call.resume(call.db().range(range)).thenCompose(result -> charged(result, isLast, memory, call));
+            }
+            if (!range.order().equals(Range.Order.BY_KEY)) {
+                return inSlot(call, () -> call.db().range(range))
+                        .thenCompose(result -> charged(result, isLast, memory, call));
+            }
+            List<KeyValue> entries = new ArrayList<>();
+            CompletableFuture<RangeResult> done = new CompletableFuture<>();
+            page(
+                    range,
+                    Optional.empty(),
+                    call,
+                    page -> {
+                        entries.addAll(page.entries());
+                        return charged(page, isLast && (!page.more() || entries.size() == range.limit()), memory, call);
+                    },
+                    done);
+            return done.thenApply(
+                    all -> new RangeResult(all.revision(), entries, all.more(), all.nextKey(), all.count(), all.age()));
+        }
+
+        /** Adds the count of the whole range to a page, and remembers it for the pages that follow. */
+        private CompletableFuture<RangeResult> counted(Range range, RangeResult page) {
+            List<KeyValue> entries = page.entries();
+            KeyRange keys = range.keys();
+            boolean hasAll = !isFiltered(range);
+            Snapshot snapshot = new Snapshot(new WeakReference<>(client), history, page.revision());
+            CompletableFuture<Long> counted = hasAll && !page.more()
+                    ? CompletableFuture.completedFuture((long) entries.size())
+                    : count(snapshot, keys);
+            return counted.thenApply(count -> {
+                if (page.more()) {
+                    counts.add(new Count(snapshot, keys, count));
+                }
+                if (page.more() && hasAll) {
+                    Bytes last = entries.get(entries.size() - 1).key();
+                    KeyRange rest = range.order().descending() ? keys.below(last) : keys.atOrAbove(last.next());
+                    counts.add(new Count(snapshot, rest, count - entries.size()));
+                }
+                return new RangeResult(
+                        page.revision(), entries, page.more(), page.nextKey(), OptionalLong.of(count), page.age());
+            });
+        }
+
+        /** Scans only the keys by which the range differs from an earlier one, which are those of one page. */
+        private CompletableFuture<Long> count(Snapshot snapshot, KeyRange keys) {
+            Count known = counts.enclosing(snapshot, keys).orElse(null);
+            if (known == null) {
+                return scanCount(snapshot, keys);
+            } else if (known.keys().equals(keys)) {
+                return CompletableFuture.completedFuture(known.count());
+            }
+            return scanCount(snapshot, known.without(keys))
+                    .thenApply(passed -> known.count() - passed)
+                    // The caller has not asked for those keys, and may have lost the permission for them.
+                    .exceptionallyCompose(failure -> Futures.cause(failure) instanceof PermissionDeniedException
+                                    || Futures.cause(failure) instanceof InvalidRequestException
+                            ? scanCount(snapshot, keys)
+                            : CompletableFuture.failedFuture(failure));
+        }
+
+        private CompletableFuture<Long> scanCount(Snapshot snapshot, KeyRange keys) {
+            Range count = fixedAt(snapshot.revision(), Range.of(keys).withCountOnly());
+            return inSlot(call, () -> call.db().range(count))
+                    .thenApply(result -> result.count().orElseThrow());
+        }
     }
 
     /** Without a leader, reads fill the slots until they time out. Clients retry after "no leader", not after overload. */
@@ -79,32 +238,6 @@ final class RangeReader {
                     "the range is larger than gateway.response-bytes allows; read it in pages, with a limit");
         }
         return memory.reserve(bytes, isLast, result);
-    }
-
-    private CompletableFuture<RangeResult> collect(Range range, Call call, int attempt) {
-        return ReadMemory.run(call, memory -> {
-                    List<KeyValue> entries = new ArrayList<>();
-                    CompletableFuture<RangeResult> done = new CompletableFuture<>();
-                    page(
-                            range,
-                            Optional.empty(),
-                            call,
-                            page -> {
-                                entries.addAll(page.entries());
-                                return charged(page, !page.more() || entries.size() == range.limit(), memory, call);
-                            },
-                            done);
-                    return done.thenApply(all -> new RangeResult(
-                            all.revision(), entries, all.more(), all.nextKey(), all.count(), all.age()));
-                })
-                .exceptionallyCompose(failure -> {
-                    if (Futures.cause(failure) instanceof CompactedException
-                            && range.revision() == 0
-                            && attempt < ATTEMPTS_MAX) {
-                        return collect(range, call, attempt + 1);
-                    }
-                    return CompletableFuture.failedFuture(failure);
-                });
     }
 
     /** Passes each page of a range in key order to the consumer, and returns the result without its entries. */
@@ -143,15 +276,30 @@ final class RangeReader {
                 });
     }
 
-    /** The revision is fixed by now, so any member that has applied it can serve the page, and none has to count. */
     private static Range next(Range range, RangeResult page) {
-        Range rest = Range.of(range.after(page).keys())
-                .atRevision(page.revision())
-                .limit(range.limit() == 0 ? 0 : range.limit() - page.entries().size())
+        long left = range.limit() == 0 ? 0 : range.limit() - page.entries().size();
+        return fixedAt(page.revision(), uncounted(range.after(page)).limit(left));
+    }
+
+    /** Any member that has applied the revision can serve the read. */
+    private static Range fixedAt(long revision, Range range) {
+        return range.atRevision(revision).consistency(Consistency.LOCAL).minRevision(revision);
+    }
+
+    private static Range uncounted(Range range) {
+        Range plain = Range.of(range.keys())
+                .atRevision(range.revision())
+                .limit(range.limit())
+                .order(range.order())
                 .modifiedBetween(range.minModRevision(), range.maxModRevision())
                 .createdBetween(range.minCreateRevision(), range.maxCreateRevision())
-                .consistency(Consistency.LOCAL)
-                .minRevision(page.revision());
-        return range.keysOnly() ? rest.withKeysOnly() : rest;
+                .minRevision(range.minRevision());
+        Range fresh = range.consistency().map(plain::consistency).orElse(plain);
+        return range.keysOnly() ? fresh.withKeysOnly() : fresh;
+    }
+
+    private static boolean isFiltered(Range range) {
+        return (range.minModRevision() | range.maxModRevision() | range.minCreateRevision() | range.maxCreateRevision())
+                != 0;
     }
 }

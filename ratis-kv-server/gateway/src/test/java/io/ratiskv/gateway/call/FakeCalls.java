@@ -46,7 +46,12 @@ public final class FakeCalls {
 
     /** @param queues of the client that all callers share */
     public FakeCalls(AsyncQueues queues) {
-        client = returning(KvClient.class, Map.of("async", returning(AsyncKvClient.class, Map.of("queues", queues))));
+        this(returning(KvClient.class, Map.of("async", returning(AsyncKvClient.class, Map.of("queues", queues)))));
+    }
+
+    /** @param client that all callers share */
+    public FakeCalls(KvClient client) {
+        this.client = client;
     }
 
     public Call of(String user) {
