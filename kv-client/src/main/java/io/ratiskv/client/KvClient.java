@@ -101,7 +101,8 @@ public interface KvClient extends Kv, AutoCloseable {
      * Returns the writes whose outcome may not have reached the application. These are this client's writes that threw
      * {@link OutcomeUnknownException} and, for a client with a stable identity, the writes of an earlier run that were
      * applied but not confirmed. A client confirms responses with its next write, so the list includes the last writes
-     * of an earlier run even if that run received their responses. The call opens the session if necessary.
+     * of an earlier run even if that run received their responses. It may omit those among them that changed nothing.
+     * The call opens the session if necessary.
      *
      * <p>The cluster stores the responses to all these writes in limited space, the session's window (4,096 responses
      * by default). Once half of the window is used, the client resolves the oldest writes automatically, as

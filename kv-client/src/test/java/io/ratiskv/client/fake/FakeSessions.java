@@ -45,6 +45,12 @@ public final class FakeSessions {
             this.instance = instance;
         }
 
+        long bytes() {
+            return results.values().stream()
+                    .mapToLong(Response::getSerializedSize)
+                    .sum();
+        }
+
         long nextSequence() {
             return Math.max(highest + 1, oldest);
         }
@@ -95,9 +101,19 @@ public final class FakeSessions {
     private final Map<String, Session> byIdentity = new HashMap<>();
     private long lastId;
     private int window = 64;
+    private long windowBytes = 4 * 1024 * 1024;
 
     public void window(int newWindow) {
         window = newWindow;
+    }
+
+    /** Sets the bytes of a session's responses at which further writes are refused. */
+    public void windowBytes(long newBytes) {
+        windowBytes = newBytes;
+    }
+
+    public long keptBytes() {
+        return byId.values().stream().mapToLong(Session::bytes).sum();
     }
 
     /** Ends every session, as retention would. */
@@ -168,7 +184,7 @@ public final class FakeSessions {
         if (id.getSequence() < session.oldest) {
             throw new Refused(ErrorCode.RESULT_DISCARDED);
         }
-        if (session.results.size() >= window) {
+        if (session.results.size() >= window || session.bytes() >= windowBytes) {
             throw new Refused(ErrorCode.SESSION_WINDOW_FULL);
         }
         session.highest = Math.max(session.highest, id.getSequence());

@@ -61,6 +61,51 @@ class ClientSimulationTest {
     }
 
     @Test
+    void writes_that_overfill_the_session_are_applied_once_and_their_responses_freed_after_any_faults() {
+        simulate(200, run -> {
+            run.cluster.store.sessions().windowBytes(run.random.nextInt(1, 2 * LARGE));
+            run.await(run.put(LARGE / 4, DEADLINE));
+            for (int steps = run.random.nextInt(12); steps > 0; steps--) {
+                for (int i = run.random.nextInt(20); i > 0; i--) {
+                    run.putAndRead(run.millis(1, 10_000));
+                    run.time.run(run.millis(0, 3));
+                }
+                injectFault(run);
+                run.time.run(run.millis(0, run.random.nextBoolean() ? 20 : 1_500));
+            }
+            if (run.random.nextBoolean()) {
+                run.cluster.heal();
+                run.time.run(40 * SECOND);
+                run.resolve();
+                run.time.run(40 * SECOND);
+
+                assertThat(run.cluster.store.sessions().keptBytes()).isLessThan(66 * 1024);
+            }
+        });
+    }
+
+    @Test
+    void writes_that_overfill_the_session_all_succeed_although_connections_and_the_leader_are_lost() {
+        simulate(100, run -> {
+            run.cluster.store.sessions().windowBytes(LARGE / 5);
+            run.await(run.put(LARGE / 20, DEADLINE));
+            int failover = run.random.nextInt(120);
+
+            for (int i = 0; i < 60; i++) {
+                run.putAndRead(DEADLINE);
+                run.time.run(run.millis(0, 2));
+                if (i == failover) {
+                    run.cluster.fail(run.cluster.leader(), Failure.KILLED, run.millis(50, 500), 60 * SECOND);
+                } else if (run.random.nextInt(20) == 0) {
+                    run.cluster.leader().resetConnections();
+                }
+            }
+
+            run.awaitSuccess();
+        });
+    }
+
+    @Test
     void a_seed_determines_the_whole_run() {
         for (int i = 0; i < 10; i++) {
             assertThat(summary(TestSeed.get() + i)).isEqualTo(summary(TestSeed.get() + i));

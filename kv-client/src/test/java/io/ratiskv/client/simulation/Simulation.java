@@ -18,6 +18,7 @@ import io.ratiskv.client.PutResult;
 import io.ratiskv.client.Range;
 import io.ratiskv.client.RangeResult;
 import io.ratiskv.client.Throttling;
+import io.ratiskv.client.Txn;
 import io.ratiskv.client.Watch;
 import io.ratiskv.client.WatchItem;
 import io.ratiskv.client.WatchListener;
@@ -123,6 +124,16 @@ final class Simulation {
         CompletableFuture<PutResult> put =
                 timed(deadlineNanos, view(deadlineNanos).put(Put.of(key, new byte[bytes])));
         put.thenAccept(result -> acknowledgedRevision = Math.max(acknowledgedRevision, result.revision()));
+        puts.put(key, put);
+        return put;
+    }
+
+    /** Like {@link #put}, but its response includes the value of the first put. */
+    CompletableFuture<PutResult> putAndRead(long deadlineNanos) {
+        String key = "k" + puts.size();
+        Txn txn = Txn.of(Put.of(key, "v"), Range.key("k0"));
+        CompletableFuture<PutResult> put =
+                timed(deadlineNanos, view(deadlineNanos).txn(txn)).thenApply(result -> result.put(0));
         puts.put(key, put);
         return put;
     }

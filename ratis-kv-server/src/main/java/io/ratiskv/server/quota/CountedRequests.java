@@ -38,7 +38,8 @@ final class CountedRequests {
             case LEASE_LIST -> request.getLeaseList().getIdsCount() == 0;
             // Its transaction's reads and commit are counted.
             case RESERVATION -> false;
-            case TXN -> isCounted(request.getTxn());
+            // An empty transaction confirms the responses that its session stores.
+            case TXN -> request.getTxn().getSerializedSize() > 0 && isCounted(request.getTxn());
             case COMMIT -> {
                 List<Operation> writes = request.getCommit().getWritesList();
                 yield !endsDelivery(writes) && !onlyFrees(flattened(writes).toList());

@@ -94,6 +94,24 @@ public final class Responses {
         };
     }
 
+    /** Returns false if the response to a write shows that the write has changed nothing. */
+    public static boolean mayHaveChanged(Response response) {
+        return response.hasTxn()
+                ? mayHaveChanged(response.getTxn())
+                : !response.hasError()
+                        && (!response.hasDeleteRange()
+                                || response.getDeleteRange().getDeleted() > 0);
+    }
+
+    private static boolean mayHaveChanged(TxnResponse txn) {
+        return txn.getResultsList().stream()
+                .anyMatch(result -> result.hasTxn()
+                        ? mayHaveChanged(result.getTxn())
+                        : !result.hasRange()
+                                && (!result.hasDeleteRange()
+                                        || result.getDeleteRange().getDeleted() > 0));
+    }
+
     /** Returns nothing if the idempotency key is unused, or was used for a different transaction. */
     static Optional<TxnResult> storedTxn(ResolveResponse response) {
         try {

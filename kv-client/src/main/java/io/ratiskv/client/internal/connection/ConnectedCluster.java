@@ -128,15 +128,16 @@ public final class ConnectedCluster implements Cluster {
         this.turns = new Turns(settings.inFlightMax());
         this.watches = new Watches(network, settings.deadline());
         SessionOpener opener = new SessionOpener(network, identity, settings.sessionRetention());
-        this.keeper = new SessionKeeper(identity, opener, unresolved, this::windowTight, thread);
+        this.keeper = new SessionKeeper(
+                identity, settings.identity().isPresent(), opener, unresolved, this::resolver, network);
         this.resolver = new UnknownOutcomeResolver(
                 network, identity, keeper, unresolved, settings.deadline().toNanos());
         this.calls = new Calls(threads, gate, network, keeper);
         onHistoryChange(keeper::historyChanged);
     }
 
-    private void windowTight() {
-        resolver.settleOldest();
+    private UnknownOutcomeResolver resolver() {
+        return resolver;
     }
 
     @Override
@@ -331,9 +332,7 @@ public final class ConnectedCluster implements Cluster {
         ClientClosedException reason = new ClientClosedException("the client was closed", Outcome.NOT_APPLIED, null);
         watches.endAll(reason);
         gate.shut(drain);
-        if (settings.identity().isEmpty()) {
-            new SessionCloser(network, keeper).close(Duration.ofNanos(endNanos - network.nanoTime()));
-        }
+        new SessionCloser(network, keeper).close(Duration.ofNanos(endNanos - network.nanoTime()));
         EventLoop loop = threads.loop();
         loop.execute(() -> {
             keeper.close(reason);

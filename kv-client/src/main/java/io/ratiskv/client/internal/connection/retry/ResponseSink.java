@@ -26,6 +26,15 @@ public interface ResponseSink {
     }
 
     /**
+     * Returns whether {@code SESSION_WINDOW_FULL} ends the call as a final error. Otherwise it is retried.
+     *
+     * @param maybeApplied whether another attempt has an unknown outcome
+     */
+    default boolean endsAtFullWindow(boolean maybeApplied) {
+        return false;
+    }
+
+    /**
      * Called when the store has no space for the write, and has definitely not applied it.
      *
      * @return true if the sink resubmits the write later and this call ends; false to retry until the deadline

@@ -608,7 +608,11 @@ public final class RetryingCall {
         if (kind == ErrorKind.REFUSED && !maybeApplied && isRepeatedAtSameMember(attempt)) {
             return; // Failing now would leave the outcome unknown; the response to the repetition settles it.
         }
-        if (kind.isLastWord()) {
+        boolean isLatest = current == attempt || open.isEmpty();
+        if (kind.isLastWord()
+                || (error.getCode() == ErrorCode.SESSION_WINDOW_FULL
+                        && isLatest
+                        && sink.endsAtFullWindow(isUnsure()))) {
             failFinally(error, null);
             return;
         }

@@ -11,6 +11,12 @@ import java.util.TreeSet;
  * <p>Thread: network.
  */
 final class SequenceWindow {
+    /**
+     * A sequence that ends in these bits belongs to no write, but to confirmations. All of them therefore store one
+     * response together, which a successor can tell from those of writes.
+     */
+    private static final long CONFIRMATION_BITS = (1L << 30) - 1;
+
     private final TreeSet<Long> open;
     // Completed sequences above the oldest open one, which the members still store.
     private final TreeSet<Long> answered = new TreeSet<>();
@@ -25,7 +31,17 @@ final class SequenceWindow {
         this.open = new TreeSet<>(open);
     }
 
+    static boolean isOfConfirmations(long sequence) {
+        return (sequence & CONFIRMATION_BITS) == CONFIRMATION_BITS;
+    }
+
+    /** Returns the sequence for a confirmation, which is above all allocated ones. */
+    long ofConfirmations() {
+        return next | CONFIRMATION_BITS;
+    }
+
     long allocate() {
+        next += isOfConfirmations(next) ? 1 : 0;
         long sequence = next++;
         open.add(sequence);
         return sequence;
@@ -41,9 +57,18 @@ final class SequenceWindow {
         }
     }
 
+    boolean isOpen(long sequence) {
+        return open.contains(sequence);
+    }
+
     /** Returns the sequence below which the members may discard everything. */
     long oldest() {
         return open.isEmpty() ? next : open.first();
+    }
+
+    /** Returns whether later responses can be confirmed only once this sequence is closed. */
+    boolean blocksLater(long sequence) {
+        return sequence == oldest() && !answered.isEmpty();
     }
 
     /** Returns how many responses the members may be storing once all open sequences are applied. */

@@ -8,7 +8,8 @@ import io.ratiskv.protocol.WriteId;
  * @param window the maximum number of responses that the cluster stores for it
  * @param unusedFrom no write of an earlier incarnation with this or a later sequence was applied, or ever will be
  */
-public record Session(long id, long incarnation, int window, long unusedFrom, SequenceWindow sequences) {
+public record Session(
+        long id, long incarnation, int window, long unusedFrom, SequenceWindow sequences, StoredResponses stored) {
     /** The window of a cluster that does not announce one. */
     static final int WINDOW_DEFAULT = 256;
 
@@ -27,6 +28,10 @@ public record Session(long id, long incarnation, int window, long unusedFrom, Se
 
     boolean hasCapacity() {
         return sequences.retained() < window;
+    }
+
+    long confirmableBelow() {
+        return stored.confirmableBelow(sequences.oldest());
     }
 
     WriteId writeId(long sequence) {

@@ -13,8 +13,8 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Closes the session of a client with a random identity, so that the cluster can discard it now. The session would also
- * expire, so this makes one attempt and waits only briefly.
+ * Frees what the cluster stores for a client that is closing. It closes the session of a random identity, and only
+ * confirms large responses in that of a stable one. The session would also expire, so this waits only briefly.
  */
 public final class SessionCloser {
     private static final Duration TIMEOUT_MAX = Duration.ofMillis(500);
@@ -31,7 +31,7 @@ public final class SessionCloser {
     }
 
     /**
-     * Returns when the cluster has closed the session, when there is none, or when the time has run out.
+     * Returns when the cluster has responded, when there is nothing to free, or when the time has run out.
      *
      * <p>Thread: any except the network thread.
      *
@@ -55,8 +55,8 @@ public final class SessionCloser {
 
     private void send(long nanos, Call<Boolean> closed) {
         Session session = keeper.session();
-        if (session == null) {
-            closed.complete(false);
+        if (session == null || keeper.hasStableIdentity()) {
+            keeper.confirmer().confirm(nanos, () -> closed.complete(false));
             return;
         }
         Request request = Request.newBuilder()

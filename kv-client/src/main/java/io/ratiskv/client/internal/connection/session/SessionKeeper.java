@@ -4,13 +4,14 @@ import io.ratiskv.client.KvException;
 import io.ratiskv.client.Outcome;
 import io.ratiskv.client.OverloadedException;
 import io.ratiskv.client.RequestId;
+import io.ratiskv.client.Resolution;
 import io.ratiskv.client.SessionFencedException;
 import io.ratiskv.client.UnavailableException;
-import io.ratiskv.client.internal.cluster.Scheduler;
+import io.ratiskv.client.internal.cluster.Call;
 import io.ratiskv.client.internal.codec.Errors;
 import io.ratiskv.client.internal.codec.Failure;
 import io.ratiskv.client.internal.codec.Responses;
-import io.ratiskv.client.internal.support.Overtaking;
+import io.ratiskv.client.internal.connection.retry.Network;
 import io.ratiskv.client.internal.support.Refusals;
 import io.ratiskv.protocol.ErrorCode;
 import io.ratiskv.protocol.OpenSessionResponse;
@@ -19,11 +20,14 @@ import io.ratiskv.protocol.Response;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -33,6 +37,10 @@ import org.jspecify.annotations.Nullable;
  * opens the session with the first write, queues writes while the session's window is full, and never lets the cluster
  * discard a response that the caller has not received.
  *
+ * <p>The cluster also limits the bytes of a session's responses, which the client cannot foresee. A write that it
+ * refuses for that reason gives up its sequence, which would keep later responses from being confirmed, and returns to
+ * its place in the queue. The number of writes in flight then grows again from one.
+ *
  * <p>The queue is bounded by the client's calls in flight, and each write waits at most until its deadline.
  *
  * <p>Thread: network.
@@ -41,11 +49,13 @@ public final class SessionKeeper {
     private static final int FORMER_MAX = 16;
 
     private final String identity;
+    private final boolean hasStableIdentity;
     private final SessionOpener opener;
     private final UnresolvedWrites unresolved;
-    private final Runnable windowTight;
-    private final Scheduler scheduler;
-    private final Deque<Write> waiting = new ArrayDeque<>();
+    private final Supplier<UnknownOutcomeResolver> resolver;
+    private final ResponseConfirmer confirmer;
+    private final Network network;
+    private final NavigableSet<Write> waiting = new TreeSet<>(Comparator.comparingLong(write -> write.place));
     /** Writes that wait for storage space, without blocking other writes. */
     private final Set<Write> postponed = new LinkedHashSet<>();
 
@@ -61,24 +71,41 @@ public final class SessionKeeper {
     // A new incarnation was requested. From then on the old one may be fenced, whether or not a response arrives.
     private boolean renewed;
     private int inFlight;
+    private long submitted;
+    /** Falls with each refusal for lack of room, and rises with each write that ends otherwise. */
+    private long inFlightMax = Integer.MAX_VALUE;
+
+    private @Nullable Failure windowFull;
+    private int backoffs;
+    private boolean backingOff;
     private boolean pumping;
     private boolean pumpAgain;
 
     /** An operation other than a write that needs an open session. */
     private record Visitor(long deadlineNanos, Consumer<Session> action, Consumer<Failure> failed) {}
 
-    /** @param windowTight called when a write with an unknown outcome holds half of the window */
     public SessionKeeper(
             String identity,
+            boolean hasStableIdentity,
             SessionOpener opener,
             UnresolvedWrites unresolved,
-            Runnable windowTight,
-            Scheduler scheduler) {
-        this.scheduler = scheduler;
+            Supplier<UnknownOutcomeResolver> resolver,
+            Network network) {
+        this.network = network;
+        this.hasStableIdentity = hasStableIdentity;
         this.identity = identity;
         this.opener = opener;
         this.unresolved = unresolved;
-        this.windowTight = windowTight;
+        this.resolver = resolver;
+        this.confirmer = new ResponseConfirmer(network, this::session);
+    }
+
+    boolean hasStableIdentity() {
+        return hasStableIdentity;
+    }
+
+    ResponseConfirmer confirmer() {
+        return confirmer;
     }
 
     @Nullable
@@ -114,7 +141,8 @@ public final class SessionKeeper {
     }
 
     public void submit(Write write) {
-        Overtaking.add(waiting, write, queued -> Renewals.include(queued.request()));
+        write.place = submitted++ + (Renewals.include(write.request()) ? Long.MIN_VALUE : 0);
+        waiting.add(write);
         pump();
         write.awaitUnlessSent();
     }
@@ -124,7 +152,7 @@ public final class SessionKeeper {
      * deletes that free space, and is later resubmitted as a new write.
      */
     void postponed(Write write, Session through, RequestId id) {
-        inFlight--;
+        landed();
         through.sequences().answered(id.sequence());
         postponed.add(write);
         pump();
@@ -160,10 +188,24 @@ public final class SessionKeeper {
 
     /** Lets the cluster discard the write's response. */
     void forgettable(RequestId id) {
+        release(id);
+        pump();
+    }
+
+    private void release(RequestId id) {
+        stored(id, StoredResponses.UNKNOWN_BYTES, true);
         if (session != null && session.id() == id.sessionId()) {
             session.sequences().answered(id.sequence());
         }
-        pump();
+    }
+
+    /** Records what the cluster stores for an open sequence, unless that is known already. */
+    void stored(RequestId id, int bytes, boolean mayHaveChanged) {
+        if (session != null
+                && session.id() == id.sessionId()
+                && session.sequences().isOpen(id.sequence())) {
+            session.stored().add(id.sequence(), bytes, mayHaveChanged && hasStableIdentity);
+        }
     }
 
     private void remember(RequestId id) {
@@ -171,11 +213,7 @@ public final class SessionKeeper {
         if (isOfFormerHistory(id)) {
             unresolved.unknowable(id);
         }
-        if (dropped.isPresent()
-                && session != null
-                && session.id() == dropped.get().sessionId()) {
-            session.sequences().answered(dropped.get().sequence());
-        }
+        dropped.ifPresent(this::release);
     }
 
     /**
@@ -193,6 +231,9 @@ public final class SessionKeeper {
                 pumpAgain = false;
                 pumpOnce();
             }
+            boolean isIdle = inFlight == 0 && waiting.isEmpty();
+            inFlightMax = isIdle ? Integer.MAX_VALUE : inFlightMax;
+            confirmer.update(isIdle && refusal == null);
         } finally {
             pumping = false;
         }
@@ -227,8 +268,13 @@ public final class SessionKeeper {
     }
 
     private void sendWaiting(Session through) {
-        while (!waiting.isEmpty() && isCurrent(through) && !takeover && through.hasCapacity()) {
-            Write write = waiting.remove();
+        while (!waiting.isEmpty()
+                && isCurrent(through)
+                && !takeover
+                && through.hasCapacity()
+                && inFlight < inFlightMax) {
+            Write write = waiting.first();
+            waiting.remove(write);
             if (!write.isOver()) {
                 inFlight++;
                 long sequence = through.sequences().allocate();
@@ -238,7 +284,7 @@ public final class SessionKeeper {
         // The other half remains for the writes that continue while the oldest one is resolved.
         if (through.sequences().retained() >= through.window() / 2
                 && unresolved.oldestHeld(through).isPresent()) {
-            windowTight.run();
+            resolver.get().settleOldest();
         }
     }
 
@@ -257,7 +303,7 @@ public final class SessionKeeper {
             return;
         }
         long latest = 0;
-        long now = scheduler.nanoTime();
+        long now = network.nanoTime();
         for (Write write : waiting) {
             latest = Math.max(latest, write.deadlineNanos() - now);
         }
@@ -286,17 +332,26 @@ public final class SessionKeeper {
         if (before == null) {
             // These writes of an earlier run were applied, but their responses were never confirmed.
             for (long sequence : response.getUnconfirmedList()) {
-                remember(new RequestId(identity, response.getSessionId(), Session.incarnationOf(sequence), sequence));
+                if (!SequenceWindow.isOfConfirmations(sequence)) {
+                    remember(new RequestId(
+                            identity, response.getSessionId(), Session.incarnationOf(sequence), sequence));
+                }
             }
         }
         int window = response.getWindow() > 0 ? response.getWindow() : Session.WINDOW_DEFAULT;
-        SequenceWindow sequences = new SequenceWindow(
-                before != null && before.id() == response.getSessionId()
-                        ? Math.max(first, before.sequences().next())
-                        : first,
-                unresolved.sequencesOf(response.getSessionId()));
+        StoredResponses stored = new StoredResponses();
+        if (before != null && before.id() == response.getSessionId()) {
+            first = Math.max(first, before.sequences().next());
+            stored = before.stored();
+        }
+        SequenceWindow sequences = new SequenceWindow(first, unresolved.sequencesOf(response.getSessionId()));
         session = new Session(
-                response.getSessionId(), response.getIncarnation(), window, response.getNextSequence(), sequences);
+                response.getSessionId(),
+                response.getIncarnation(),
+                window,
+                response.getNextSequence(),
+                sequences,
+                stored);
         takeover = false;
         renewed = false;
         pump();
@@ -304,7 +359,7 @@ public final class SessionKeeper {
 
     private void notOpened(Failure failure) {
         boolean fatal = failure.isFinal() || (failure.own() != null && !Refusals.isOfTokenSupplier(failure.own()));
-        long now = scheduler.nanoTime();
+        long now = network.nanoTime();
         // Only expired operations fail. Others may have joined since, with later deadlines.
         List<Visitor> ended = visitors.stream()
                 .filter(visitor -> fatal || visitor.deadlineNanos() - now <= 0)
@@ -327,7 +382,9 @@ public final class SessionKeeper {
         if (!waiting.remove(write)) {
             return;
         }
-        if (session != null && !takeover) {
+        if (session != null && !takeover && session.hasCapacity() && windowFull != null) {
+            write.fail(Errors.ofRead(windowFull));
+        } else if (session != null && !takeover) {
             write.fail(new OverloadedException(
                     "the session's window of " + session.window() + " outstanding writes is full"
                             + unresolved
@@ -345,7 +402,7 @@ public final class SessionKeeper {
     /** Returns the failure of an operation whose deadline has expired while it waited for the session. */
     public KvException notOpenedInTime(long deadlineNanos) {
         KvException noToken = opener.supplierFailure();
-        boolean isAborted = deadlineNanos - scheduler.nanoTime() > 0;
+        boolean isAborted = deadlineNanos - network.nanoTime() > 0;
         if (noToken != null && !isAborted) {
             return noToken;
         }
@@ -355,7 +412,10 @@ public final class SessionKeeper {
     }
 
     void answered(Write write, Session through, RequestId id, Response response) {
-        inFlight--;
+        landed();
+        backoffs = 0;
+        through.stored().confirmed(write.confirmsBelow);
+        stored(id, response.getSerializedSize(), hasStableIdentity && Responses.mayHaveChanged(response));
         through.sequences().answered(id.sequence());
         try {
             write.succeed(Responses.write(response));
@@ -366,11 +426,13 @@ public final class SessionKeeper {
     }
 
     void failed(Write write, Session through, RequestId id, Failure failure) {
-        inFlight--;
+        landed();
         ErrorCode code =
                 failure.isFinal() && failure.error() != null ? failure.error().getCode() : null;
         if (code == ErrorCode.SESSION_NOT_FOUND) {
             expiredSession(write, through, id, failure);
+        } else if (code == ErrorCode.SESSION_WINDOW_FULL) {
+            noRoom(write, through, id, failure);
         } else {
             KvException reason = write.readsOnly()
                     ? Errors.ofRead(failure.withoutEffect())
@@ -383,15 +445,77 @@ public final class SessionKeeper {
             if (reason.outcome() == Outcome.UNKNOWN) {
                 remember(id);
             } else {
+                if (failure.maybeApplied() && write.readsOnly()) {
+                    stored(id, StoredResponses.UNKNOWN_BYTES, false);
+                }
                 through.sequences().answered(id.sequence());
-            }
-            if (failure.error() != null && failure.error().getCode() == ErrorCode.SESSION_WINDOW_FULL) {
-                // The window reached its limit in bytes before its limit in responses.
-                windowTight.run();
             }
             write.fail(reason);
         }
         pump();
+    }
+
+    private void landed() {
+        inFlight--;
+        inFlightMax++;
+    }
+
+    /**
+     * Returns whether a write that was refused for lack of room must give up its sequence, instead of being retried
+     * with it. If it may have been applied, that costs a new incarnation, and is done only if nothing else helps.
+     */
+    boolean needsSequenceBack(Session through, RequestId id, boolean maybeApplied) {
+        return maybeApplied
+                ? takeover || through.sequences().blocksLater(id.sequence())
+                : through.sequences().retained() > 1 || !waiting.isEmpty();
+    }
+
+    private void noRoom(Write write, Session through, RequestId id, Failure failure) {
+        Failure full = new Failure(
+                "the cluster has no room for the response", failure.error(), false, false, failure.tried(), null);
+        windowFull = full;
+        write.refused(full);
+        inFlightMax = inFlight;
+        if (!backingOff) {
+            backingOff = true;
+            network.thread().after(network.policy().backOffNanos(backoffs++, 0), () -> {
+                backingOff = false;
+                inFlightMax = Math.max(inFlightMax, inFlight + 1L);
+                pump();
+            });
+        }
+        if (failure.maybeApplied() && !write.readsOnly()) {
+            requeueOnceFenced(write, id, failure);
+        } else {
+            through.sequences().answered(id.sequence());
+            requeue(write);
+            // A write with an unknown outcome may be what keeps the responses from being confirmed.
+            resolver.get().settleOldest();
+        }
+    }
+
+    /** An earlier attempt may still arrive. Resolving finds its response, or makes sure that it will be refused. */
+    private void requeueOnceFenced(Write write, RequestId id, Failure failure) {
+        remember(id);
+        Call<Resolution> call = new Call<>();
+        write.awaits(call);
+        call.whenComplete((found, unresolvable) -> {
+            if (found == null || found.outcome() == Outcome.UNKNOWN) {
+                write.fail(Errors.ofWrite(failure, write.request(), id));
+            } else if (found.answer().isPresent()) {
+                write.succeed(found.answer().get());
+            } else {
+                found.rejection().ifPresentOrElse(write::fail, () -> requeue(write));
+                pump();
+            }
+        });
+        resolver.get().resolve(id, write.deadlineNanos(), call);
+    }
+
+    /** Sends a write again, with a new request id and before the writes that were submitted after it. */
+    private void requeue(Write write) {
+        waiting.add(write);
+        write.await();
     }
 
     private void expiredSession(Write write, Session through, RequestId id, Failure failure) {
@@ -404,8 +528,7 @@ public final class SessionKeeper {
         } else {
             // Safe to resubmit: the write is read-only, or it was rejected and can never be applied under an ended
             // session.
-            waiting.addFirst(write);
-            write.await();
+            requeue(write);
         }
     }
 
@@ -419,7 +542,7 @@ public final class SessionKeeper {
         pump();
     }
 
-    private static List<Write> drain(Deque<Write> writes) {
+    private static List<Write> drain(Set<Write> writes) {
         List<Write> all = List.copyOf(writes);
         writes.clear();
         return all;

@@ -176,6 +176,7 @@ public final class UnknownOutcomeResolver {
         private void answered(ResolveResponse response) {
             try {
                 Response answer = Response.parseFrom(response.getAnswer());
+                keeper.stored(id, answer.getSerializedSize(), Responses.mayHaveChanged(answer));
                 if (answer.hasError()) {
                     KvException rejection = Errors.decided(answer.getError(), false, id);
                     call.complete(new Resolution(id, Outcome.NOT_APPLIED, Optional.empty(), Optional.of(rejection)));
@@ -205,6 +206,7 @@ public final class UnknownOutcomeResolver {
         }
 
         private void done(Outcome outcome) {
+            keeper.stored(id, 0, false);
             call.complete(new Resolution(id, outcome, Optional.empty(), Optional.empty()));
         }
 

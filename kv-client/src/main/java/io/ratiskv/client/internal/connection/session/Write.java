@@ -38,6 +38,13 @@ public final class Write implements ResponseSink {
     private @Nullable RequestId id;
     private @Nullable Failure refusal;
     private int postponements;
+    private @Nullable Call<?> resolving;
+
+    /** Its position among the waiting writes, which {@link SessionKeeper} assigns. */
+    long place;
+
+    /** The sequence below which all its attempts confirm. */
+    long confirmsBelow;
 
     public Write(
             Network network,
@@ -93,6 +100,7 @@ public final class Write implements ResponseSink {
         }
         session = through;
         id = newId;
+        confirmsBelow = through.sequences().oldest();
         sending = new RetryingCall(
                         network, template, Route.LEADER, deadlineNanos, () -> through.writeId(newId.sequence()), this)
                 .madeAfter(historyChanges);
@@ -103,6 +111,8 @@ public final class Write implements ResponseSink {
     public void giveUp() {
         if (sending != null) {
             sending.end("aborted by the caller", null);
+        } else if (resolving != null && !resolving.isDone()) {
+            resolving.cancel(false);
         } else if (!isOver()) {
             keeper.expired(this);
         }
@@ -111,6 +121,21 @@ public final class Write implements ResponseSink {
     @Override
     public boolean isWorthRetrying(long remainingNanos) {
         return remainingNanos >= retryMarginNanos || readsOnly();
+    }
+
+    @Override
+    public boolean endsAtFullWindow(boolean maybeApplied) {
+        return session != null && id != null && keeper.needsSequenceBack(session, id, maybeApplied && !readsOnly());
+    }
+
+    /** Records that the session had no room for its response, which is reported if it runs out of time. */
+    void refused(Failure full) {
+        refusal = full;
+    }
+
+    /** Lets {@link #giveUp} end the resolution that it waits for. */
+    void awaits(Call<?> resolution) {
+        resolving = resolution;
     }
 
     @Override

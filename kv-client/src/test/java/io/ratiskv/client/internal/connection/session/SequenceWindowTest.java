@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.TreeMap;
 import net.jqwik.api.Arbitraries;
 import net.jqwik.api.Arbitrary;
+import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
@@ -19,6 +20,15 @@ import net.jqwik.api.state.Transformer;
 
 /** Compares the window with a model that remembers every sequence. */
 class SequenceWindowTest {
+    @Example
+    void no_write_gets_the_sequence_of_confirmations() {
+        long reserved = new SequenceWindow(1, List.of()).ofConfirmations();
+        SequenceWindow window = new SequenceWindow(reserved - 1, List.of());
+
+        assertThat(List.of(window.allocate(), window.allocate())).containsExactly(reserved - 1, reserved + 1);
+        assertThat(window.ofConfirmations()).isGreaterThan(window.next());
+    }
+
     /** Window and model, side by side. */
     private static final class Both {
         private final TreeMap<Long, Boolean> answeredBySequence = new TreeMap<>();
