@@ -41,10 +41,10 @@ final class ResponseConfirmer {
 
     /** Restarts the idle time, if the client is idle and has enough to confirm. */
     void update(boolean isIdle) {
-        schedule(isIdle, IDLE);
+        confirmAfter(isIdle, IDLE);
     }
 
-    private void schedule(boolean isIdle, Duration delay) {
+    private void confirmAfter(boolean isIdle, Duration delay) {
         if (timer != null) {
             timer.cancel(false);
         }
@@ -83,7 +83,7 @@ final class ResponseConfirmer {
                     // Only its own response had no room, or the session is no longer this client's.
                     session.stored().confirmed(below);
                 } else if (!(failure.own() instanceof ClientClosedException)) {
-                    schedule(true, PAUSE_AFTER_FAILURE);
+                    confirmAfter(true, PAUSE_AFTER_FAILURE);
                 }
                 ended.run();
             }
