@@ -8,8 +8,8 @@ import io.ratiskv.client.KvClient;
 import io.ratiskv.client.KvClientBuilder;
 import io.ratiskv.gateway.call.LimitGauge;
 import io.ratiskv.gateway.call.MemoryBudget;
-import io.ratiskv.gateway.call.RangeSlots;
 import io.ratiskv.gateway.call.RequestHandler;
+import io.ratiskv.gateway.call.Turns;
 import io.ratiskv.gateway.cluster.ClientUrls;
 import io.ratiskv.gateway.cluster.ClusterView;
 import io.ratiskv.gateway.etcd.EtcdApi;
@@ -103,7 +103,7 @@ final class Gateway implements AutoCloseable {
                 .endpoints(settings.member().toString())
                 .nearest(settings.member().toString())
                 .discovery(() -> memberAddresses)
-                .rangeBytesMax(RangeSlots.RESULT_BYTES_MAX)
+                .rangeBytesMax(Turns.RESULT_BYTES_MAX)
                 .deadline(DEADLINE)
                 .inFlightMax(IN_FLIGHT_MAX);
         settings.certificates().ifPresent(builder::certificates);
@@ -116,7 +116,6 @@ final class Gateway implements AutoCloseable {
         AtomicInteger connections = new AtomicInteger();
         registerGauges(registry, budget, connections);
 
-        RangeSlots slots = new RangeSlots();
         WatchClients watches = new WatchClients(vertx, settings.watchesMax());
         Gauge.builder("ratiskv.gateway.watches", watches::count)
                 .description("Open watches, including those of callers that wait for a lock or an election")
@@ -130,11 +129,11 @@ final class Gateway implements AutoCloseable {
                 settings.listen(),
                 address,
                 settings.advertise());
-        Methods methods = EtcdApi.methods(cluster, urls, slots, watches, settings.watchProgress(), users);
+        Methods methods = EtcdApi.methods(cluster, urls, watches, settings.watchProgress(), users);
         RpcMetrics metrics = new RpcMetrics(registry);
         RequestHandler json = new JsonTransport(methods, cluster, metrics);
         RequestHandler probes = new Probes(cluster, registry);
-        RequestHandler rest = new RestApi(slots, watches, registry);
+        RequestHandler rest = new RestApi(watches, registry);
         HttpServerOptions options =
                 Listener.options(settings.listen().host(), settings.listen().port());
         settings.certificates().map(ListenerTls::open).ifPresent(tls -> tls.secure(options, vertx));

@@ -2,6 +2,9 @@ package io.ratiskv.gateway.tests;
 
 import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.stream.Collectors.groupingBy;
+import static java.util.stream.Collectors.mapping;
+import static java.util.stream.Collectors.toList;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -35,6 +38,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -251,6 +255,65 @@ class PressureIT {
                         .add(response.getEvents(0).getKv().getModRevision());
             }
             assertThat(received.values()).hasSize(stuck).containsOnly(revisions);
+        }
+    }
+
+    @Test
+    void buffered_events_are_dropped_for_a_range_and_read_again_in_order() {
+        IntStream.range(0, 20).forEach(i -> stubs.put("needed/" + i, MEGABYTE));
+        RangeRequest range = RangeRequest.newBuilder()
+                .setKey(Stubs.bytes("needed/"))
+                .setRangeEnd(Stubs.bytes("needed0"))
+                .build();
+        int logStart = gateway.process().log().length();
+        try (Stubs slow = new Stubs(gateway.port())) {
+            var streams = IntStream.range(0, 3)
+                    .mapToObj(i -> slow.open(Rpcs.WATCH, new Metadata()))
+                    .toList();
+            streams.forEach(stream -> stream.call.request(10));
+            streams.forEach(stream -> create(stream, "dropped", 10));
+            List<Long> revisions = IntStream.range(0, 16)
+                    .mapToObj(i -> stubs.put("dropped", MEGABYTE.substring(0, 50_000)))
+                    .toList();
+            await().until(() -> Metrics.value(gateway, USED) > 10 << 20);
+
+            assertThat(stubs.call(Rpcs.RANGE, range).getKvsCount()).isEqualTo(20);
+
+            assertThat(gateway.process().log().substring(logStart)).doesNotContain("Closing the connection");
+            streams.forEach(stream -> stream.call.request(Integer.MAX_VALUE));
+            for (var stream : streams) {
+                assertThat(Stream.generate(stream::next)
+                                .limit(10L * revisions.size())
+                                .collect(groupingBy(
+                                        WatchResponse::getWatchId,
+                                        mapping(response -> response.getHeader().getRevision(), toList())))
+                                .values())
+                        .containsOnly(revisions);
+            }
+        }
+    }
+
+    @Test
+    void a_burst_of_large_ranges_on_many_connections_is_served_within_the_budget() {
+        IntStream.range(0, 300).forEach(i -> stubs.put("burst/" + i, MEGABYTE.substring(0, 10_000)));
+        RangeRequest range = RangeRequest.newBuilder()
+                .setKey(Stubs.bytes("burst/"))
+                .setRangeEnd(Stubs.bytes("burst0"))
+                .build();
+        List<Stubs> callers =
+                Stream.generate(() -> new Stubs(gateway.port())).limit(10).toList();
+        try {
+            var responses = IntStream.range(0, 40)
+                    .mapToObj(i -> ClientCalls.futureUnaryCall(
+                            callers.get(i % 10).channel.newCall(Rpcs.RANGE, Stubs.options()), range))
+                    .toList();
+
+            for (var response : responses) {
+                assertThat(Metrics.value(gateway, USED)).isLessThanOrEqualTo(BUDGET);
+                assertThat(response).succeedsWithin(TIMEOUT).matches(all -> all.getKvsCount() == 300);
+            }
+        } finally {
+            callers.forEach(Stubs::close);
         }
     }
 

@@ -30,6 +30,7 @@ public final class Call implements Executor {
     private static final int OVERHEAD_BYTES = 2048;
 
     private final HttpServerRequest request;
+    private final Object connection;
     private final Context context;
     private final Thread loop = Thread.currentThread();
     final MemoryBudget budget;
@@ -52,6 +53,9 @@ public final class Call implements Executor {
     /** The part of the reserved memory that the next writes take over. */
     private long responseBytes;
 
+    /** The part of the reserved and unsent memory that is in the connection's account of the budget. */
+    private long readBytes;
+
     private long partialRequestBytes;
     private long unsentBytes;
     private long progressNanos = System.nanoTime();
@@ -59,6 +63,7 @@ public final class Call implements Executor {
     /** Takes over the end and close handlers of the request's response. */
     public Call(HttpServerRequest request, Context context, MemoryBudget budget, Users users) {
         this.request = request;
+        this.connection = request.connection();
         this.context = context;
         this.budget = budget;
         this.users = users;
@@ -67,6 +72,11 @@ public final class Call implements Executor {
 
     public HttpServerRequest request() {
         return request;
+    }
+
+    /** Returns an object that is equal for the calls of one connection. Thread: any. */
+    public Object connection() {
+        return connection;
     }
 
     /** Returns the context of the event loop, for timers and blocking work. */
@@ -266,6 +276,7 @@ public final class Call implements Executor {
                 budget.release(reservedBytes + partialRequestBytes + (admitted ? OVERHEAD_BYTES : 0));
                 reservedBytes = 0;
                 partialRequestBytes = 0;
+                keepReadBytes(unsentBytes);
                 progressNanos = System.nanoTime();
                 if (caller != null) {
                     caller.close();
@@ -335,6 +346,52 @@ public final class Call implements Executor {
         long released = Math.min(bytes, reservedBytes);
         reservedBytes -= released;
         budget.release(released);
+        keepReadBytes(reservedBytes + unsentBytes);
+    }
+
+    /** Like {@link #tryReserve}, but leaves the memory to reads that wait, as {@link Budget#tryTake} does. */
+    boolean tryReserveForRead(long bytes, boolean hasTurn) {
+        if (reservedBytes + bytes <= MemoryBudget.SMALL_BYTES) {
+            return tryReserve(bytes);
+        }
+        boolean taken = !ended && budget.bytes.tryTake(this, bytes, hasTurn);
+        addReadBytes(taken ? bytes : 0);
+        return taken;
+    }
+
+    CompletableFuture<Void> awaitForRead(long bytes) {
+        return budget.await(this, bytes).thenRun(() -> addReadBytes(bytes));
+    }
+
+    void releaseForRead(long bytes) {
+        long kept = Math.max(0, readBytes - bytes);
+        release(bytes);
+        keepReadBytes(kept);
+    }
+
+    private void addReadBytes(long bytes) {
+        reservedBytes += bytes;
+        readBytes += bytes;
+    }
+
+    private void keepReadBytes(long max) {
+        if (readBytes > max) {
+            budget.bytes.disown(this, readBytes - max);
+            readBytes = max;
+        }
+    }
+
+    /**
+     * Returns whether the call may reserve memory for what it can read again. If so, the action runs, on any thread,
+     * before another call waits for memory or when one is refused, unless it is {@link #withdrawOffer withdrawn}.
+     */
+    public boolean offerToDrop(Runnable drop) {
+        budget.droppable.add(drop);
+        return !budget.isShort();
+    }
+
+    public void withdrawOffer(Runnable drop) {
+        budget.droppable.remove(drop);
     }
 
     /**
@@ -469,6 +526,7 @@ public final class Call implements Executor {
         return write.andThen(written -> {
             unsentBytes -= bytes;
             budget.release(bytes);
+            keepReadBytes(reservedBytes + unsentBytes);
             progressNanos = System.nanoTime();
             checkReleased();
         });

@@ -1,26 +1,34 @@
 package io.ratiskv.gateway.call;
 
-import java.util.concurrent.atomic.AtomicLong;
+import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Limits the bytes of all requests and responses that the gateway holds. The last eighth is kept for small calls, so
- * that keep-alives and health checks succeed while large ones are rejected. Half of that also serves calls of up to
- * 1/128 of the budget, so that a caller who does not read its large ranges blocks no ordinary read. Thread-safe.
+ * Limits the bytes of all requests and responses that the gateway holds. Reads wait for them in a {@link Budget}, after
+ * the gateway has dropped what it can read again. Other calls cannot wait, because their bytes have arrived. The last
+ * eighth is therefore kept for small calls, such as keep-alives and health checks, and half of that also serves those
+ * who stay within a share of 1/128. Thread-safe.
  */
 public final class MemoryBudget {
     /** The size up to which a call counts as small. */
     static final int SMALL_BYTES = 16 << 10;
 
-    /** One slot, because two reads that wait for memory could each hold what the other needs. */
-    final RangeSlots largeReads = new RangeSlots("large reads", 1);
+    /** Longer than it takes to close a connection that holds all memory and does not read. */
+    private static final Duration WAIT_MAX = Duration.ofMinutes(2);
 
-    final LargeWrites largeWrites = new LargeWrites();
+    final Budget bytes;
+    final Turns turns = new Turns();
+
+    /** Each releases memory whose content can be read again, on any thread. */
+    final Set<Runnable> droppable = ConcurrentHashMap.newKeySet();
 
     private final long limit;
-    private final AtomicLong used = new AtomicLong();
 
     public MemoryBudget(long limit) {
         this.limit = limit;
+        bytes = new Budget("large reads", limit - limit / 8, limit / 128, limit - limit / 16);
     }
 
     public long limit() {
@@ -28,12 +36,12 @@ public final class MemoryBudget {
     }
 
     public long used() {
-        return used.get();
+        return bytes.used();
     }
 
-    /** Returns whether more than half of the budget is in use. */
+    /** Returns whether more than half of the budget is in use, or a read waits for it. */
     public boolean isShort() {
-        return used.get() > limit / 2;
+        return used() > limit / 2 || bytes.isContended();
     }
 
     public long largeLimit() {
@@ -41,17 +49,35 @@ public final class MemoryBudget {
     }
 
     /** @param total what the call holds if it gets these bytes */
-    boolean tryReserve(long bytes, long total) {
-        long max = total <= SMALL_BYTES ? limit : total <= limit / 128 ? limit - limit / 16 : largeLimit();
-        // A refused amount must never be visible, or other threads would be refused too.
-        return used.getAndUpdate(now -> now + bytes <= max ? now + bytes : now) + bytes <= max;
+    boolean tryReserve(long wanted, long total) {
+        boolean reserved = bytes.tryUse(wanted, total <= SMALL_BYTES ? limit : bytes.limitFor(total));
+        if (!reserved) {
+            drop();
+        }
+        return reserved;
     }
 
-    void reserveAnyway(long bytes) {
-        used.addAndGet(bytes);
+    CompletableFuture<Void> await(Call call, long wanted) {
+        CompletableFuture<Void> taken = bytes.take(call, wanted, WAIT_MAX, 1);
+        if (!taken.isDone()) {
+            drop();
+        }
+        return taken;
     }
 
-    void release(long bytes) {
-        used.addAndGet(-bytes);
+    private void drop() {
+        for (Runnable release : droppable) {
+            if (droppable.remove(release)) {
+                release.run();
+            }
+        }
+    }
+
+    void reserveAnyway(long more) {
+        bytes.tryUse(more, Long.MAX_VALUE);
+    }
+
+    void release(long freed) {
+        bytes.release(freed);
     }
 }

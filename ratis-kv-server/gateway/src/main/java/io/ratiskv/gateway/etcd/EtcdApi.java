@@ -1,6 +1,5 @@
 package io.ratiskv.gateway.etcd;
 
-import io.ratiskv.gateway.call.RangeSlots;
 import io.ratiskv.gateway.cluster.ClientUrls;
 import io.ratiskv.gateway.cluster.ClusterView;
 import io.ratiskv.gateway.rpc.Methods;
@@ -14,14 +13,9 @@ public final class EtcdApi {
 
     /** @param watchProgress the idle time after which a watch that asked for it gets a progress notification */
     public static Methods methods(
-            ClusterView cluster,
-            ClientUrls urls,
-            RangeSlots slots,
-            WatchClients watches,
-            Duration watchProgress,
-            Users users) {
+            ClusterView cluster, ClientUrls urls, WatchClients watches, Duration watchProgress, Users users) {
         Methods methods = new Methods();
-        RangeReader ranges = new RangeReader(cluster, slots);
+        RangeReader ranges = new RangeReader(cluster);
         WaitQueues queues = new WaitQueues(watches);
         new KvService(cluster, ranges).addTo(methods);
         new LeaseService(cluster).addTo(methods);

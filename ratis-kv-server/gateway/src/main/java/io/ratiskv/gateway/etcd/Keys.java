@@ -7,13 +7,9 @@ import io.ratiskv.client.KeyRange;
 import io.ratiskv.client.KeyValue;
 import io.ratiskv.gateway.rpc.EtcdError;
 import io.ratiskv.gateway.wire.Mvcc;
-import java.util.List;
 
 /** Converts keys, ranges and entries between the protocol and the client. */
 final class Keys {
-    /** An estimate of the objects that an entry needs besides its key and value, in both forms. */
-    private static final int ENTRY_OVERHEAD_BYTES = 200;
-
     private Keys() {}
 
     static Bytes bytes(ByteString bytes) {
@@ -50,14 +46,5 @@ final class Keys {
                 .setVersion(entry.version())
                 .setLease(entry.lease())
                 .build();
-    }
-
-    /** Returns the memory that the entries take. */
-    static long size(List<KeyValue> entries) {
-        long bytes = 0;
-        for (KeyValue entry : entries) {
-            bytes += entry.key().length() + entry.value().length() + ENTRY_OVERHEAD_BYTES;
-        }
-        return bytes;
     }
 }

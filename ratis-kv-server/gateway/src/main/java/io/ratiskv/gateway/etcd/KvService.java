@@ -8,7 +8,7 @@ import io.ratiskv.client.OpResult;
 import io.ratiskv.client.Range;
 import io.ratiskv.client.TxnResult;
 import io.ratiskv.gateway.call.Call;
-import io.ratiskv.gateway.call.LargeWrites;
+import io.ratiskv.gateway.call.Turns;
 import io.ratiskv.gateway.cluster.ClusterView;
 import io.ratiskv.gateway.rpc.EtcdError;
 import io.ratiskv.gateway.rpc.Methods;
@@ -70,7 +70,7 @@ final class KvService {
     }
 
     private CompletableFuture<PutResponse> put(PutRequest request, Call call) {
-        return LargeWrites.run(call, 1, () -> call.resume(call.db().put(Operations.put(request))))
+        return Turns.write(call, 1, () -> call.resume(call.db().put(Operations.put(request))))
                 .thenApply(result -> Results.put(result, cluster.header(result.revision())));
     }
 
@@ -99,7 +99,7 @@ final class KvService {
 
     private CompletableFuture<TxnResult> write(TxnRequest request, Call call) {
         int operations = Math.max(request.getSuccessCount(), request.getFailureCount());
-        return LargeWrites.run(call, operations, () -> call.resume(call.db().txn(Operations.txn(request))))
+        return Turns.write(call, operations, () -> call.resume(call.db().txn(Operations.txn(request))))
                 .thenCompose(result -> locks.check(request, result, call).thenApply(checked -> result));
     }
 

@@ -1,8 +1,10 @@
 package io.ratiskv.gateway.etcd;
 
+import io.ratiskv.client.LeaseInfo;
 import io.ratiskv.client.LeaseNotFoundException;
 import io.ratiskv.client.Leases;
 import io.ratiskv.gateway.call.Call;
+import io.ratiskv.gateway.call.Turns;
 import io.ratiskv.gateway.cluster.ClusterView;
 import io.ratiskv.gateway.rpc.EtcdError;
 import io.ratiskv.gateway.rpc.Methods;
@@ -32,6 +34,9 @@ import java.util.function.Supplier;
 /** The service {@code etcdserverpb.Lease}. */
 final class LeaseService {
     private static final String SERVICE = "etcdserverpb.Lease/";
+
+    /** An estimate of the memory of a lease, or of one of its keys, in a result. */
+    private static final long ITEM_BYTES = 256;
 
     /** etcd raises shorter times to this with its default election timeout. */
     private static final long TTL_MIN_SECONDS = 2;
@@ -97,7 +102,18 @@ final class LeaseService {
     }
 
     private CompletableFuture<LeaseTimeToLiveResponse> timeToLive(LeaseTimeToLiveRequest request, Call call) {
-        return ifExists(request.getID(), call, () -> call.db().leases().timeToLive(request.getID(), request.getKeys()))
+        Supplier<CompletableFuture<LeaseInfo>> read =
+                () -> call.db().leases().timeToLive(request.getID(), request.getKeys());
+        return ifExists(
+                        request.getID(),
+                        call,
+                        request.getKeys()
+                                ? () -> Turns.list(
+                                        call,
+                                        request,
+                                        lease -> ITEM_BYTES * lease.keys().size(),
+                                        read)
+                                : read)
                 .thenApply(found -> {
                     LeaseTimeToLiveResponse.Builder response = LeaseTimeToLiveResponse.newBuilder()
                             .setHeader(cluster.header())
@@ -112,12 +128,18 @@ final class LeaseService {
     }
 
     private CompletableFuture<LeaseLeasesResponse> list(Call call) {
-        return call.resume(call.db().leases().list()).thenApply(leases -> {
-            LeaseLeasesResponse.Builder response =
-                    LeaseLeasesResponse.newBuilder().setHeader(cluster.header());
-            leases.forEach(lease -> response.addLeases(LeaseStatus.newBuilder().setID(lease.id())));
-            return response.build();
-        });
+        return Turns.list(
+                        call,
+                        "leases",
+                        leases -> ITEM_BYTES * leases.size(),
+                        call.db().leases()::list)
+                .thenApply(leases -> {
+                    LeaseLeasesResponse.Builder response =
+                            LeaseLeasesResponse.newBuilder().setHeader(cluster.header());
+                    leases.forEach(
+                            lease -> response.addLeases(LeaseStatus.newBuilder().setID(lease.id())));
+                    return response.build();
+                });
     }
 
     /** A lease of a Java client may be shorter than a second, and 0 would mean that it has expired. */

@@ -98,7 +98,7 @@ public final class MemberWatch {
             }
             long bytes = WatchResponses.size(changes.events())
                     + (long) changes.events().size() * EVENT_OVERHEAD_BYTES;
-            if (!backlog.tryAdd(slot.user(), bytes)) {
+            if (!backlog.tryAdd(slot.user(), call.connection(), bytes)) {
                 refused = changes.revision();
                 // This closes the watch at once, without waiting for the busy event loop.
                 throw new BusyException("the backlog of watch events is full");
@@ -108,7 +108,7 @@ public final class MemberWatch {
                     endTurn();
                     runUnlessClosed(() -> items.accept(item));
                 } finally {
-                    backlog.remove(slot.user(), bytes);
+                    backlog.remove(slot.user(), call.connection(), bytes);
                 }
             });
         }

@@ -1,10 +1,7 @@
 package io.ratiskv.gateway.etcd;
 
-import io.ratiskv.gateway.wire.WatchWire.WatchResponse;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Set;
 
 /**
@@ -13,9 +10,7 @@ import java.util.Set;
  */
 final class ProgressRequest {
     final long revision;
-    final List<WatchResponse> held = new ArrayList<>();
     final Set<Watcher> behind = new HashSet<>();
-    long heldBytes;
 
     ProgressRequest(long revision, Collection<Watcher> watchers) {
         this.revision = revision;

@@ -12,8 +12,8 @@ import io.ratiskv.client.Range;
 import io.ratiskv.client.RangeResult;
 import io.ratiskv.gateway.call.BusyException;
 import io.ratiskv.gateway.call.Call;
-import io.ratiskv.gateway.call.RangeSlots;
-import io.ratiskv.gateway.call.ReadMemory;
+import io.ratiskv.gateway.call.Reservation;
+import io.ratiskv.gateway.call.Turns;
 import io.ratiskv.gateway.cluster.ClusterView;
 import io.ratiskv.gateway.etcd.RangeCounts.Count;
 import io.ratiskv.gateway.etcd.RangeCounts.Snapshot;
@@ -28,7 +28,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.Supplier;
 
 /**
  * Reads ranges within the gateway's memory budget. A range in key order is read in pages at one revision, and each page
@@ -46,11 +45,9 @@ final class RangeReader {
 
     private final RangeCounts counts = new RangeCounts();
     private final ClusterView cluster;
-    private final RangeSlots slots;
 
-    RangeReader(ClusterView cluster, RangeSlots slots) {
+    RangeReader(ClusterView cluster) {
         this.cluster = cluster;
-        this.slots = slots;
     }
 
     /**
@@ -75,7 +72,7 @@ final class RangeReader {
 
     private <T> CompletableFuture<T> attempt(
             List<Range> ranges, Call call, int attempt, Function<Read, CompletableFuture<T>> reads) {
-        return ReadMemory.run(call, memory -> {
+        return Reservation.run(call, memory -> {
                     Read read = new Read(call, memory);
                     return reads.apply(read).thenApply(read::ofOneHistory);
                 })
@@ -91,11 +88,11 @@ final class RangeReader {
     /** One attempt to read the ranges of a request. */
     private final class Read {
         private final Call call;
-        private final ReadMemory memory;
+        private final Reservation memory;
         private final KvClient client;
         private final long history;
 
-        Read(Call call, ReadMemory memory) {
+        Read(Call call, Reservation memory) {
             this.call = call;
             this.memory = memory;
             client = call.caller().client();
@@ -152,33 +149,35 @@ final class RangeReader {
         }
 
         private CompletableFuture<RangeResult> entries(Range range, boolean isLast) {
-            if (range.keys().isSingleKey() || range.countOnly()) {
-                return call.resume(call.db().range(range)).thenCompose(result -> charged(result, isLast, memory, call));
-            }
-            if (!range.order().equals(Range.Order.BY_KEY)) {
-                return inSlot(call, () -> call.db().range(range))
-                        .thenCompose(result -> charged(result, isLast, memory, call));
+            if (range.keys().isSingleKey()
+                    || range.countOnly()
+                    || !range.order().equals(Range.Order.BY_KEY)) {
+                return inTurn(Turns.range(call, range)).thenApply(result -> charged(result, isLast));
             }
             List<KeyValue> entries = new ArrayList<>();
-            CompletableFuture<RangeResult> done = new CompletableFuture<>();
-            page(
-                    range,
-                    Optional.empty(),
-                    call,
-                    page -> {
+            return scan(range, call, page -> {
                         entries.addAll(page.entries());
-                        return charged(page, isLast && (!page.more() || entries.size() == range.limit()), memory, call);
-                    },
-                    done);
-            return done.thenApply(
-                    all -> new RangeResult(all.revision(), entries, all.more(), all.nextKey(), all.count(), all.age()));
+                        charged(page, isLast && (!page.more() || entries.size() == range.limit()));
+                    })
+                    .thenApply(all -> new RangeResult(
+                            all.revision(), entries, all.more(), all.nextKey(), all.count(), all.age()));
+        }
+
+        private RangeResult charged(RangeResult result, boolean isLast) {
+            long bytes = Turns.size(result);
+            if (!call.couldEverReserve(REQUEST_BYTES_MAX + memory.needed() + bytes)) {
+                throw EtcdError.REQUEST_TOO_LARGE.because(
+                        "the range is larger than gateway.response-bytes allows; read it in pages, with a limit");
+            }
+            memory.add(bytes, isLast);
+            return result;
         }
 
         /** Adds the count of the whole range to a page, and remembers it for the pages that follow. */
         private CompletableFuture<RangeResult> counted(Range range, RangeResult page) {
             List<KeyValue> entries = page.entries();
             KeyRange keys = range.keys();
-            boolean hasAll = !isFiltered(range);
+            boolean hasAll = !Turns.isFiltered(range);
             Snapshot snapshot = new Snapshot(new WeakReference<>(client), history, page.revision());
             CompletableFuture<Long> counted = hasAll && !page.more()
                     ? CompletableFuture.completedFuture((long) entries.size())
@@ -216,39 +215,23 @@ final class RangeReader {
 
         private CompletableFuture<Long> scanCount(Snapshot snapshot, KeyRange keys) {
             Range count = fixedAt(snapshot.revision(), Range.of(keys).withCountOnly());
-            return inSlot(call, () -> call.db().range(count))
+            return inTurn(Turns.range(call, count))
                     .thenApply(result -> result.count().orElseThrow());
         }
     }
 
-    /** Without a leader, reads fill the slots until they time out. Clients retry after "no leader", not after overload. */
-    private CompletableFuture<RangeResult> inSlot(Call call, Supplier<CompletableFuture<RangeResult>> read) {
-        return slots.read(call, read)
-                .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
-                        Futures.cause(failure) instanceof BusyException && cluster.isLeaderless()
-                                ? EtcdError.NO_LEADER.exception()
-                                : failure));
-    }
-
-    private static CompletableFuture<RangeResult> charged(
-            RangeResult result, boolean isLast, ReadMemory memory, Call call) {
-        long bytes = Keys.size(result.entries());
-        if (!call.couldEverReserve(REQUEST_BYTES_MAX + memory.held() + bytes)) {
-            throw EtcdError.REQUEST_TOO_LARGE.because(
-                    "the range is larger than gateway.response-bytes allows; read it in pages, with a limit");
-        }
-        return memory.reserve(bytes, isLast, result);
+    /** Without a leader, reads keep their turns until they time out. Clients retry after "no leader", not overload. */
+    private CompletableFuture<RangeResult> inTurn(CompletableFuture<RangeResult> read) {
+        return read.exceptionallyCompose(failure -> CompletableFuture.failedFuture(
+                Futures.cause(failure) instanceof BusyException && cluster.isLeaderless()
+                        ? EtcdError.NO_LEADER.exception()
+                        : failure));
     }
 
     /** Passes each page of a range in key order to the consumer, and returns the result without its entries. */
     CompletableFuture<RangeResult> scan(Range range, Call call, Consumer<RangeResult> pages) {
         CompletableFuture<RangeResult> done = new CompletableFuture<>();
-        page(
-                range,
-                Optional.empty(),
-                call,
-                page -> CompletableFuture.completedFuture(page).thenAccept(pages),
-                done);
+        page(range, Optional.empty(), call, pages, done);
         return done;
     }
 
@@ -256,11 +239,11 @@ final class RangeReader {
             Range range,
             Optional<RangeResult> first,
             Call call,
-            Function<RangeResult, CompletableFuture<?>> pages,
+            Consumer<RangeResult> pages,
             CompletableFuture<RangeResult> done) {
-        inSlot(call, () -> call.db().page(range))
-                .thenCompose(page -> pages.apply(page).thenApply(any -> page))
+        inTurn(Turns.page(call, range))
                 .thenAccept(page -> {
+                    pages.accept(page);
                     RangeResult start = first.orElse(page);
                     RangeResult summary = new RangeResult(
                             start.revision(), List.of(), page.more(), page.nextKey(), start.count(), start.age());
@@ -296,10 +279,5 @@ final class RangeReader {
                 .minRevision(range.minRevision());
         Range fresh = range.consistency().map(plain::consistency).orElse(plain);
         return range.keysOnly() ? fresh.withKeysOnly() : fresh;
-    }
-
-    private static boolean isFiltered(Range range) {
-        return (range.minModRevision() | range.maxModRevision() | range.minCreateRevision() | range.maxCreateRevision())
-                != 0;
     }
 }

@@ -12,8 +12,8 @@ import java.util.Set;
 /**
  * Limits the events that have arrived from members and wait for an event loop. A member can send events to thousands of
  * watches much faster than the gateway can forward them. A watch whose events do not fit is closed at the member and
- * waits here to continue from the history. Users take turns, and one with few events is not paused because of another.
- * Thread-safe.
+ * waits here to continue from the history. Users take turns. A user or connection with few events is not paused because
+ * of another. Thread-safe.
  */
 final class WatchBacklog {
     /** Each reopened watch receives a window of events, which is wasted if the backlog is full again by then. */
@@ -24,7 +24,9 @@ final class WatchBacklog {
     /** What each user may have even in a full backlog. At most 256 users have calls at a time. */
     private final long ownBytes;
 
-    private final Map<String, Long> bytesByUser = new HashMap<>();
+    /** By user, and by connection. */
+    private final Map<Object, Long> bytesByOwner = new HashMap<>();
+
     private final Map<String, Set<Runnable>> waiting = new LinkedHashMap<>();
     private long bytes;
     private int reopening;
@@ -35,20 +37,30 @@ final class WatchBacklog {
     }
 
     /** The addition that fills the backlog may exceed the limit, so that a revision of any size can pass. */
-    synchronized boolean tryAdd(String user, long added) {
-        if (bytes >= bytesMax && bytesByUser.getOrDefault(user, 0L) + added > ownBytes) {
+    synchronized boolean tryAdd(String user, Object connection, long added) {
+        // There are too many connections to promise each the same as a user.
+        if (bytes >= bytesMax
+                && !isOwn(user, added)
+                && !(isOwn(connection, added) && bytes < bytesMax + bytesMax / 4)) {
             return false;
         }
-        bytes += added;
-        bytesByUser.merge(user, added, Long::sum);
+        add(user, connection, added);
         return true;
     }
 
-    void remove(String user, long removed) {
-        update(() -> {
-            bytes -= removed;
-            bytesByUser.computeIfPresent(user, (name, held) -> held == removed ? null : held - removed);
-        });
+    void remove(String user, Object connection, long removed) {
+        update(() -> add(user, connection, -removed));
+    }
+
+    private boolean isOwn(Object owner, long added) {
+        return bytesByOwner.getOrDefault(owner, 0L) + added <= ownBytes;
+    }
+
+    private void add(String user, Object connection, long added) {
+        bytes += added;
+        for (Object owner : List.of(user, connection)) {
+            bytesByOwner.merge(owner, added, (held, more) -> held + more == 0 ? null : held + more);
+        }
     }
 
     /** Runs the action, on any thread, when it is its turn. The action must lead to one call of {@link #reopened}. */

@@ -11,6 +11,7 @@ import io.ratiskv.client.Range;
 import io.ratiskv.client.RangeResult;
 import io.ratiskv.gateway.call.BusyException;
 import io.ratiskv.gateway.call.Call;
+import io.ratiskv.gateway.call.Turns;
 import io.ratiskv.gateway.cluster.ClusterView;
 import io.ratiskv.gateway.rpc.EtcdError;
 import io.ratiskv.gateway.rpc.RequestListener;
@@ -20,6 +21,8 @@ import io.ratiskv.gateway.wire.WatchWire.WatchCreateRequest;
 import io.ratiskv.gateway.wire.WatchWire.WatchRequest;
 import io.ratiskv.gateway.wire.WatchWire.WatchResponse;
 import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -32,14 +35,17 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One stream of the service {@code etcdserverpb.Watch}, with any number of watches. Requests are answered in order.
- * Events are never queued for a slow reader: a watch whose events do not fit is suspended until the stream has drained.
+ * Events that the reader cannot take yet are buffered, and dropped if another call needs their memory. A watch whose
+ * events are dropped or do not fit is suspended until the stream has drained, and then continues from the history.
  *
  * <p>Thread: the event loop of the call.
  */
 final class WatchSession implements RequestListener<WatchRequest>, Watcher.Owner {
     private static final long NO_WATCH = -1;
     private static final long UNSENT_BYTES_MAX = 4 << 20;
-    private static final long UNSENT_BYTES_TO_RESUME = 256 << 10;
+
+    /** Events are written while less than this is unsent, because what is written cannot be dropped. */
+    private static final long WINDOW_BYTES = 64 << 10;
 
     /** How many suspended watches reopen at a time, since each may get no further than its first revision. */
     private static final int RESUMING_MAX = 32;
@@ -54,6 +60,9 @@ final class WatchSession implements RequestListener<WatchRequest>, Watcher.Owner
     /** After these, a shutdown reports the positions that the watches have. */
     private static final int SHUTDOWN_WAITS_MAX = 10;
 
+    /** The events of one revision for one watch, and the memory that the call has reserved for them. */
+    private record Events(Watcher watcher, long revision, List<WatchResponse> responses, long bytes) {}
+
     private final Call call;
     private final ResponseStream out;
     private final ClusterView cluster;
@@ -64,6 +73,9 @@ final class WatchSession implements RequestListener<WatchRequest>, Watcher.Owner
     private final Set<Watcher> suspended = new LinkedHashSet<>();
     private final Set<Watcher> resuming = new HashSet<>();
 
+    private final Deque<Events> buffered = new ArrayDeque<>();
+    private final Runnable dropLater = this::dropLater;
+
     /** When each watch that wants progress notifications last sent a response. */
     private final Map<Watcher, Long> notifiedNanos = new HashMap<>();
 
@@ -73,6 +85,7 @@ final class WatchSession implements RequestListener<WatchRequest>, Watcher.Owner
     private boolean resumeScheduled;
     private boolean lacksMemory;
     private boolean lastRequestSeen;
+    private long bufferedBytes;
     private long nextId;
     private long newestSent;
     /** The cluster id under which that revision was sent. */
@@ -93,8 +106,13 @@ final class WatchSession implements RequestListener<WatchRequest>, Watcher.Owner
         this.cluster = cluster;
         this.clients = clients;
         this.progressInterval = progressInterval;
-        out.onSent(this::resumeSuspended);
+        out.onSent(() -> {
+            writeBuffered(WINDOW_BYTES);
+            resumeSuspended();
+        });
         call.onEnd(() -> {
+            buffered.clear();
+            call.withdrawOffer(dropLater);
             watchers.values().forEach(Watcher::close);
             watchers.clear();
             suspended.clear();
@@ -164,6 +182,7 @@ final class WatchSession implements RequestListener<WatchRequest>, Watcher.Owner
     private CompletableFuture<?> cancel(long id) {
         Watcher watcher = watchers.get(id);
         if (watcher != null) {
+            writeBuffered(Long.MAX_VALUE);
             remove(watcher);
             out.send(response(id, cluster.revision()).setCanceled(true).build());
         }
@@ -221,28 +240,60 @@ final class WatchSession implements RequestListener<WatchRequest>, Watcher.Owner
     @Override
     public boolean changed(Watcher watcher, long revision, List<Event> events) {
         long bytes = WatchResponses.size(events);
-        ProgressRequest waiting = progress;
-        long pending = call.unsentBytes() + (waiting == null ? 0 : waiting.heldBytes);
         if (!call.couldEverReserve(bytes)) {
             throw EtcdError.REQUEST_TOO_LARGE.because(
                     "the events of revision " + revision + " are larger than gateway.response-bytes allows");
         }
-        if (pending > UNSENT_BYTES_MAX || !call.tryReserve(bytes)) {
-            lacksMemory |= pending <= UNSENT_BYTES_MAX;
+        boolean buffers = progress != null
+                ? revision > progress.revision
+                : !buffered.isEmpty() || call.unsentBytes() >= WINDOW_BYTES;
+        boolean hasRoom =
+                call.unsentBytes() + bufferedBytes <= UNSENT_BYTES_MAX && (!buffers || call.offerToDrop(dropLater));
+        if (!hasRoom || !call.tryReserve(bytes)) {
+            lacksMemory |= hasRoom;
             suspended.add(watcher);
             scheduleResume();
             return false;
         }
-        List<WatchResponse> responses = WatchResponses.of(watcher, cluster.header(revision), events);
+        Events next =
+                new Events(watcher, revision, WatchResponses.of(watcher, cluster.header(revision), events), bytes);
         sent(revision);
         notifiedNanos.replace(watcher, System.nanoTime());
-        if (waiting != null && revision > waiting.revision) {
-            waiting.held.addAll(responses);
-            waiting.heldBytes += bytes;
+        if (buffers) {
+            buffered.add(next);
+            bufferedBytes += bytes;
         } else {
-            call.sendReserved(bytes, () -> responses.forEach(out::send));
+            write(next);
         }
         return true;
+    }
+
+    private void write(Events events) {
+        call.sendReserved(events.bytes, () -> events.responses.forEach(out::send));
+    }
+
+    /** During a progress request, the buffer has only the events that must follow its answer. */
+    private void writeBuffered(long unsentBytesMax) {
+        while (progress == null && !buffered.isEmpty() && call.unsentBytes() < unsentBytesMax) {
+            bufferedBytes -= buffered.element().bytes;
+            write(buffered.remove());
+        }
+    }
+
+    /** Thread: any. */
+    private void dropLater() {
+        call.context().runOnContext(later -> {
+            // From the newest, so that each watch ends up before its oldest dropped revision.
+            while (!buffered.isEmpty()) {
+                Events dropped = buffered.removeLast();
+                dropped.watcher.suspendBefore(dropped.revision);
+                resuming.remove(dropped.watcher);
+                suspended.add(dropped.watcher);
+                bufferedBytes -= dropped.bytes;
+                call.release(dropped.bytes);
+                scheduleResume();
+            }
+        });
     }
 
     @Override
@@ -259,7 +310,8 @@ final class WatchSession implements RequestListener<WatchRequest>, Watcher.Owner
         if (last != null
                 && System.nanoTime() - last > progressInterval.toNanos() / 10 * 9
                 && watcher.position() >= watcher.request.getStartRevision()
-                && call.unsentBytes() < UNSENT_BYTES_MAX) {
+                && call.unsentBytes() < UNSENT_BYTES_MAX
+                && buffered.stream().noneMatch(events -> events.watcher.equals(watcher))) {
             notifiedNanos.put(watcher, System.nanoTime());
             sent(watcher.position());
             out.send(response(watcher.id, watcher.position()).build());
@@ -271,9 +323,10 @@ final class WatchSession implements RequestListener<WatchRequest>, Watcher.Owner
         boolean isNew = watcher.equals(creating);
         String reason = cancelReason(failure);
         if (progress != null) {
-            // Held events must precede the cancellation.
             finishProgress(false);
         }
+        // Buffered events must precede the cancellation.
+        writeBuffered(Long.MAX_VALUE);
         if (failure instanceof CompactedException compacted) {
             if (isNew) {
                 opened(watcher);
@@ -328,9 +381,10 @@ final class WatchSession implements RequestListener<WatchRequest>, Watcher.Owner
             return;
         }
         if (progress != null) {
-            // The positions include the held events.
             finishProgress(false);
         }
+        // The positions include the buffered events.
+        writeBuffered(Long.MAX_VALUE);
         // A copy, because a write can end the call.
         for (Watcher watcher : List.copyOf(watchers.values())) {
             if (watcher.hasUnreportedProgress()) {
@@ -350,7 +404,7 @@ final class WatchSession implements RequestListener<WatchRequest>, Watcher.Owner
     @Override
     public CompletableFuture<RangeResult> read(Range range) {
         return ranges.read(range, call).thenApply(found -> {
-            call.release(Keys.size(found.entries()));
+            call.release(Turns.size(found));
             return found;
         });
     }
@@ -396,7 +450,7 @@ final class WatchSession implements RequestListener<WatchRequest>, Watcher.Owner
         while (!suspended.isEmpty()
                 && !lacksMemory
                 && resuming.size() < RESUMING_MAX
-                && call.unsentBytes() < UNSENT_BYTES_TO_RESUME
+                && call.unsentBytes() + bufferedBytes < WINDOW_BYTES
                 && progress == null) {
             Watcher next = suspended.iterator().next();
             suspended.remove(next);
@@ -416,6 +470,7 @@ final class WatchSession implements RequestListener<WatchRequest>, Watcher.Owner
             }
             CompletableFuture<Boolean> done = new CompletableFuture<>();
             answered = done;
+            writeBuffered(Long.MAX_VALUE);
             progress = new ProgressRequest(revision, watchers.values());
             askForProgress(progress, 0);
             return done;
@@ -441,7 +496,7 @@ final class WatchSession implements RequestListener<WatchRequest>, Watcher.Owner
             sent(finished.revision);
             out.send(response(NO_WATCH, finished.revision).build());
         }
-        call.sendReserved(finished.heldBytes, () -> finished.held.forEach(out::send));
+        writeBuffered(WINDOW_BYTES);
         continueWithRequests();
     }
 }

@@ -186,9 +186,7 @@ final class Watcher {
                 position = changes.revision();
                 reported = position;
             } else {
-                position = changes.revision() - 1;
-                mayStartCompacted = false;
-                suspend();
+                suspendBefore(changes.revision());
             }
         } else {
             position = Math.max(position, item.revision());
@@ -200,6 +198,14 @@ final class Watcher {
         if (open != null) {
             open.requestProgress();
         }
+    }
+
+    /** Suspends the watcher, so that it resumes with this revision, whose events its owner has not sent. */
+    void suspendBefore(long revision) {
+        position = revision - 1;
+        reported = Math.min(reported, position);
+        mayStartCompacted = false;
+        suspend();
     }
 
     private void suspend() {

@@ -15,7 +15,7 @@ import io.ratiskv.client.RejectedException;
 import io.ratiskv.client.SendResult;
 import io.ratiskv.client.Txn;
 import io.ratiskv.client.TxnResult;
-import io.ratiskv.gateway.call.RangeSlots;
+import io.ratiskv.gateway.call.Budget;
 import io.ratiskv.protocol.platform.Futures;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -34,7 +34,7 @@ final class CommitRoute {
     private static final Pattern PART = Pattern.compile("txn\\.(compare|success)\\[(\\d+)].*");
 
     /** How long a failed commit waits for the name of its false comparison. */
-    private static final long SEARCH_MILLIS_MAX = RangeSlots.WAIT_MAX.toMillis();
+    private static final long SEARCH_MILLIS_MAX = Budget.WAIT_MAX.toMillis();
 
     private final RestCall call;
     private final List<Comparison> comparisons = new ArrayList<>();

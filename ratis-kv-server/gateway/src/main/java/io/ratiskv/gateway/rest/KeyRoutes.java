@@ -15,7 +15,7 @@ import io.ratiskv.client.Range;
 import io.ratiskv.client.RangeResult;
 import io.ratiskv.client.Txn;
 import io.ratiskv.client.TxnResult;
-import io.ratiskv.gateway.call.RangeSlots;
+import io.ratiskv.gateway.call.Turns;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -67,8 +67,10 @@ final class KeyRoutes {
     static CompletableFuture<Reply> get(RestCall call) {
         Optional<Tag> wanted = Tag.of(call, IF_MATCH);
         Optional<Tag> known = Tag.of(call, IF_NONE_MATCH);
-        return call.client().get(call.bytes("key")).thenApply(found -> {
-            KeyValue entry = found.orElseThrow(() -> new Problem(ProblemType.KEY_NOT_FOUND, "the key does not exist"));
+        return Turns.range(call.transport(), Range.key(call.bytes("key"))).thenApply(found -> {
+            KeyValue entry = found.entries().stream()
+                    .findFirst()
+                    .orElseThrow(() -> new Problem(ProblemType.KEY_NOT_FOUND, "the key does not exist"));
             if (wanted.isPresent() && !wanted.get().matches(entry)) {
                 throw preconditionFailed();
             }
@@ -118,7 +120,7 @@ final class KeyRoutes {
                 });
     }
 
-    static CompletableFuture<Reply> list(RestCall call, RangeSlots slots) {
+    static CompletableFuture<Reply> list(RestCall call) {
         Bytes prefix = call.parameter("prefix").orElse(Bytes.EMPTY);
         int limit = call.limit();
         boolean descending = call.flag("descending");
@@ -126,8 +128,7 @@ final class KeyRoutes {
                 .map(cursor -> rest(prefix, descending, cursor))
                 .orElse(Range.of(KeyRange.prefix(prefix)))
                 .order(new Range.Order(Range.SortBy.KEY, descending));
-        return slots.read(call.transport(), () -> call.client().page(range.limit(limit)))
-                .thenApply(found -> page(found, descending));
+        return Turns.page(call.transport(), range.limit(limit)).thenApply(found -> page(found, descending));
     }
 
     private static Range rest(Bytes prefix, boolean descending, String text) {

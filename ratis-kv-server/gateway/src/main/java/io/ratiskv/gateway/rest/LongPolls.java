@@ -5,8 +5,8 @@ import io.ratiskv.client.Op;
 import io.ratiskv.client.ReceivedMessage;
 import io.ratiskv.client.Settlement;
 import io.ratiskv.client.Txn;
+import io.ratiskv.gateway.call.Budget;
 import io.ratiskv.gateway.call.Call;
-import io.ratiskv.gateway.call.RangeSlots;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -35,14 +35,14 @@ final class LongPolls {
 
     private final WaitingLines lines = new WaitingLines();
     private final AtomicInteger waiting = new AtomicInteger();
-    private final RangeSlots slots;
+    private final Budget slots;
 
     LongPolls() {
         // Not the slots of range reads, which must not wait for writes when there is no leader.
-        this(new RangeSlots("polls", RECEIVING_MAX));
+        this(new Budget("polls", RECEIVING_MAX));
     }
 
-    LongPolls(RangeSlots slots) {
+    LongPolls(Budget slots) {
         this.slots = slots;
     }
 
@@ -102,9 +102,9 @@ final class LongPolls {
             }
             // A refused poll would lose its place, so it keeps it for as long as its caller is willing to wait.
             Duration left = wait.minusNanos(System.nanoTime() - startNanos);
-            return slots.read(
+            return slots.run(
                     call,
-                    left.compareTo(RangeSlots.WAIT_MAX) > 0 ? left : RangeSlots.WAIT_MAX,
+                    left.compareTo(Budget.WAIT_MAX) > 0 ? left : Budget.WAIT_MAX,
                     () -> stopped ? nothing() : db.queues().receive(queue, max, timeout));
         }
 

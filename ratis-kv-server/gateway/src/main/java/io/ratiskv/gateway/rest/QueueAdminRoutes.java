@@ -4,7 +4,6 @@ import io.ratiskv.client.AsyncQueues;
 import io.ratiskv.client.Bytes;
 import io.ratiskv.client.QueueInfo;
 import io.ratiskv.client.QueuedMessage;
-import io.ratiskv.gateway.call.RangeSlots;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -19,10 +18,11 @@ final class QueueAdminRoutes {
 
     private QueueAdminRoutes() {}
 
-    static CompletableFuture<Reply> list(RestCall call, RangeSlots slots) {
+    static CompletableFuture<Reply> list(RestCall call) {
         int limit = call.limit();
         String after = call.textParameter("cursor").map(QueueAdminRoutes::name).orElse("");
-        return slots.read(call.transport(), () -> call.queues().list(after, limit + 1))
+        return call.listInTurn(() -> call.queues()
+                .list(after, limit + 1)
                 .thenApply(found -> Reply.json(200, json -> {
                     List<QueueInfo> page = found.subList(0, Math.min(limit, found.size()));
                     json.objects("queues", page, QueueRoutes::writeInfo);
@@ -33,7 +33,7 @@ final class QueueAdminRoutes {
                                         .formatHex(Bytes.of(page.get(limit - 1).name())
                                                 .toArray()));
                     }
-                }));
+                })));
     }
 
     private static String name(String cursor) {
@@ -43,20 +43,18 @@ final class QueueAdminRoutes {
         return UrlText.text("cursor", Bytes.of(HexFormat.of().parseHex(cursor)));
     }
 
-    static CompletableFuture<Reply> peek(RestCall call, RangeSlots slots) {
+    static CompletableFuture<Reply> peek(RestCall call) {
         String queue = call.text("queue");
         int limit = call.limit();
         long after = call.textParameter("cursor")
                 .map(cursor -> Fields.parseInt64("cursor", cursor))
                 .orElse(0L);
         AsyncQueues queues = call.queues();
-        return slots.read(
-                call.transport(),
-                () -> queues.peek(queue, after, limit)
-                        .thenCompose(page -> page.isEmpty()
-                                ? CompletableFuture.completedFuture(page(page, false))
-                                // Large messages shorten a page, so its length does not say whether more follow.
-                                : queues.peek(queue, last(page), 1).thenApply(next -> page(page, !next.isEmpty()))));
+        return call.listInTurn(() -> queues.peek(queue, after, limit)
+                .thenCompose(page -> page.isEmpty()
+                        ? CompletableFuture.completedFuture(page(page, false))
+                        // Large messages shorten a page, so its length does not say whether more follow.
+                        : queues.peek(queue, last(page), 1).thenApply(next -> page(page, !next.isEmpty()))));
     }
 
     private static long last(List<QueuedMessage> page) {

@@ -13,9 +13,8 @@ import io.ratiskv.gateway.call.BodyTooLargeException;
 import io.ratiskv.gateway.call.BusyException;
 import io.ratiskv.gateway.call.Call;
 import io.ratiskv.gateway.call.LimitGauge;
-import io.ratiskv.gateway.call.RangeSlots;
-import io.ratiskv.gateway.call.ReadMemory;
 import io.ratiskv.gateway.call.RequestHandler;
+import io.ratiskv.gateway.call.Reservation;
 import io.ratiskv.gateway.etcd.WaitQueues;
 import io.ratiskv.gateway.etcd.WatchClients;
 import io.ratiskv.gateway.users.AuthenticationException;
@@ -35,7 +34,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -56,31 +54,24 @@ public final class RestApi implements RequestHandler {
     private final MeterRegistry registry;
     private final Map<Series, Timer> timers = new ConcurrentHashMap<>();
 
-    public RestApi(RangeSlots slots, WatchClients watches, MeterRegistry registry) {
+    public RestApi(WatchClients watches, MeterRegistry registry) {
         LongPolls polls = new LongPolls();
         this.registry = registry;
-        this.routes = routes(slots, polls, watches);
+        this.routes = routes(polls, watches);
         LimitGauge.register(registry, "polls", polls::waiting, LongPolls.WAITING_MAX);
         Gauge.builder("ratiskv.gateway.polls.waiting", polls::waiting)
                 .description("Long polls that wait for messages")
                 .register(registry);
     }
 
-    static List<Route> routes(RangeSlots slots, LongPolls polls, WatchClients watches) {
+    static List<Route> routes(LongPolls polls, WatchClients watches) {
         LockRoutes locks = new LockRoutes(new WaitQueues(watches));
         Reply openApi = Reply.of(200, openApi());
         WatchRoute watch = new WatchRoute(watches);
         List<Route> routes = new ArrayList<>(List.of(
                 write("POST", "/v1/commit", CommitRoute::serve),
-                read(
-                        "/v1/keys",
-                        call -> queued(call, () -> KeyRoutes.list(call, slots)),
-                        "prefix",
-                        "limit",
-                        "cursor",
-                        "descending"),
-                read("/v1/keys/{key}", call -> queued(call, () -> KeyRoutes.get(call)))
-                        .conditional(),
+                read("/v1/keys", reserving(KeyRoutes::list), "prefix", "limit", "cursor", "descending"),
+                read("/v1/keys/{key}", reserving(KeyRoutes::get)).conditional(),
                 write("PUT", "/v1/keys/{key}", inTurn(KeyRoutes::put)).conditional(),
                 write("DELETE", "/v1/keys/{key}", KeyRoutes::delete).conditional(),
                 write("POST", "/v1/counters/{key}", KeyRoutes::add),
@@ -93,11 +84,11 @@ public final class RestApi implements RequestHandler {
                 write("DELETE", "/v1/locks/{name}", LockRoutes::release, "lease", "token"),
                 write("PUT", "/v1/protected/{prefix}", Fences::protect),
                 write("DELETE", "/v1/protected/{prefix}", Fences::unprotect),
-                read("/v1/queues", call -> QueueAdminRoutes.list(call, slots), "limit", "cursor"),
+                read("/v1/queues", reserving(QueueAdminRoutes::list), "limit", "cursor"),
                 read("/v1/queues/{queue}", QueueRoutes::status),
                 write("PUT", "/v1/queues/{queue}", QueueRoutes::define, "ifAbsent"),
                 write("DELETE", "/v1/queues/{queue}", QueueRoutes::delete, "force", "withDeadLetterQueue"),
-                read("/v1/queues/{queue}/messages", call -> QueueAdminRoutes.peek(call, slots), "limit", "cursor"),
+                read("/v1/queues/{queue}/messages", reserving(QueueAdminRoutes::peek), "limit", "cursor"),
                 write("POST", "/v1/queues/{queue}/messages", inTurn(QueueRoutes::sendToQueue)),
                 waiting("/v1/queues/{queue}/receive", polls::serve),
                 write("POST", "/v1/queues/{queue}/pause", QueueAdminRoutes::pause),
@@ -192,12 +183,14 @@ public final class RestApi implements RequestHandler {
         return Problem.internal().reply();
     }
 
-    private static CompletableFuture<Reply> queued(RestCall request, Supplier<CompletableFuture<Reply>> read) {
-        Call call = request.transport();
-        return ReadMemory.run(
-                call,
-                memory ->
-                        call.resume(read.get()).thenCompose(reply -> memory.reserve(reply.body().length, true, reply)));
+    private static Function<RestCall, CompletableFuture<Reply>> reserving(
+            Function<RestCall, CompletableFuture<Reply>> read) {
+        return call -> Reservation.run(
+                call.transport(),
+                memory -> read.apply(call).thenApply(reply -> {
+                    memory.add(reply.body().length, true);
+                    return reply;
+                }));
     }
 
     private static Function<RestCall, CompletableFuture<Reply>> inTurn(

@@ -5,7 +5,7 @@ import io.ratiskv.client.AsyncQueues;
 import io.ratiskv.client.Bytes;
 import io.ratiskv.client.ProtocolMismatchException;
 import io.ratiskv.gateway.call.Call;
-import io.ratiskv.gateway.call.LargeWrites;
+import io.ratiskv.gateway.call.Turns;
 import io.ratiskv.protocol.platform.Futures;
 import java.time.Duration;
 import java.util.List;
@@ -84,9 +84,14 @@ final class RestCall {
         return idempotencyKey.map(call.db()::withIdempotencyKey).orElseGet(call::db);
     }
 
-    /** See {@link LargeWrites#run}. */
+    /** See {@link Turns#write}. */
     <T> CompletableFuture<T> inTurn(int operations, Supplier<CompletableFuture<T>> write) {
-        return LargeWrites.run(call, operations, write);
+        return Turns.write(call, operations, write);
+    }
+
+    /** See {@link Turns#list}. */
+    CompletableFuture<Reply> listInTurn(Supplier<CompletableFuture<Reply>> read) {
+        return Turns.list(call, call.request().uri(), reply -> reply.body().length, read);
     }
 
     AsyncQueues queues() {

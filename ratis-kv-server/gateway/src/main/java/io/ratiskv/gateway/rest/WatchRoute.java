@@ -6,9 +6,9 @@ import io.ratiskv.client.KeyRange;
 import io.ratiskv.client.Range;
 import io.ratiskv.client.Watch;
 import io.ratiskv.client.WatchItem;
+import io.ratiskv.gateway.call.Budget;
 import io.ratiskv.gateway.call.BusyException;
 import io.ratiskv.gateway.call.Call;
-import io.ratiskv.gateway.call.RangeSlots;
 import io.ratiskv.gateway.etcd.MemberWatch;
 import io.ratiskv.gateway.etcd.WatchClients;
 import java.time.Duration;
@@ -87,7 +87,7 @@ final class WatchRoute {
             call.onEnd(close);
             call.onStop(this::finish);
             call.afterWait(wait, this::timeOut);
-            call.afterWait(wait.plus(RangeSlots.WAIT_MAX), this::giveUp);
+            call.afterWait(wait.plus(Budget.WAIT_MAX), this::giveUp);
             return result.whenComplete((reply, failure) -> close.run());
         }
 

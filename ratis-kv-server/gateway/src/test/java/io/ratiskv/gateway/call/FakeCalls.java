@@ -9,10 +9,12 @@ import io.vertx.core.Context;
 import io.vertx.core.Handler;
 import io.vertx.core.MultiMap;
 import io.vertx.core.Vertx;
+import io.vertx.core.http.HttpConnection;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
+import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.Map;
 import java.util.Queue;
@@ -26,6 +28,7 @@ public final class FakeCalls {
     private final Queue<Handler<?>> tasks = new ConcurrentLinkedQueue<>();
     private final IdentityHashMap<HttpServerResponse, Handler<?>> closeHandlers = new IdentityHashMap<>();
     private final IdentityHashMap<Caller, Object> whenInvalid = new IdentityHashMap<>();
+    private final Map<Object, HttpConnection> connections = new HashMap<>();
     final Queue<Handler<?>> timers = new ConcurrentLinkedQueue<>();
     private final Vertx vertx = fake(Vertx.class, (self, method, arguments) -> {
         if (method.getName().equals("setTimer")) {
@@ -54,7 +57,15 @@ public final class FakeCalls {
         this.client = client;
     }
 
+    /** Returns a call on a connection of its own. */
     public Call of(String user) {
+        return of(user, new Object());
+    }
+
+    /** @param connection equal for the calls of one connection */
+    public Call of(String user, Object connection) {
+        HttpConnection shared =
+                connections.computeIfAbsent(connection, any -> returning(HttpConnection.class, Map.of()));
         HttpServerResponse response = fake(HttpServerResponse.class, (self, method, arguments) -> {
             if (method.getName().equals("closeHandler")) {
                 closeHandlers.put((HttpServerResponse) self, (Handler<?>) arguments[0]);
@@ -70,7 +81,13 @@ public final class FakeCalls {
         Call call = new Call(
                 returning(
                         HttpServerRequest.class,
-                        Map.of("response", response, "headers", MultiMap.caseInsensitiveMultiMap())),
+                        Map.of(
+                                "response",
+                                response,
+                                "connection",
+                                shared,
+                                "headers",
+                                MultiMap.caseInsensitiveMultiMap())),
                 context,
                 budget,
                 returning(Users.class, Map.of("authenticate", CompletableFuture.completedFuture(caller))));

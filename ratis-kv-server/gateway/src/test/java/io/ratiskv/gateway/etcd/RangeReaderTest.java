@@ -14,7 +14,6 @@ import io.ratiskv.client.Range;
 import io.ratiskv.client.RangeResult;
 import io.ratiskv.gateway.call.Call;
 import io.ratiskv.gateway.call.FakeCalls;
-import io.ratiskv.gateway.call.RangeSlots;
 import io.ratiskv.gateway.etcd.RangeCounts.Count;
 import io.ratiskv.gateway.etcd.RangeCounts.Snapshot;
 import java.lang.ref.WeakReference;
@@ -36,7 +35,7 @@ class RangeReaderTest {
     private static final int KEYS = 1_000;
     private static final Range LIST = Range.prefix("k").withCount().limit(20);
 
-    private final RangeReader reader = new RangeReader(null, new RangeSlots());
+    private final RangeReader reader = new RangeReader(null);
     private final FakeCalls calls = new FakeCalls(client());
     private List<KeyValue> stored = keys(KEYS);
     private Consumer<Range> beforeRead = range -> {};

@@ -15,26 +15,36 @@ class WatchBacklogTest {
 
     @Test
     void a_revision_of_any_size_is_accepted_until_the_backlog_is_full() {
-        assertThat(backlog.tryAdd("ann", LIMIT - 1)).isTrue();
-        assertThat(backlog.tryAdd("ann", 10 * LIMIT)).isTrue();
-        assertThat(backlog.tryAdd("ann", 1)).isFalse();
+        assertThat(backlog.tryAdd("ann", 1, LIMIT - 1)).isTrue();
+        assertThat(backlog.tryAdd("ann", 1, 10 * LIMIT)).isTrue();
+        assertThat(backlog.tryAdd("ann", 1, 1)).isFalse();
 
-        backlog.remove("ann", 10 * LIMIT);
+        backlog.remove("ann", 1, 10 * LIMIT);
 
-        assertThat(backlog.tryAdd("ann", 1)).isTrue();
+        assertThat(backlog.tryAdd("ann", 1, 1)).isTrue();
+    }
+
+    @Test
+    void a_full_backlog_admits_a_few_events_of_a_limited_number_of_other_connections() {
+        backlog.tryAdd("ann", 0, LIMIT);
+
+        assertThat(backlog.tryAdd("ann", 1, 10)).isTrue();
+        assertThat(backlog.tryAdd("ann", 1, 1)).isFalse();
+        assertThat(IntStream.range(2, 1_000).filter(connection -> backlog.tryAdd("ann", connection, 10)))
+                .hasSize(63);
     }
 
     @Test
     void paused_watches_reopen_in_order_and_a_few_at_a_time_once_half_of_the_backlog_is_free() {
-        backlog.tryAdd("ann", LIMIT);
+        backlog.tryAdd("ann", 1, LIMIT);
         Runnable closed = () -> reopened.add(-1);
         backlog.await("ann", closed);
         IntStream.range(0, 100).forEach(i -> backlog.await("ann", () -> reopened.add(i)));
         backlog.cancel("ann", closed);
 
-        backlog.remove("ann", LIMIT / 2);
+        backlog.remove("ann", 1, LIMIT / 2);
         assertThat(reopened).isEmpty();
-        backlog.remove("ann", 1);
+        backlog.remove("ann", 1, 1);
         assertThat(reopened).hasSize(WatchBacklog.REOPENING_MAX);
         backlog.reopened();
 
@@ -46,13 +56,13 @@ class WatchBacklogTest {
 
     @Test
     void a_full_backlog_still_admits_a_few_events_of_another_user_and_reopens_users_round_robin() {
-        backlog.tryAdd("ann", LIMIT);
+        backlog.tryAdd("ann", 1, LIMIT);
         IntStream.range(0, 100).forEach(i -> backlog.await("ann", () -> reopened.add(i)));
 
-        assertThat(backlog.tryAdd("bob", 10)).isTrue();
-        assertThat(backlog.tryAdd("bob", 1)).isFalse();
+        assertThat(backlog.tryAdd("bob", 2, 10)).isTrue();
+        assertThat(backlog.tryAdd("bob", 2, 1)).isFalse();
         backlog.await("bob", () -> reopened.add(-1));
-        backlog.remove("ann", LIMIT);
+        backlog.remove("ann", 1, LIMIT);
 
         assertThat(reopened).startsWith(0, -1, 1);
     }

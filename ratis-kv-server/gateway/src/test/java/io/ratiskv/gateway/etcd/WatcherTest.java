@@ -99,7 +99,7 @@ class WatcherTest {
     }
 
     private void pauseAt(long revision) {
-        slot.backlog().tryAdd("ann", ALL);
+        slot.backlog().tryAdd("ann", call.connection(), ALL);
         KeyValue deleted = new KeyValue(Bytes.EMPTY, Bytes.EMPTY, 0, revision, 0, 0);
         WatchItem deletion =
                 new WatchItem.Changes(revision, List.of(new Event(Event.Type.DELETE, deleted, Optional.empty())));
@@ -108,7 +108,7 @@ class WatcherTest {
     }
 
     private void drainBacklog() {
-        slot.backlog().remove("ann", ALL);
+        slot.backlog().remove("ann", call.connection(), ALL);
         calls.runTasks();
     }
 

@@ -1,7 +1,6 @@
 package io.ratiskv.gateway.rest;
 
 import io.ratiskv.gateway.call.FakeCalls;
-import io.ratiskv.gateway.call.RangeSlots;
 import io.ratiskv.gateway.etcd.WatchClients;
 import io.vertx.core.Vertx;
 import java.util.List;
@@ -14,6 +13,6 @@ final class AllRoutes {
         Vertx unused = FakeCalls.fake(Vertx.class, (self, method, arguments) -> {
             throw new UnsupportedOperationException(method.getName());
         });
-        return RestApi.routes(new RangeSlots(), new LongPolls(), new WatchClients(unused, 1));
+        return RestApi.routes(new LongPolls(), new WatchClients(unused, 1));
     }
 }

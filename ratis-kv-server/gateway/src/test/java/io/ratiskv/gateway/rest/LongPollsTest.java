@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ratiskv.client.AsyncQueues;
 import io.ratiskv.client.Message;
 import io.ratiskv.client.ReceivedMessage;
+import io.ratiskv.gateway.call.Budget;
 import io.ratiskv.gateway.call.Call;
 import io.ratiskv.gateway.call.FakeCalls;
-import io.ratiskv.gateway.call.RangeSlots;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -40,7 +40,7 @@ class LongPollsTest {
         return lines.get(queue);
     }));
 
-    private final LongPolls polls = new LongPolls(new RangeSlots("polls", 2));
+    private final LongPolls polls = new LongPolls(new Budget("polls", 2));
 
     @Test
     void polls_take_messages_only_with_a_slot_and_in_the_order_of_their_arrival() {

@@ -1,7 +1,6 @@
 package io.ratiskv.gateway.rpc;
 
 import com.google.protobuf.Empty;
-import io.ratiskv.gateway.call.RangeSlots;
 import io.ratiskv.gateway.etcd.EtcdApi;
 import io.ratiskv.testing.compat.Surface;
 import java.lang.reflect.Field;
@@ -14,7 +13,7 @@ class EtcdCompatibilityTest {
     @Test
     void every_released_etcd_method_is_served_as_grpc_and_at_its_json_paths() throws Exception {
         // Registering the methods calls none of their collaborators.
-        Methods methods = EtcdApi.methods(null, null, new RangeSlots(), null, Duration.ofMinutes(1), null);
+        Methods methods = EtcdApi.methods(null, null, null, Duration.ofMinutes(1), null);
         Surface etcd = new Surface("etcd");
         served(methods, "byName").forEach(name -> etcd.add("gRPC " + name));
         served(methods, "byPath")

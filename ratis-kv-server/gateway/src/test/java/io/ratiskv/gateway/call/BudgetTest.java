@@ -13,16 +13,16 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** A read is named by its user and a number. */
-class RangeSlotsTest {
+class BudgetTest {
     private static final Duration LONG = Duration.ofHours(1);
 
     private final FakeCalls calls = new FakeCalls();
     private final Map<String, CompletableFuture<String>> started = new LinkedHashMap<>();
-    private RangeSlots slots = new RangeSlots("reads", 1);
+    private Budget slots = new Budget("reads", 1);
 
     @Test
     void the_oldest_read_of_the_user_with_the_fewest_slots_is_next() {
-        slots = new RangeSlots("reads", 3);
+        slots = new Budget("reads", 3);
         Stream.of("ann 1", "ann 2", "ann 3", "ann 4", "bob 1", "bob 2", "bob 3").forEach(this::read);
         assertThat(started).hasSize(3);
 
@@ -42,9 +42,20 @@ class RangeSlotsTest {
     }
 
     @Test
+    void the_connections_of_a_user_take_turns_and_together_get_no_more_than_another_user() {
+        Stream.of("ann a1", "ann a2", "ann a3", "ann b1", "ann b2", "ann c1", "bob d1", "bob d2")
+                .forEach(name -> read(calls.of(name.substring(0, 3), name.charAt(4)), name));
+
+        List<String> inTurns = List.of("ann a1", "bob d1", "ann b1", "bob d2", "ann c1", "ann a2", "ann b2", "ann a3");
+        inTurns.forEach(this::finish);
+
+        assertThat(started.keySet()).containsExactlyElementsOf(inTurns);
+    }
+
+    @Test
     void a_read_that_fails_or_throws_releases_its_slot() {
         CompletableFuture<String> failing = read("ann 1");
-        CompletableFuture<String> throwing = slots.read(calls.of("ann"), LONG, () -> {
+        CompletableFuture<String> throwing = slots.run(calls.of("ann"), LONG, () -> {
             throw new IllegalArgumentException();
         });
 
@@ -77,6 +88,7 @@ class RangeSlotsTest {
         CompletableFuture<String> waiting = read(gone, "bob 1");
 
         calls.disconnect(gone);
+        calls.runTasks();
 
         assertThat(failure(waiting)).isInstanceOf(BusyException.class);
         assertThat(failure(read(gone, "bob 2"))).isInstanceOf(BusyException.class);
@@ -101,7 +113,7 @@ class RangeSlotsTest {
     @Test
     void a_read_that_has_waited_too_long_is_refused_and_never_started() {
         read("ann 1");
-        CompletableFuture<String> refused = slots.read(calls.of("bob"), Duration.ZERO, () -> start("bob 1"));
+        CompletableFuture<String> refused = slots.run(calls.of("bob"), Duration.ZERO, () -> start("bob 1"));
 
         await().pollInSameThread().until(() -> {
             calls.runTasks();
@@ -114,23 +126,6 @@ class RangeSlotsTest {
         assertThatExactlyOneSlotIsFree();
     }
 
-    @Test
-    void smaller_writes_overtake_large_ones_that_wait() {
-        Stream.of("a", "b", "c", "d", "bytes").forEach(name -> write(name, 1 << 20, 1));
-        write("operations", 20_000, 1_000);
-        write("medium", 50_000, 1);
-        write("small", 100, 1);
-        finish("a");
-
-        assertThat(started.keySet()).containsExactly("a", "b", "c", "d", "medium", "small", "bytes");
-    }
-
-    private void write(String name, int bytes, int operations) {
-        Call call = calls.of("");
-        call.completed(bytes);
-        assertThat(LargeWrites.run(call, operations, () -> start(name))).isNotDone();
-    }
-
     private void assertThatExactlyOneSlotIsFree() {
         Stream.of("zoe 1", "zoe 2").forEach(this::read);
         assertThat(started).containsKey("zoe 1").doesNotContainKey("zoe 2");
@@ -141,7 +136,7 @@ class RangeSlotsTest {
     }
 
     private CompletableFuture<String> read(Call call, String name) {
-        return slots.read(call, LONG, () -> start(name));
+        return slots.run(call, LONG, () -> start(name));
     }
 
     private CompletableFuture<String> start(String name) {
@@ -154,7 +149,8 @@ class RangeSlotsTest {
         calls.runTasks();
     }
 
-    private static Throwable failure(CompletableFuture<String> read) {
+    private Throwable failure(CompletableFuture<String> read) {
+        calls.runTasks();
         assertThat(read).isCompletedExceptionally();
         return read.handle((result, failure) -> Futures.cause(failure)).join();
     }

@@ -1,0 +1,148 @@
+package io.ratiskv.gateway.call;
+
+import io.ratiskv.client.KeyValue;
+import io.ratiskv.client.Range;
+import io.ratiskv.client.RangeResult;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
+
+/**
+ * Lets callers take turns at the connections to the members, which they share. A request that is estimated to be heavy
+ * first reserves a part of the {@link Budget} for its kind, so light ones do not wait behind it. That also bounds the
+ * results that the client assembles before the {@link MemoryBudget} learns their size.
+ *
+ * <p>Thread-safe. Futures complete on the call's event loop, and fail with {@link BusyException} without a turn.
+ */
+public final class Turns {
+    /** The limit of the gateway's clients for one result. A member sorts at most 16 MiB by default. */
+    public static final long RESULT_BYTES_MAX = 16 << 20;
+
+    /** An estimate of the objects that an entry needs besides its key and value, in both forms. */
+    private static final int ENTRY_OVERHEAD_BYTES = 200;
+
+    /** An operation costs the leader as much as this many bytes. */
+    private static final long OPERATION_BYTES = 1_024;
+
+    /** The sizes from which a value or a write, and a page, are heavy. */
+    private static final int LARGE_BYTES = 32 << 10;
+
+    private static final int LARGE_PAGE_BYTES = 256 << 10;
+    private static final int SCANS_MAX = 4;
+    private static final int SIZES_BITS = 14;
+
+    /** Each may be as large as {@link #RESULT_BYTES_MAX}. Scans and large pages leave one to light ranges. */
+    private final Budget pages = new Budget("range reads", 8);
+
+    private final Budget scans = new Budget("scans", SCANS_MAX);
+    private final Budget largePages = new Budget("large range reads", 3);
+    private final Budget largeValues = new Budget("reads of large values", RESULT_BYTES_MAX / 2);
+
+    /** A client keeps its writes in order, so a small write can overtake only those that wait here. */
+    private final Budget largeWrites = new Budget("large writes", 4 << 20);
+
+    /** The sizes of recent results, each below the hash of its request. A collision only spoils an estimate. */
+    private final AtomicLongArray sizes = new AtomicLongArray(1 << SIZES_BITS);
+
+    Turns() {}
+
+    /** Starts the call's write in its turn. */
+    public static <T> CompletableFuture<T> write(Call call, int operations, Supplier<CompletableFuture<T>> write) {
+        long bytes = call.requestBytes + operations * OPERATION_BYTES;
+        return bytes < LARGE_BYTES
+                ? write.get()
+                : call.budget.turns.largeWrites.run(call, Math.min(bytes, 1 << 20), write);
+    }
+
+    /** Reads a key, or a whole range, with one request. */
+    public static CompletableFuture<RangeResult> range(Call call, Range range) {
+        return call.budget.turns.read(call, range, () -> call.db().range(range));
+    }
+
+    /** Reads one page of a range. */
+    public static CompletableFuture<RangeResult> page(Call call, Range range) {
+        return call.budget.turns.read(call, range, () -> call.db().page(range));
+    }
+
+    /** @param request equal for reads whose results probably have the same size */
+    public static <T> CompletableFuture<T> list(
+            Call call, Object request, ToLongFunction<T> size, Supplier<CompletableFuture<T>> read) {
+        Turns turns = call.budget.turns;
+        Supplier<CompletableFuture<T>> page =
+                () -> turns.pages.run(call, 1, turns.measured(call, request, turns.pages, size, read));
+        return turns.estimate(call, request, turns.pages) < LARGE_PAGE_BYTES
+                ? page.get()
+                : turns.largePages.run(call, 1, page);
+    }
+
+    /** Returns the memory that the entries take. */
+    public static long size(RangeResult result) {
+        long bytes = 0;
+        for (KeyValue entry : result.entries()) {
+            bytes += entry.key().length() + entry.value().length() + ENTRY_OVERHEAD_BYTES;
+        }
+        return bytes;
+    }
+
+    /** Returns whether the range may omit keys because of their revisions. */
+    public static boolean isFiltered(Range range) {
+        return (range.minModRevision() | range.maxModRevision() | range.minCreateRevision() | range.maxCreateRevision())
+                != 0;
+    }
+
+    private CompletableFuture<RangeResult> read(Call call, Range range, Supplier<CompletableFuture<RangeResult>> read) {
+        Object request = List.of(range.keys(), range.limit(), range.order(), range.keysOnly(), range.countOnly());
+        if (range.keys().isSingleKey()) {
+            long estimate = estimate(call, request, largeValues);
+            Supplier<CompletableFuture<RangeResult>> get = measured(call, request, largeValues, Turns::size, read);
+            return estimate < LARGE_BYTES ? get.get() : largeValues.run(call, estimate, get);
+        }
+        if (!range.countOnly()
+                && !range.wantsCount()
+                && !isFiltered(range)
+                && range.order().by() == Range.SortBy.KEY) {
+            return list(call, request, Turns::size, read);
+        }
+        Supplier<CompletableFuture<RangeResult>> scan =
+                () -> scans.run(call, 1, range.countOnly() ? read : () -> pages.run(call, 1, read));
+        if (scans.used() < SCANS_MAX) {
+            return scan.get();
+        }
+        // A scan of no more keys than a page has is light.
+        Range keys = Range.of(range.keys()).atRevision(range.revision()).minRevision(range.minRevision());
+        Range sample = range.consistency().map(keys::consistency).orElse(keys).withKeysOnly();
+        return pages.run(call, 1, () -> call.db().page(sample))
+                .thenCompose(found -> found.more() ? scan.get() : list(call, request, Turns::size, read));
+    }
+
+    /** Returns the size of the last result of this request, or else that of its kind on this connection, or 0. */
+    private long estimate(Call call, Object request, Budget kind) {
+        for (int hash : new int[] {request.hashCode(), Objects.hash(call.connection(), kind)}) {
+            long known = sizes.get(index(hash));
+            if ((int) (known >> Integer.SIZE) == hash) {
+                return (int) known;
+            }
+        }
+        return 0;
+    }
+
+    private <T> Supplier<CompletableFuture<T>> measured(
+            Call call, Object request, Budget kind, ToLongFunction<T> size, Supplier<CompletableFuture<T>> read) {
+        return () -> call.resume(read.get()).thenApply(result -> {
+            // No estimate exceeds a budget, which could then never serve it.
+            long bytes = Math.min(size.applyAsLong(result), RESULT_BYTES_MAX / 2);
+            for (int hash : new int[] {request.hashCode(), Objects.hash(call.connection(), kind)}) {
+                sizes.set(index(hash), (long) hash << Integer.SIZE | bytes);
+            }
+            return result;
+        });
+    }
+
+    /** Fibonacci hashing, because the hashes of similar keys differ only in their low bits. */
+    private static int index(int hash) {
+        return (hash * 0x9E3779B9) >>> (Integer.SIZE - SIZES_BITS);
+    }
+}

@@ -1,0 +1,106 @@
+package io.ratiskv.gateway.call;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ratiskv.client.AsyncKvClient;
+import io.ratiskv.client.Bytes;
+import io.ratiskv.client.KeyValue;
+import io.ratiskv.client.KvClient;
+import io.ratiskv.client.Range;
+import io.ratiskv.client.RangeResult;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** All callers are one user. Keys that start with "heavy" are many, and have large values. */
+class TurnsTest {
+    private static final Range HEAVY = Range.prefix("heavy");
+    private static final Range LIGHT = Range.prefix("light");
+
+    /** The heavy requests that the member has got since it became busy. It responds to none of them. */
+    private final List<Range> unanswered = new ArrayList<>();
+
+    private final FakeCalls calls = new FakeCalls(FakeCalls.returning(
+            KvClient.class,
+            Map.of(
+                    "async",
+                    FakeCalls.fake(AsyncKvClient.class, (self, method, arguments) -> serve((Range) arguments[0])))));
+    private boolean busy;
+
+    @Test
+    void light_reads_wait_for_no_scan_page_or_value_of_other_connections() {
+        Turns.page(calls.of(""), HEAVY).join();
+        Turns.range(calls.of(""), Range.key("heavy")).join();
+        busy = true;
+
+        Stream.of(HEAVY.modifiedBetween(1, 2), HEAVY.withCountOnly(), HEAVY, Range.key("heavy"))
+                .forEach(range -> IntStream.range(0, 20)
+                        .forEach(connection -> assertThat(Turns.range(calls.of("", connection), range))
+                                .isNotDone()));
+
+        assertThat(unanswered).as("4 scans, 3 pages and 8 MiB of values").hasSize(4 + 3 + 8);
+        assertThat(Stream.of(Range.key("light"), LIGHT, LIGHT.withCountOnly(), LIGHT.modifiedBetween(1, 2)))
+                .allSatisfy(
+                        range -> assertThat(Turns.range(calls.of(""), range)).isCompleted());
+    }
+
+    @Test
+    void a_new_request_is_estimated_by_the_last_one_of_its_connection_and_a_known_one_by_itself() {
+        Turns.range(calls.of("", "shared"), Range.key("light")).join();
+        Turns.range(calls.of("", "shared"), Range.key("heavy")).join();
+        busy = true;
+
+        IntStream.range(0, 20)
+                .forEach(i -> assertThat(Turns.range(calls.of("", "shared"), Range.key("heavy" + i)))
+                        .isNotDone());
+
+        assertThat(unanswered).hasSize(8);
+        assertThat(Turns.range(calls.of("", "shared"), Range.key("light"))).isCompleted();
+    }
+
+    @Test
+    void a_small_write_overtakes_large_ones_and_a_larger_one_those_of_another_connection() {
+        List<String> started = new ArrayList<>();
+        CompletableFuture<String> first = new CompletableFuture<>();
+        record Write(String name, String connection, int bytes, int operations) {}
+        Stream.concat(
+                        Stream.of("a", "b", "c", "d", "bytes").map(name -> new Write(name, "import", 1 << 20, 1)),
+                        Stream.of(
+                                new Write("operations", "import", 20_000, 1_000),
+                                new Write("medium", "other", 50_000, 1),
+                                new Write("small", "import", 100, 1)))
+                .forEach(write -> {
+                    Call call = calls.of("", write.connection);
+                    call.completed(write.bytes);
+                    assertThat(Turns.write(call, write.operations, () -> {
+                                started.add(write.name);
+                                return started.size() == 1 ? first : new CompletableFuture<>();
+                            }))
+                            .isNotDone();
+                });
+
+        first.complete("");
+        calls.runTasks();
+
+        assertThat(started).containsExactly("a", "b", "c", "d", "small", "medium");
+    }
+
+    private CompletableFuture<RangeResult> serve(Range range) {
+        boolean isHeavy = range.keys().start().startsWith(Bytes.of("heavy"));
+        boolean hasValues = isHeavy && !range.keysOnly();
+        if (busy && hasValues) {
+            unanswered.add(range);
+            return new CompletableFuture<>();
+        }
+        KeyValue entry = new KeyValue(range.keys().start(), Bytes.of(new byte[hasValues ? 1_000_000 : 0]), 2, 2, 1, 0);
+        return CompletableFuture.completedFuture(
+                new RangeResult(2, List.of(entry), isHeavy, Optional.empty(), OptionalLong.empty(), Duration.ZERO));
+    }
+}
