@@ -22,7 +22,7 @@ public final class ReadMetrics {
         sources.queuedReads.gauge(
                 "ratiskv_read_queued_tasks",
                 IntSupplier::getAsInt,
-                "Reads that are waiting for a thread; limited by read.queue.");
+                "Reads that are waiting for a thread; see read.queue.");
         sources.reads.gauge(
                 "ratiskv_read_open_streams",
                 ReadService::openStreams,

@@ -28,6 +28,9 @@ final class LatestCursor implements AutoCloseable {
     /** Rows up to this size are copied whole when their head is read; larger values only when asked for. */
     private static final int PREFIX_BYTES = 512;
 
+    /** A suspended cursor keeps its {@link KeyTurnover} up to this size, because collecting it again delays writes. */
+    private static final int SUSPENDED_KEYS_MAX = 16;
+
     private final MvccStore mvcc;
     private final StoreReader reader;
     private final KeyInterval interval;
@@ -101,7 +104,9 @@ final class LatestCursor implements AutoCloseable {
         }
         stepping = false;
         lookedUp = RowCodec.NOTHING;
-        turnover = new KeyTurnover(mvcc.recent(), interval, revision);
+        if (turnover.keys().size() > SUSPENDED_KEYS_MAX) {
+            turnover = new KeyTurnover(mvcc.recent(), interval, revision);
+        }
     }
 
     byte[] key() {

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  * one page in memory; for any other order it first collects the whole result, within a limit. After the first page,
  * compaction no longer affects it.
  *
- * <p>Thread: one at a time. Close it after use, because it pins the store's old files.
+ * <p>Thread: one at a time. Close it after use, because it pins the store's old rows.
  */
 public final class RangeCursor implements AutoCloseable {
     private final MvccStore store;

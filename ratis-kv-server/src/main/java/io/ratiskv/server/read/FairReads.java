@@ -15,9 +15,10 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.function.LongSupplier;
 
 /**
- * Shares the time of a pool's threads equally between flows (start-time fair queuing). A flow is the tasks of one kind
- * that one connection has asked for, so a task queues only behind its like. The flow that has used the least time runs
- * next, which is any light one. The flow of another member counts as much as all others together.
+ * Shares the time of a pool's threads equally between flows (fair queuing). A flow is the tasks of one kind that one
+ * connection has asked for, so a task queues only behind its like. The next flow is the one that will have used the
+ * least time if its task costs as much as its last one, so a light flow goes first until it has had its share. The flow
+ * of another member counts as much as all others together.
  *
  * <p>Thread-safe.
  */
@@ -34,6 +35,7 @@ public final class FairReads {
         /** The virtual time of its next turn. */
         long due;
 
+        long lastCharged;
         long arrival;
     }
 
@@ -43,7 +45,8 @@ public final class FairReads {
     private final Map<Object, Map<Object, Flow>> flows = new WeakHashMap<>();
     // Both have the flows with waiting tasks. Of equals the newest is first, so that a burst does not delay all others.
     private final NavigableSet<Flow> byDue =
-            new TreeSet<>(Comparator.<Flow>comparingLong(flow -> flow.due).thenComparingLong(flow -> -flow.arrival));
+            new TreeSet<>(Comparator.<Flow>comparingLong(flow -> flow.due + flow.lastCharged)
+                    .thenComparingLong(flow -> -flow.arrival));
     private final Set<Flow> byWait = new LinkedHashSet<>();
     private long virtualTime;
     private long arrivals;
@@ -117,8 +120,8 @@ public final class FairReads {
     private synchronized void charge(Flow flow, long nanos) {
         sinceOldestNanos += nanos;
         boolean waits = byDue.remove(flow);
-        long charged = flow.isMember ? nanos / Math.max(1, byDue.size()) : nanos;
-        flow.due = Math.min(flow.due + charged, virtualTime + QUANTUM_NANOS);
+        flow.lastCharged = flow.isMember ? nanos / Math.max(1, byDue.size()) : nanos;
+        flow.due = Math.min(flow.due + flow.lastCharged, virtualTime + QUANTUM_NANOS);
         if (waits) {
             byDue.add(flow);
         }

@@ -8,23 +8,18 @@ import java.util.Map;
 
 /**
  * Limits the heap that ranges hold between their pages. A connection gets more while it holds less than is free, so it
- * leaves a share to others, and a range of any size can run. Small amounts pass from a reserve that is as large as the
- * budget. Waiting connections take turns, alternately the oldest and the newest, so that a backlog does not fail all new
- * reads.
+ * leaves a share to others, and a range of any size can run. Waiting connections take turns, alternately the oldest and
+ * the newest, so that a backlog does not fail all new reads.
  *
  * <p>Thread-safe.
  */
 final class RangeBudget {
-    /** A small amount is at most this fraction of what is left of the budget and its reserve. */
-    private static final int SMALL_PARTS = 256;
-
     /** What one connection holds and waits for. */
     private static final class Share {
         final Deque<RangeTask> waiting = new ArrayDeque<>(1);
         long heldBytes;
     }
 
-    private final long bytesMax;
     private final Map<RangeTask, Long> holders = new HashMap<>();
     private final Map<Object, Share> shares = new HashMap<>();
     // The shares that have waiting ranges.
@@ -33,7 +28,6 @@ final class RangeBudget {
     private boolean oldestIsNext;
 
     RangeBudget(long bytesMax) {
-        this.bytesMax = bytesMax;
         this.freeBytes = bytesMax;
     }
 
@@ -41,7 +35,7 @@ final class RangeBudget {
     synchronized boolean resize(RangeTask range, long bytes) {
         Share share = shareOf(range);
         long before = hold(range, share, 0);
-        boolean fits = bytes <= before || allows(share, bytes);
+        boolean fits = bytes <= before || share.heldBytes < freeBytes;
         hold(range, share, fits ? bytes : 0);
         admitWaiting();
         return fits;
@@ -79,10 +73,6 @@ final class RangeBudget {
 
     private Share shareOf(RangeTask range) {
         return shares.computeIfAbsent(range.connection(), any -> new Share());
-    }
-
-    private boolean allows(Share share, long bytes) {
-        return share.heldBytes < freeBytes || bytes <= (bytesMax + freeBytes) / SMALL_PARTS;
     }
 
     /** Returns what the range has held before. */

@@ -57,8 +57,10 @@ final class RangeTask implements Runnable {
     private final long deadlineNanos;
     private final ReadReply<RangeResponse> reply;
     private volatile Runnable wake = () -> {};
-    /** What it holds of the budget, or waits for. */
+    /** What it holds of a budget, or must hold before it starts again. */
     private long wantedBytes;
+    /** The budget that it holds or waits for. */
+    private @Nullable RangeBudget budget;
 
     private boolean sentKeys;
     private long revision;
@@ -157,7 +159,7 @@ final class RangeTask implements Runnable {
                 refuse(Refusal.of(ErrorCode.CANCELLED, "the client cancelled the read"));
             } else if (deadlineNanos - reads.nanoTime() <= 0) {
                 refuse(Refusal.of(ErrorCode.DEADLINE_EXCEEDED, "the deadline passed before the range was read"));
-            } else if (view == null && wantedBytes > 0 && !reads.budget.admits(this)) {
+            } else if (view == null && wantedBytes > 0 && !isAdmitted()) {
                 awaitBudget();
             } else if (!reply.isWritable()) {
                 park(); // Responses to other requests have filled the client's buffer in the meantime.
@@ -220,8 +222,7 @@ final class RangeTask implements Runnable {
             boolean empty = page.getKvsCount() == 0;
             revision = page.getRevision();
             if (!sentKeys && !reserve(from.heldBytes(), empty)) {
-                closeView();
-                reads.budget.await(this);
+                close();
                 enqueue();
                 return;
             }
@@ -260,7 +261,12 @@ final class RangeTask implements Runnable {
         if (mayGrow && heldBytes <= wantedBytes) {
             return true;
         }
-        boolean reserved = reads.budget.resize(this, heldBytes);
+        RangeBudget suitable = reads.budgetFor(heldBytes);
+        if (suitable != budget) {
+            release();
+        }
+        budget = suitable;
+        boolean reserved = suitable.resize(this, heldBytes);
         boolean sorts = request.getSortTarget() != SortTarget.KEY && !request.getCountOnly();
         wantedBytes = !reserved && mayGrow && sorts ? Math.max(heldBytes, sortBytes()) : heldBytes;
         return reserved;
@@ -273,6 +279,14 @@ final class RangeTask implements Runnable {
         return request.getLimit() > 0 && request.getLimit() < most / keyBytes ? request.getLimit() * keyBytes : most;
     }
 
+    private boolean isAdmitted() {
+        if (budget == null) {
+            budget = reads.budgetFor(wantedBytes);
+            budget.await(this);
+        }
+        return budget.admits(this);
+    }
+
     private void awaitBudget() {
         long now = reads.nanoTime();
         if (now - silentSinceNanos >= progressNanos() && reply.accepts(0) && reply.isWritable()) {
@@ -280,8 +294,9 @@ final class RangeTask implements Runnable {
             silentSinceNanos = now;
             reply.part(RangeResponse.newBuilder().setRevision(revision).build(), true);
         }
+        RangeBudget awaited = requireNonNull(budget); // Another thread may run the task once it is paused.
         wake = reads.pause(now + Math.min(deadlineNanos - now, progressNanos()), this::enqueue);
-        if (reads.budget.admits(this)) {
+        if (awaited.admits(this)) {
             wake.run();
         }
     }
@@ -357,8 +372,10 @@ final class RangeTask implements Runnable {
     private void park() {
         long now = reads.nanoTime();
         if (view == null) {
-            close(); // It has not started, and does not wait with a reservation.
-        } else if (now - silentSinceNanos >= STALL_NANOS_MAX && reply.isStalled() && reads.budget.hasWaiting()) {
+            release(); // It has not started, and does not wait with a reservation.
+        } else if (now - silentSinceNanos >= STALL_NANOS_MAX
+                && reply.isStalled()
+                && requireNonNull(budget).hasWaiting()) {
             refuse(reads.overloaded("too many ranges wait for their readers", 0));
             return;
         } else {
@@ -389,9 +406,13 @@ final class RangeTask implements Runnable {
 
     private void close() {
         closeView();
-        if (wantedBytes > 0) {
-            reads.budget.release(this);
-            wantedBytes = 0;
+        release();
+    }
+
+    private void release() {
+        if (budget != null) {
+            budget.release(this);
+            budget = null;
         }
     }
 

@@ -15,7 +15,7 @@ import java.time.Duration;
  * @param roundTimeout how long one confirmation round waits for the peers
  * @param pageBytesDefault the bytes in one page of a range, unless the request specifies another size
  * @param pageBytesMax the largest page size that a request may specify
- * @param rangeBytesMax the heap that ranges hold between their pages; small amounts have as much again
+ * @param rangeBytesMax the heap that ranges hold between their pages; those that hold little have half as much again
  * @param sortBytesMax the heap that one sorted range may need
  * @param retryAfter the retry delay suggested with OVERLOADED and UNAVAILABLE
  */

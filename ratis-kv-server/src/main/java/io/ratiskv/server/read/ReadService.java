@@ -41,6 +41,8 @@ import org.slf4j.LoggerFactory;
 public final class ReadService {
     private static final Logger LOG = LoggerFactory.getLogger(ReadService.class);
 
+    private static final int SMALL_RANGE_BYTES_MAX = 128 * 1024;
+
     private final IndexWaits readIndexes;
     private final StateReader state;
     private final Supplier<LogStatus> status;
@@ -53,7 +55,8 @@ public final class ReadService {
     private final Set<Pause> pauses = ConcurrentHashMap.newKeySet();
     // The ranges that hold a view while they wait for their clients.
     private final Set<RangeTask> openStreams = ConcurrentHashMap.newKeySet();
-    final RangeBudget budget;
+    private final RangeBudget largeRanges;
+    private final RangeBudget smallRanges;
     final FairReads pool;
     final KeyReads keys;
     private volatile @Nullable Thread applying;
@@ -76,7 +79,8 @@ public final class ReadService {
         this.status = status;
         this.pool = pool;
         this.keys = keys;
-        this.budget = new RangeBudget(limits.rangeBytesMax());
+        this.largeRanges = new RangeBudget(limits.rangeBytesMax());
+        this.smallRanges = new RangeBudget(limits.rangeBytesMax() / 2);
         this.limits = limits;
         this.nanoTime = nanoTime;
         this.alarm = alarm;
@@ -348,6 +352,11 @@ public final class ReadService {
         } catch (RejectedExecutionException e) {
             refused.accept(overloaded("too many reads wait on this member", limits.queueMax()));
         }
+    }
+
+    /** Ranges that hold little have their own budget, so that they never wait for large sorts. */
+    RangeBudget budgetFor(long bytes) {
+        return bytes <= SMALL_RANGE_BYTES_MAX ? smallRanges : largeRanges;
     }
 
     /** Counts a stream until it is {@link #resumed}. */

@@ -46,13 +46,13 @@ final class CatchUp {
     }
 
     final Page page;
-    /** The connection that has asked for it first. */
-    final WatchConnection owner;
+    /** The connection in whose turn it is read; null until then. */
+    @Nullable
+    WatchConnection owner;
 
     final List<Watcher> watchers = new ArrayList<>();
 
-    CatchUp(Page page, WatchConnection owner) {
+    CatchUp(Page page) {
         this.page = page;
-        this.owner = owner;
     }
 }

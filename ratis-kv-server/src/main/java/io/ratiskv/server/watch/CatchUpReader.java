@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Reads history for lagging watches, one page at a time. It uses the read pool, because it accesses the disk and the
- * store is closed only after that pool. A page takes its turn there as a task of the connection that asked first.
+ * store is closed only after that pool. A page takes its turn there as a task of the first connection that gets to it.
  * Watches that fell behind together are at the same position and share their pages.
  *
  * <p>Thread: {@code watch}; the reads themselves run on the pool.
@@ -63,12 +63,10 @@ final class CatchUpReader {
 
     /** The watch wants this page. */
     void want(CatchUp.Page page, Watcher watcher) {
-        CatchUp catchUp = open.get(page);
-        if (catchUp == null) {
-            catchUp = new CatchUp(page, watcher.connected);
-            open.put(page, catchUp);
-            catchUp.owner.catchUps.add(catchUp);
-            changed.add(catchUp.owner);
+        CatchUp catchUp = open.computeIfAbsent(page, CatchUp::new);
+        if (catchUp.owner == null) {
+            watcher.connected.catchUps.add(catchUp);
+            changed.add(watcher.connected);
         }
         catchUp.watchers.add(watcher);
         watcher.reading = catchUp;
@@ -97,8 +95,11 @@ final class CatchUpReader {
     private boolean start(WatchConnection connected, long upTo) {
         while (connected.catchUpsRunning < limits.catchUpsMax() && !connected.catchUps.isEmpty()) {
             CatchUp catchUp = connected.catchUps.remove();
+            if (catchUp.owner != null) {
+                continue;
+            }
             if (catchUp.watchers.isEmpty()) {
-                open.remove(catchUp.page);
+                open.remove(catchUp.page, catchUp);
                 continue;
             }
             try {
@@ -107,6 +108,7 @@ final class CatchUpReader {
                     untakenBytes.addAndGet(bytesOf(outcome));
                     done.accept(catchUp, outcome);
                 });
+                catchUp.owner = connected;
                 connected.catchUpsRunning++;
             } catch (RejectedExecutionException e) {
                 LOG.debug("Too many reads wait: history is read later");
@@ -120,8 +122,9 @@ final class CatchUpReader {
     /** The outcome of the read is being handled. */
     void ended(CatchUp catchUp, Outcome outcome) {
         untakenBytes.addAndGet(-bytesOf(outcome));
-        catchUp.owner.catchUpsRunning--;
-        changed.add(catchUp.owner);
+        WatchConnection owner = Objects.requireNonNull(catchUp.owner);
+        owner.catchUpsRunning--;
+        changed.add(owner);
         open.remove(catchUp.page);
     }
 

@@ -63,6 +63,7 @@ class SlowWatchTest {
         for (int i = 0; i < 100; i++) {
             member.request(range("a", "z" + i).setSnapshot(true), heavy);
         }
+        member.request(range("a", "b").setSnapshot(true), heavy); // It shares its page with the neighbor.
         ReceivedEvents neighbor = member.request(range("a", "b").setSnapshot(true), new WatchedState.Client());
 
         member.hub.runAll();

@@ -83,6 +83,20 @@ class FairReadsTest extends ServedReads {
         assertThat(heavyTurnsDuring(100, askers, Duration.ofNanos(20_000))).isLessThan(120);
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void a_caller_that_sends_one_light_task_after_another_does_not_wait_for_rounds_of_long_turns(boolean isMember) {
+        IntStream.range(0, 500).forEach(i -> loop(owner(), Duration.ofMillis(15)));
+        run(1_200);
+        List<ReadOwner> caller = List.of(new ReadOwner(new Object(), "query", isMember));
+
+        int turns = IntStream.range(0, 100)
+                .map(i -> heavyTurnsDuring(1, caller, Duration.ofNanos(50_000)))
+                .sum();
+
+        assertThat(turns).isLessThan(10);
+    }
+
     @Test
     void a_pause_during_a_task_costs_its_flow_no_more_than_a_quantum() {
         IntStream.range(0, 10).forEach(i -> loop(owner(), Duration.ofMillis(10)));

@@ -54,7 +54,7 @@ class ReadBudgetsTest extends ServedReads {
 
         waiting.gone = true;
         pass(Duration.ofMillis(200));
-        assertThat(reads.budget.hasWaiting()).isFalse();
+        assertThat(reads.budgetFor(MIB).hasWaiting()).isFalse();
     }
 
     @Test
@@ -150,6 +150,35 @@ class ReadBudgetsTest extends ServedReads {
         pool.runAll();
 
         assertThat(neighbor.continued).endsWith(false);
+    }
+
+    @Test
+    void a_stalled_scan_is_not_rejected_because_a_large_sort_waits() {
+        stalledSorts(3);
+        Answer<RangeResponse> scan = new Answer<>(1);
+        reads.range(SORT.toBuilder().clearSortTarget().build(), clock.in(Duration.ofMinutes(1)), scan);
+        pool.runAll();
+        stalledSorts(5);
+
+        pass(Duration.ofSeconds(4));
+
+        assertThat(scan.refused).isNull();
+    }
+
+    @Test
+    void a_thousand_small_sorts_of_one_connection_block_no_sort_of_another() {
+        state.become(1, 3, 1);
+        state.sortsGrow(100_000, 100_000);
+        startSorts(1_000, "heavy");
+
+        Answer<RangeResponse> small = range(SORT);
+        pool.runAll();
+        state.sortsGrow(MIB, MIB);
+        Answer<RangeResponse> large = range(SORT);
+        pool.runAll();
+
+        assertThat(List.of(small, large))
+                .allSatisfy(sort -> assertThat(sort.continued).endsWith(false));
     }
 
     @Test
