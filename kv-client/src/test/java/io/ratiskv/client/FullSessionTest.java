@@ -2,6 +2,7 @@ package io.ratiskv.client;
 
 import static io.ratiskv.client.TestClients.stepped;
 import static io.ratiskv.client.TestClients.untimed;
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -38,6 +39,23 @@ class FullSessionTest extends SessionFixture {
             assertThat(writes.get(1).join().revision())
                     .isEqualTo(writes.get(0).join().revision() + 1);
             assertThat(member.seen(BodyCase.TXN)).hasSizeLessThan(5 * 30);
+        }
+    }
+
+    @Test
+    void a_put_does_not_wait_for_the_refused_writes_that_return_values() {
+        SteppedTime time = SteppedTime.stopped();
+        try (KvClient db = stepped(untimed(member), time)) {
+            db.put("session", "open");
+            List<CompletableFuture<TxnResult>> writes = sendTogether(db, db.async(), 30);
+            // The response to the read follows the refusals. The client then backs off.
+            db.get("a");
+
+            CompletableFuture<PutResult> put = db.async().put("unrelated", "v");
+            time.start();
+
+            writes.forEach(CompletableFuture::join);
+            assertThat(put.join().revision()).isEqualTo(writes.get(0).join().revision() + 1);
         }
     }
 
@@ -96,6 +114,20 @@ class FullSessionTest extends SessionFixture {
             KeyValue written = db.get("oldest").orElseThrow();
             assertThat(written.version()).isEqualTo(1);
             assertThat(written.modRevision()).isEqualTo(revision);
+        }
+    }
+
+    @Test
+    void an_unresolved_write_does_not_keep_the_session_full_for_a_write_with_a_lost_attempt() {
+        try (KvClient db = open("i")) {
+            RequestId unknown = unknownPut(db, Action.LOSE_REQUEST);
+            write(db.async(), "filling").join();
+            member.next(BodyCase.TXN, Action.error(ErrorCode.OUTCOME_UNKNOWN));
+
+            assertThat(write(db.async(), "blocked")).succeedsWithin(TIMEOUT);
+
+            assertThat(db.get("blocked").orElseThrow().version()).isEqualTo(1);
+            assertThat(db.resolve(unknown).outcome()).isEqualTo(Outcome.NOT_APPLIED);
         }
     }
 

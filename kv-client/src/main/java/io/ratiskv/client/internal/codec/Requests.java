@@ -174,6 +174,16 @@ public final class Requests {
         return request.hasTxn() && operations(request.getTxn()).allMatch(Operation::hasRange);
     }
 
+    /** Returns whether the response to a write can contain values, and so can be large. */
+    public static boolean mayReturnValues(Request write) {
+        return write.getPut().getPrevKv()
+                || write.getDeleteRange().getPrevKv()
+                || operations(write.getTxn())
+                        .anyMatch(op -> op.hasRange()
+                                || op.getPut().getPrevKv()
+                                || op.getDeleteRange().getPrevKv());
+    }
+
     static CommitRequest commit(Commit commit) {
         CommitRequest.Builder request = CommitRequest.newBuilder().setReadRevision(commit.readRevision());
         commit.reads().forEach(read -> request.addReads(keyRange(read)));

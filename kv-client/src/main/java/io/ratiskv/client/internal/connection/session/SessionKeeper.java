@@ -10,6 +10,7 @@ import io.ratiskv.client.UnavailableException;
 import io.ratiskv.client.internal.cluster.Call;
 import io.ratiskv.client.internal.codec.Errors;
 import io.ratiskv.client.internal.codec.Failure;
+import io.ratiskv.client.internal.codec.Requests;
 import io.ratiskv.client.internal.codec.Responses;
 import io.ratiskv.client.internal.connection.retry.Network;
 import io.ratiskv.client.internal.support.Refusals;
@@ -55,7 +56,8 @@ public final class SessionKeeper {
     private final Supplier<UnknownOutcomeResolver> resolver;
     private final ResponseConfirmer confirmer;
     private final Network network;
-    private final NavigableSet<Write> waiting = new TreeSet<>(Comparator.comparingLong(write -> write.place));
+    private final NavigableSet<Write> waiting =
+            new TreeSet<>(Comparator.<Write>comparingInt(write -> write.rank).thenComparingLong(write -> write.number));
     /** Writes that wait for storage space, without blocking other writes. */
     private final Set<Write> postponed = new LinkedHashSet<>();
 
@@ -72,10 +74,12 @@ public final class SessionKeeper {
     private boolean renewed;
     private int inFlight;
     private long submitted;
-    /** Falls with each refusal for lack of room, and rises with each write that ends otherwise. */
+    /** Falls with each refusal for lack of room, and rises with each write that ends, until no write is waiting. */
     private long inFlightMax = Integer.MAX_VALUE;
 
+    /** The last refusal for lack of room, while writes are waiting. */
     private @Nullable Failure windowFull;
+
     private int backoffs;
     private boolean backingOff;
     private boolean pumping;
@@ -141,10 +145,17 @@ public final class SessionKeeper {
     }
 
     public void submit(Write write) {
-        write.place = submitted++ + (Renewals.include(write.request()) ? Long.MIN_VALUE : 0);
-        waiting.add(write);
+        write.number = submitted++;
+        enqueue(write);
         pump();
         write.awaitUnlessSent();
+    }
+
+    /** Renewals come first. While the session lacks room, so do writes whose responses cannot be what fills it. */
+    private void enqueue(Write write) {
+        boolean overtakes = windowFull != null && !Requests.mayReturnValues(write.request());
+        write.rank = Renewals.include(write.request()) ? 0 : overtakes ? 1 : 2;
+        waiting.add(write);
     }
 
     /**
@@ -231,9 +242,11 @@ public final class SessionKeeper {
                 pumpAgain = false;
                 pumpOnce();
             }
-            boolean isIdle = inFlight == 0 && waiting.isEmpty();
-            inFlightMax = isIdle ? Integer.MAX_VALUE : inFlightMax;
-            confirmer.update(isIdle && refusal == null);
+            if (waiting.isEmpty()) {
+                inFlightMax = Integer.MAX_VALUE;
+                windowFull = null;
+            }
+            confirmer.update(inFlight == 0 && waiting.isEmpty() && refusal == null);
         } finally {
             pumping = false;
         }
@@ -466,7 +479,9 @@ public final class SessionKeeper {
      */
     boolean needsSequenceBack(Session through, RequestId id, boolean maybeApplied) {
         return maybeApplied
-                ? takeover || through.sequences().blocksLater(id.sequence())
+                ? takeover
+                        || through.sequences().blocksLater(id.sequence())
+                        || unresolved.oldestHeld(through).isPresent()
                 : through.sequences().retained() > 1 || !waiting.isEmpty();
     }
 
@@ -514,7 +529,7 @@ public final class SessionKeeper {
 
     /** Sends a write again, with a new request id and before the writes that were submitted after it. */
     private void requeue(Write write) {
-        waiting.add(write);
+        enqueue(write);
         write.await();
     }
 

@@ -40,8 +40,10 @@ public final class Write implements ResponseSink {
     private int postponements;
     private @Nullable Call<?> resolving;
 
-    /** Its position among the waiting writes, which {@link SessionKeeper} assigns. */
-    long place;
+    /** {@link SessionKeeper} sends waiting writes by rank, and then in the order of their numbers. */
+    int rank;
+
+    long number;
 
     /** The sequence below which all its attempts confirm. */
     long confirmsBelow;
