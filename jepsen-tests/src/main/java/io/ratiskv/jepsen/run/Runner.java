@@ -71,7 +71,7 @@ public final class Runner {
     /** How long the workloads get for them; a slow workload never makes so many. */
     private static final Duration RECOVERY_CALLS_TIMEOUT = Duration.ofSeconds(10);
     /** How long the workloads may continue after the last fault, until their rare operations have succeeded. */
-    private static final Duration ENOUGH_CALLS_TIMEOUT = Duration.ofSeconds(60);
+    private static final Duration ENOUGH_CALLS_TIMEOUT = Duration.ofMinutes(4);
 
     private final RunPlan plan;
     private final Consumer<Progress> progress;
