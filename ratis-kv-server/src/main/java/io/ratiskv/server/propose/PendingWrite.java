@@ -1,7 +1,9 @@
 package io.ratiskv.server.propose;
 
+import io.ratiskv.protocol.Compare;
 import io.ratiskv.protocol.Operation;
 import io.ratiskv.protocol.QueueRequest;
+import io.ratiskv.protocol.RangeRequest;
 import io.ratiskv.protocol.Renewals;
 import io.ratiskv.protocol.SendRequest;
 import io.ratiskv.protocol.TxnRequest;
@@ -24,6 +26,9 @@ final class PendingWrite {
     /** The fixed cost of a command or operation, expressed as the number of bytes that cost the same. */
     static final long OPERATION_COST = 1_024;
 
+    /** A transaction that scans a range counts as this many more operations. {@link DrainRate} corrects the guess. */
+    private static final int SCAN_OPERATIONS = 24;
+
     final Object client;
     final boolean renews;
     /** Estimates the work of replicating and applying it. */
@@ -33,6 +38,8 @@ final class PendingWrite {
     boolean deletesRange;
     /** Whether it returns values that the limit on the stored responses of sessions does not cover. */
     boolean returnsUnstored;
+
+    private boolean scans;
 
     /** Whether its client was heavy when it left the {@link FairQueue}. */
     boolean heavy;
@@ -75,10 +82,13 @@ final class PendingWrite {
         returnsUnstored |=
                 command.getPut().getPrevKv() || command.getDeleteRange().getPrevKv();
         returnsUnstored &= !command.hasWriteId();
-        this.cost = bytes + OPERATION_COST * Math.max(1, operations + revokedKeys);
+        this.cost = bytes + OPERATION_COST * Math.max(1, operations + revokedKeys + (scans ? SCAN_OPERATIONS : 0));
     }
 
     private int inspect(TxnRequest txn, ToIntFunction<SendRequest> copies) {
+        for (Compare compare : txn.getCompareList()) {
+            scans |= !compare.getRangeEnd().isEmpty();
+        }
         return Math.max(inspect(txn.getSuccessList(), copies), inspect(txn.getFailureList(), copies));
     }
 
@@ -87,6 +97,9 @@ final class PendingWrite {
         int count = 0;
         for (Operation operation : operations) {
             deletesRange |= !operation.getDeleteRange().getRangeEnd().isEmpty();
+            RangeRequest range = operation.getRange();
+            scans |= !range.getRangeEnd().isEmpty()
+                    && (range.getLimit() == 0 || range.getWantCount() || range.getCountOnly());
             returnsUnstored |= operation.hasRange()
                     || operation.getPut().getPrevKv()
                     || operation.getDeleteRange().getPrevKv();

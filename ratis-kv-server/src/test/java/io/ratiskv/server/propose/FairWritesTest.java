@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.ratiskv.protocol.CommitRequest;
+import io.ratiskv.protocol.Compare;
 import io.ratiskv.protocol.DeleteRangeRequest;
 import io.ratiskv.protocol.LeaseKeepAliveRequest;
 import io.ratiskv.protocol.LeaseRevokeRequest;
@@ -124,6 +125,21 @@ class FairWritesTest extends BatchedWrites {
         commitAfter(Duration.ofMillis(1));
 
         assertThat(log.batchSizes()).containsExactly(1, 1, 1, 1, 3, 9);
+    }
+
+    @Test
+    void few_transactions_of_a_client_that_scan_a_range_are_in_the_log_while_another_writes() {
+        send("light", put("a"), 1);
+        Compare.Builder range = Compare.newBuilder().setRangeEnd(ByteString.copyFromUtf8("z"));
+        send(
+                "checker",
+                Command.newBuilder()
+                        .setTxn(TxnRequest.newBuilder().addCompare(range))
+                        .build(),
+                256);
+        propose.runAll();
+
+        assertThat(log.batchSizes().stream().mapToInt(size -> size).sum()).isBetween(20, 50);
     }
 
     @Test
