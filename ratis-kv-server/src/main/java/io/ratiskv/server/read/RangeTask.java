@@ -90,13 +90,13 @@ final class RangeTask implements Runnable {
     /**
      * Called when the state is fresh enough; reads as soon as the client can accept a response. Data in memory is
      * returned on the calling thread where that is allowed, because a handoff to another thread would cost more than
-     * the read.
+     * the read. It must not take the room for which earlier reads have waited.
      */
     void start(long nowNanos) {
         silentSinceNanos = nowNanos;
         if (!reply.isWritable()) {
             park();
-        } else if (!reads.mayAnswerHere() || !servedFromMemory(nowNanos)) {
+        } else if (!reads.mayAnswerHere() || reply.hasDelayedReads() || !servedFromMemory(nowNanos)) {
             enqueue();
         }
     }

@@ -57,6 +57,11 @@ public interface ReadReply<T> {
         return true;
     }
 
+    /** Whether other reads of the connection have waited until it is writable, and have not had their turn yet. */
+    default boolean hasDelayedReads() {
+        return false;
+    }
+
     /** Whether responses are pending, of which the client has read nothing since the last {@link #whenWritable}. */
     default boolean isStalled() {
         return !isWritable();

@@ -42,6 +42,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -96,6 +97,9 @@ final class Connection extends ChannelInboundHandlerAdapter
             Set<Connection> open,
             FrontEndObserver observer,
             LongSupplier nanoTime) {}
+
+    /** See {@link PendingReply#setDelayed}. */
+    final AtomicInteger delayedReads = new AtomicInteger();
 
     private final Shared shared;
     private final PortSecurity security;

@@ -36,6 +36,7 @@ final class PendingReply implements WriteReply, RequestOrigin {
 
     private volatile long freshNanos = -1;
     private final AtomicBoolean ended = new AtomicBoolean();
+    private volatile boolean delayed;
     private int reservedBytes;
     private volatile boolean cancellable;
     private volatile boolean cancelled;
@@ -71,6 +72,7 @@ final class PendingReply implements WriteReply, RequestOrigin {
             if (cancellable) {
                 connection.requests().removeCancellable(this);
             }
+            setDelayed(false);
             connection.requestMemory().release(reservedBytes);
             connection.requests().answering();
             try {
@@ -119,6 +121,19 @@ final class PendingReply implements WriteReply, RequestOrigin {
     @Override
     public String traceParent() {
         return TRACE_PARENT.matcher(traceParent).matches() ? traceParent : "";
+    }
+
+    /** Records whether this read waits until its connection can take the response. */
+    void setDelayed(boolean waits) {
+        if (waits != delayed) {
+            synchronized (this) {
+                connection.delayedReads.addAndGet((waits ? 1 : 0) - (delayed ? 1 : 0));
+                delayed = waits;
+            }
+            if (waits && ended.get()) {
+                setDelayed(false);
+            }
+        }
     }
 
     /** Allows the client to cancel the request. Must be called before it can complete. */

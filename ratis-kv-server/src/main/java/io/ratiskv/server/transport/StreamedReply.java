@@ -86,7 +86,16 @@ final class StreamedReply<T> implements ReadReply<T> {
 
     @Override
     public boolean isWritable() {
-        return reply.connection().writer().takesReads(neededBytes);
+        boolean isWritable = reply.connection().writer().takesReads(neededBytes);
+        if (isWritable) {
+            reply.setDelayed(false);
+        }
+        return isWritable;
+    }
+
+    @Override
+    public boolean hasDelayedReads() {
+        return reply.connection().delayedReads.get() > 0;
     }
 
     @Override
@@ -108,6 +117,7 @@ final class StreamedReply<T> implements ReadReply<T> {
 
     @Override
     public void whenWritable(Runnable resume) {
+        reply.setDelayed(true);
         takenBytes = reply.connection().writer().takenBytes();
         reply.connection().writer().whenTakesReads(neededBytes, resume);
     }

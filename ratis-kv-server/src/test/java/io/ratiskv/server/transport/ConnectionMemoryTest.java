@@ -28,6 +28,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -139,6 +140,30 @@ class ConnectionMemoryTest extends FrontEndStories {
 
             budget.release(all);
             assertThat(client.receive().hasRange()).isTrue();
+        }
+    }
+
+    @Test
+    void a_key_in_memory_takes_its_turn_on_the_read_threads_while_an_earlier_read_waits_to_be_sent()
+            throws IOException {
+        ResponseBudget budget = member.frontEnd.memory().answers();
+        int all = Math.toIntExact(budget.bytesMax());
+        budget.hold(all);
+        member.state.keepInMemory();
+        member.state.become(1, 1, all / 512);
+        AtomicReference<String> thread = new AtomicReference<>();
+        member.state.beforeEachPage(() -> thread.set(Thread.currentThread().getName()));
+        try (RawClient client = new RawClient(member.frontEnd.address()).greeted()) {
+            client.send(range(2));
+            await().until(budget::hasWaiting);
+            member.state.become(1, 1, 10);
+            client.ask(range(3));
+            assertThat(thread.get()).startsWith("read-");
+
+            budget.release(all);
+            client.receive();
+            client.ask(range(4));
+            assertThat(thread.get()).startsWith("net-");
         }
     }
 
