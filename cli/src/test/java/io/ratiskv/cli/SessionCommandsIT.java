@@ -47,6 +47,7 @@ final class SessionCommandsIT {
     void an_operator_finds_and_closes_the_largest_session_and_its_client_continues() throws IOException {
         try (KvClient shop = client("shop", "hoarder");
                 KvClient admin = client("admin", "operator")) {
+            admin.put("small", "1");
             Lease lease = shop.leases().grant(Duration.ofHours(1));
             shop.put("shop/large", new byte[500_000]);
             shop.delete(Delete.key("shop/large").returningPrevious());
