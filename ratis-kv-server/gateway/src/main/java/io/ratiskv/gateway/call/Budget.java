@@ -146,6 +146,12 @@ public final class Budget {
         return taken;
     }
 
+    /** Returns whether the units would be the only ones in the call's account, or leave it within its share. */
+    synchronized boolean isShare(Call call, long units) {
+        Account account = accounts.get(new Party(call.caller().user(), call.account));
+        return account == null || account.held + units <= share;
+    }
+
     /** Uses units outside any account, unless the total would exceed the maximum. */
     boolean tryUse(long units, long max) {
         // A refused amount must never be visible, or other threads would be refused too.
@@ -249,13 +255,13 @@ public final class Budget {
     private Account account(Call call) {
         String userName = call.caller().user();
         Account user = accounts.computeIfAbsent(new Party(userName, null), party -> new Account(null, ++turns));
-        return accounts.computeIfAbsent(new Party(userName, call.connection()), party -> new Account(user, ++turns));
+        return accounts.computeIfAbsent(new Party(userName, call.account), party -> new Account(user, ++turns));
     }
 
     private void book(Call call, long units) {
         Account own = account(call);
         held += units;
-        book(new Party(call.caller().user(), call.connection()), own, units);
+        book(new Party(call.caller().user(), call.account), own, units);
         book(new Party(call.caller().user(), null), own.user, units);
     }
 

@@ -31,6 +31,10 @@ public final class Call implements Executor {
 
     private final HttpServerRequest request;
     private final Object connection;
+
+    /** Names the call's account in a {@link Budget}. The streams of a connection have one of their own. */
+    Object account;
+
     private final Context context;
     private final Thread loop = Thread.currentThread();
     final MemoryBudget budget;
@@ -38,7 +42,7 @@ public final class Call implements Executor {
     private final List<Runnable> whenEnded = new ArrayList<>(2);
     private @Nullable Runnable whenStopping;
     private @Nullable Runnable whenEstablished;
-    private Runnable whenReleased = () -> {};
+    private final List<Runnable> whenReleased = new ArrayList<>(2);
     private @Nullable Caller caller;
     private boolean admitted;
     private boolean ended;
@@ -64,6 +68,7 @@ public final class Call implements Executor {
     public Call(HttpServerRequest request, Context context, MemoryBudget budget, Users users) {
         this.request = request;
         this.connection = request.connection();
+        this.account = connection;
         this.context = context;
         this.budget = budget;
         this.users = users;
@@ -230,14 +235,14 @@ public final class Call implements Executor {
         whenEstablished = action;
     }
 
-    /** Sets the action for when the call has ended and its whole response has been sent or dropped. */
+    /** Adds an action for when the call has ended and its whole response has been sent or dropped. */
     public void onReleased(Runnable action) {
-        whenReleased = action;
+        whenReleased.add(action);
     }
 
     private void checkReleased() {
         if (ended && unsentBytes == 0) {
-            whenReleased.run();
+            whenReleased.forEach(Runnable::run);
         }
     }
 
@@ -310,7 +315,8 @@ public final class Call implements Executor {
      * @throws BusyException if it does
      */
     public void admitLongLived() {
-        if (!budget.tryReserve(0, Long.MAX_VALUE)) {
+        account = List.of(connection);
+        if (!budget.tryReserve(0, MemoryBudget.SMALL_BYTES + 1)) {
             throw busy();
         }
     }
@@ -351,12 +357,21 @@ public final class Call implements Executor {
 
     /** Like {@link #tryReserve}, but leaves the memory to reads that wait, as {@link Budget#tryTake} does. */
     boolean tryReserveForRead(long bytes, boolean hasTurn) {
-        if (reservedBytes + bytes <= MemoryBudget.SMALL_BYTES) {
+        if (reservedBytes + unsentBytes + bytes <= MemoryBudget.SMALL_BYTES) {
             return tryReserve(bytes);
         }
         boolean taken = !ended && budget.bytes.tryTake(this, bytes, hasTurn);
         addReadBytes(taken ? bytes : 0);
         return taken;
+    }
+
+    /**
+     * Like {@link #tryReserve}, for a stream that can read these bytes again. While memory is short, the streams of a
+     * connection together get only its share, or one message of any size.
+     */
+    public boolean tryReserveForStream(long bytes) {
+        boolean isSmall = reservedBytes + unsentBytes + bytes <= MemoryBudget.SMALL_BYTES;
+        return (isSmall || !budget.isShort() || budget.bytes.isShare(this, bytes)) && tryReserveForRead(bytes, true);
     }
 
     CompletableFuture<Void> awaitForRead(long bytes) {

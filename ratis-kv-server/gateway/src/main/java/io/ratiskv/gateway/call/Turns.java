@@ -3,9 +3,12 @@ package io.ratiskv.gateway.call;
 import io.ratiskv.client.KeyValue;
 import io.ratiskv.client.Range;
 import io.ratiskv.client.RangeResult;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
@@ -47,7 +50,34 @@ public final class Turns {
     /** The sizes of recent results, each below the hash of its request. A collision only spoils an estimate. */
     private final AtomicLongArray sizes = new AtomicLongArray(1 << SIZES_BITS);
 
+    /** By connection, the calls whose large responses are not sent yet. Only the first has started to write. */
+    private final Map<Object, Map<Call, CompletableFuture<Void>>> responses = new ConcurrentHashMap<>();
+
     Turns() {}
+
+    /**
+     * Completes when the call may write its only response, or never if it ends before. Vert.x sends the responses of a
+     * connection in order, so a small one can overtake only those that wait here. The timeout of a connection that does
+     * not read limits the wait.
+     */
+    public static CompletableFuture<Void> respond(Call call, long bytes) {
+        if (bytes < LARGE_BYTES || call.isEnded() || !call.reserveResponse(bytes)) {
+            return CompletableFuture.completedFuture(null);
+        }
+        var all = call.budget.turns.responses;
+        Map<Call, CompletableFuture<Void>> line = all.computeIfAbsent(call.connection(), any -> new LinkedHashMap<>());
+        CompletableFuture<Void> turn =
+                line.isEmpty() ? CompletableFuture.completedFuture(null) : new CompletableFuture<>();
+        line.put(call, turn);
+        call.onReleased(() -> {
+            if (line.remove(call) != null && line.isEmpty()) {
+                all.remove(call.connection());
+            }
+            call.context()
+                    .runOnContext(later -> line.values().stream().findFirst().ifPresent(next -> next.complete(null)));
+        });
+        return turn;
+    }
 
     /** Starts the call's write in its turn. */
     public static <T> CompletableFuture<T> write(Call call, int operations, Supplier<CompletableFuture<T>> write) {

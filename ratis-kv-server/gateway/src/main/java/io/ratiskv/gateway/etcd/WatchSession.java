@@ -249,7 +249,7 @@ final class WatchSession implements RequestListener<WatchRequest>, Watcher.Owner
                 : !buffered.isEmpty() || call.unsentBytes() >= WINDOW_BYTES;
         boolean hasRoom =
                 call.unsentBytes() + bufferedBytes <= UNSENT_BYTES_MAX && (!buffers || call.offerToDrop(dropLater));
-        if (!hasRoom || !call.tryReserve(bytes)) {
+        if (!hasRoom || !call.tryReserveForStream(bytes)) {
             lacksMemory |= hasRoom;
             suspended.add(watcher);
             scheduleResume();

@@ -3,6 +3,7 @@ package io.ratiskv.gateway.rpc;
 import com.google.protobuf.Empty;
 import com.google.protobuf.Message;
 import io.ratiskv.gateway.call.Call;
+import io.ratiskv.gateway.call.Turns;
 import io.vertx.grpc.common.GrpcStatus;
 import java.util.HashMap;
 import java.util.Map;
@@ -62,10 +63,12 @@ public final class Methods {
 
     @SuppressWarnings("unchecked") // requests are parsed with the prototype
     private static <Q> RequestListener<Message> listener(Unary<Q> handler, Call call, ResponseStream out) {
-        return request -> handler.handle((Q) request, call).thenAccept(response -> {
-            out.send(response);
-            out.end();
-        });
+        return request -> handler.handle((Q) request, call)
+                .thenCompose(response -> Turns.respond(call, response.getSerializedSize())
+                        .thenRun(() -> {
+                            out.send(response);
+                            out.end();
+                        }));
     }
 
     private void add(String paths, Method method) {

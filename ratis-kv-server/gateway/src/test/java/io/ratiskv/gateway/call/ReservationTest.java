@@ -93,6 +93,18 @@ class ReservationTest {
         assertThat(watch.offerToDrop(() -> {})).isFalse();
     }
 
+    @Test
+    void the_unread_streams_of_one_connection_leave_half_of_the_memory_to_others() {
+        for (int i = 0; i < 100; i++) {
+            Call stream = calls.of("", "stalled");
+            stream.admitLongLived();
+            stream.tryReserveForStream(MEBIBYTE);
+        }
+
+        assertThat(calls.budget.used()).isEqualTo(9 * MEBIBYTE);
+        assertThat(calls.of("", "other").tryReserveForStream(2 * MEBIBYTE)).isTrue();
+    }
+
     private void end(Call call) {
         calls.disconnect(call);
         calls.runTasks();

@@ -92,6 +92,24 @@ class TurnsTest {
         assertThat(started).containsExactly("a", "b", "c", "d", "small", "medium");
     }
 
+    @Test
+    void the_large_responses_of_a_connection_are_written_one_at_a_time_and_delay_no_other() {
+        List<Call> large =
+                Stream.generate(() -> calls.of("", "shared")).limit(4).toList();
+        List<CompletableFuture<Void>> turns =
+                large.stream().map(call -> Turns.respond(call, 100_000)).toList();
+        assertThat(Turns.respond(calls.of("", "shared"), 100)).isCompleted();
+        assertThat(Turns.respond(calls.of("", "other"), 100_000)).isCompleted();
+
+        calls.disconnect(large.get(1));
+        calls.runTasks();
+        assertThat(turns).map(CompletableFuture::isDone).containsExactly(true, false, false, false);
+
+        calls.disconnect(large.get(0));
+        calls.runTasks();
+        assertThat(turns).map(CompletableFuture::isDone).containsExactly(true, false, true, false);
+    }
+
     private CompletableFuture<RangeResult> serve(Range range) {
         boolean isHeavy = range.keys().start().startsWith(Bytes.of("heavy"));
         boolean hasValues = isHeavy && !range.keysOnly();
