@@ -81,7 +81,23 @@ public final class Turns {
 
     /** Starts the call's write in its turn. */
     public static <T> CompletableFuture<T> write(Call call, int operations, Supplier<CompletableFuture<T>> write) {
-        long bytes = call.requestBytes + operations * OPERATION_BYTES;
+        return inTurn(call, call.requestBytes + operations * OPERATION_BYTES, write);
+    }
+
+    /** Like {@link #write(Call, int, Supplier)}, for a write whose result may be large. See {@link #list}. */
+    public static <T> CompletableFuture<T> write(
+            Call call, int operations, Object request, ToLongFunction<T> size, Supplier<CompletableFuture<T>> write) {
+        Turns turns = call.budget.turns;
+        long estimate = turns.estimate(call, request, turns.largeWrites);
+        long bytes = call.requestBytes + operations * OPERATION_BYTES + estimate;
+        Supplier<CompletableFuture<T>> measured = turns.measured(call, request, turns.largeWrites, size, write);
+        // Unlike a read, a write cannot start again if there is no memory for its result.
+        return estimate < LARGE_BYTES
+                ? inTurn(call, bytes, measured)
+                : call.awaitForRead(estimate).thenCompose(reserved -> inTurn(call, bytes, measured));
+    }
+
+    private static <T> CompletableFuture<T> inTurn(Call call, long bytes, Supplier<CompletableFuture<T>> write) {
         return bytes < LARGE_BYTES
                 ? write.get()
                 : call.budget.turns.largeWrites.run(call, Math.min(bytes, 1 << 20), write);

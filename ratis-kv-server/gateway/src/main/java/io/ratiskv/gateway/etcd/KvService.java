@@ -6,7 +6,6 @@ import io.ratiskv.client.MemberStatus;
 import io.ratiskv.client.Op;
 import io.ratiskv.client.OpResult;
 import io.ratiskv.client.Range;
-import io.ratiskv.client.TxnResult;
 import io.ratiskv.gateway.call.Call;
 import io.ratiskv.gateway.call.Turns;
 import io.ratiskv.gateway.cluster.ClusterView;
@@ -24,6 +23,7 @@ import io.ratiskv.gateway.wire.KvWire.TxnRequest;
 import io.ratiskv.gateway.wire.KvWire.TxnResponse;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 
 /** The service {@code etcdserverpb.KV}. */
 final class KvService {
@@ -70,8 +70,12 @@ final class KvService {
     }
 
     private CompletableFuture<PutResponse> put(PutRequest request, Call call) {
-        return Turns.write(call, 1, () -> call.resume(call.db().put(Operations.put(request))))
-                .thenApply(result -> Results.put(result, cluster.header(result.revision())));
+        Supplier<CompletableFuture<PutResponse>> put =
+                () -> call.resume(call.db().put(Operations.put(request)))
+                        .thenApply(result -> Results.put(result, cluster.header(result.revision())));
+        return request.getPrevKv()
+                ? Turns.write(call, 1, request.getKey(), PutResponse::getSerializedSize, put)
+                : Turns.write(call, 1, put);
     }
 
     private CompletableFuture<DeleteRangeResponse> delete(DeleteRangeRequest request, Call call) {
@@ -83,24 +87,25 @@ final class KvService {
     }
 
     private CompletableFuture<TxnResponse> txn(TxnRequest request, Call call) {
-        return ReadOnlyTxn.of(request)
-                .map(txn -> read(request, txn, call))
-                .orElseGet(() -> write(request, call))
-                .thenApply(result -> Results.txn(request, result, cluster.header(result.revision())));
+        return ReadOnlyTxn.of(request).map(txn -> read(request, txn, call)).orElseGet(() -> write(request, call));
     }
 
-    private CompletableFuture<TxnResult> read(TxnRequest request, ReadOnlyTxn txn, Call call) {
+    private CompletableFuture<TxnResponse> read(TxnRequest request, ReadOnlyTxn txn, Call call) {
         return Operations.checkLength(request, txn.operations(), call)
                 .thenCompose(checked -> ranges.read(txn.ranges(), call, (revision, results) -> {
                     txn.ranges().forEach(range -> requireUncompacted(range.revision()));
                     return ReadOnlyTxn.result(request, revision, results.iterator());
-                }));
+                }))
+                .thenApply(result -> Results.txn(request, result, cluster.header(result.revision())));
     }
 
-    private CompletableFuture<TxnResult> write(TxnRequest request, Call call) {
+    private CompletableFuture<TxnResponse> write(TxnRequest request, Call call) {
         int operations = Math.max(request.getSuccessCount(), request.getFailureCount());
-        return Turns.write(call, operations, () -> call.resume(call.db().txn(Operations.txn(request))))
-                .thenCompose(result -> locks.check(request, result, call).thenApply(checked -> result));
+        Supplier<CompletableFuture<TxnResponse>> txn = () -> call.resume(
+                        call.db().txn(Operations.txn(request)))
+                .thenCompose(result -> locks.check(request, result, call).thenApply(checked -> result))
+                .thenApply(result -> Results.txn(request, result, cluster.header(result.revision())));
+        return Turns.write(call, operations, request, TxnResponse::getSerializedSize, txn);
     }
 
     /**

@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -108,6 +109,24 @@ class TurnsTest {
         calls.disconnect(large.get(0));
         calls.runTasks();
         assertThat(turns).map(CompletableFuture::isDone).containsExactly(true, false, true, false);
+    }
+
+    @Test
+    void small_writes_take_turns_and_reserve_memory_once_their_result_has_been_large() {
+        List<CompletableFuture<Long>> started = new ArrayList<>();
+        Supplier<CompletableFuture<Long>> write = () -> {
+            started.add(started.isEmpty() ? CompletableFuture.completedFuture(1L << 20) : new CompletableFuture<>());
+            return started.get(started.size() - 1);
+        };
+
+        List<CompletableFuture<Long>> results = Stream.generate(
+                        () -> Turns.write(calls.of(""), 1, "txn", size -> size, write))
+                .limit(20)
+                .toList();
+
+        assertThat(results.get(0)).isCompleted();
+        assertThat(started).hasSize(1 + 4);
+        assertThat(calls.budget.used()).isEqualTo(calls.budget.largeLimit());
     }
 
     private CompletableFuture<RangeResult> serve(Range range) {
