@@ -108,7 +108,7 @@ public final class Budget {
     private <T> CompletableFuture<T> run(
             Call call, long units, Duration wait, int waits, Supplier<CompletableFuture<T>> work) {
         return take(call, units, wait, waits)
-                .thenCompose(taken -> CompletableFuture.completedFuture(taken)
+                .thenCompose(taken -> CompletableFuture.completedFuture(null)
                         .thenCompose(any -> call.resume(work.get()))
                         .whenComplete((result, failure) -> {
                             successes.addAndGet(failure == null ? 1 : 0);

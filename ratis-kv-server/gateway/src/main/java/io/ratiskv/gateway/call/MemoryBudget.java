@@ -1,6 +1,7 @@
 package io.ratiskv.gateway.call;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -66,7 +67,7 @@ public final class MemoryBudget {
     }
 
     private void drop() {
-        for (Runnable release : droppable) {
+        for (Runnable release : List.copyOf(droppable)) {
             if (droppable.remove(release)) {
                 release.run();
             }
