@@ -166,7 +166,8 @@ public interface Admin {
     /**
      * Closes a session and discards its stored responses. No write is applied twice: those whose responses its client
      * still lacks have the outcome {@link Outcome#UNKNOWN} for good, and its next write opens a new session. Its leases
-     * are not affected. Only administrators may close the sessions of other users.
+     * are not affected. A client that another has fenced, and that has not noticed it yet, can take the identity back.
+     * Only administrators may close the sessions of other users.
      *
      * <p>The call makes two requests, each with the client's deadline. It is idempotent, and can be repeated after an
      * {@link UnavailableException} with the outcome {@code UNKNOWN}.

@@ -105,9 +105,9 @@ public interface KvClient extends Kv, AutoCloseable {
      * The call opens the session if necessary.
      *
      * <p>The cluster stores the responses to all these writes in limited space, the session's window (4,096 responses
-     * by default). Once half of the window is used, the client resolves the oldest writes automatically, as
-     * {@link #resolve} does, keeps the latest 4,096 results in memory, and lets the cluster discard them. Beyond 4,096
-     * ids, the oldest are dropped as if they had been abandoned.
+     * by default). Once half of the window is used, or the session stores 4 MiB, the client resolves the oldest writes
+     * automatically, as {@link #resolve} does, keeps the latest 4,096 results in memory, and lets the cluster discard
+     * them. Beyond 4,096 ids, the oldest are dropped as if they had been abandoned.
      */
     List<RequestId> unresolved();
 

@@ -5,9 +5,11 @@ import static io.ratiskv.client.TestClients.untimed;
 import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.ratiskv.client.fake.FakeMember.Action;
 import io.ratiskv.client.fake.SteppedTime;
+import io.ratiskv.protocol.Error;
 import io.ratiskv.protocol.ErrorCode;
 import io.ratiskv.protocol.Request;
 import io.ratiskv.protocol.Request.BodyCase;
@@ -128,6 +130,65 @@ class FullSessionTest extends SessionFixture {
 
             assertThat(db.get("blocked").orElseThrow().version()).isEqualTo(1);
             assertThat(db.resolve(unknown).outcome()).isEqualTo(Outcome.NOT_APPLIED);
+        }
+    }
+
+    @Test
+    void a_limit_that_other_sessions_have_reached_leaves_an_unresolved_write_to_a_successor() {
+        RequestId unknown;
+        try (KvClient db = open("i")) {
+            unknown = unknownPut(db, Action.LOSE_ANSWER);
+            Error.Builder ofCluster =
+                    Error.newBuilder().setCode(ErrorCode.SESSION_WINDOW_FULL).setLimit(256 << 20);
+            member.next(BodyCase.TXN, Action.error(ofCluster));
+
+            write(db.async(), "refused once").join();
+
+            assertThat(member.seen(BodyCase.RESOLVE)).isEmpty();
+        }
+
+        try (KvClient successor = open("i")) {
+            assertThat(successor.unresolved()).contains(unknown);
+        }
+    }
+
+    @Test
+    void a_successor_settles_all_inherited_writes_of_a_full_session_after_one_refusal() {
+        store.sessions().windowBytes(Long.MAX_VALUE);
+        try (KvClient db = open("i")) {
+            db.put("session", "open");
+            sendTogether(db, db.async(), 20).forEach(CompletableFuture::join);
+        }
+        store.sessions().windowBytes(1_000);
+        SteppedTime time = SteppedTime.stopped();
+        try (KvClient db = stepped(untimed(member).identity("i"), time)) {
+            CompletableFuture<TxnResult> first = write(db.async(), "first");
+            CompletableFuture<TxnResult> second = write(db.async(), "second");
+
+            await().until(() -> member.seen(BodyCase.RESOLVE).size() >= 20);
+
+            time.start();
+            assertThat(CompletableFuture.allOf(first, second)).succeedsWithin(TIMEOUT);
+        }
+    }
+
+    @Test
+    void a_write_that_the_client_is_resolving_in_order_to_send_it_again_is_not_listed_as_unresolved() {
+        try (KvClient db = untimed(member).build()) {
+            AtomicReference<List<RequestId>> listed = new AtomicReference<>();
+            AtomicReference<Request> lost = new AtomicReference<>();
+            member.script(request -> {
+                if (writes(request, "oldest") && lost.compareAndSet(null, request)) {
+                    return afterLaterWrite(db, Action.error(ErrorCode.OUTCOME_UNKNOWN));
+                } else if (request.hasResolve()) {
+                    listed.set(db.unresolved());
+                }
+                return Action.SERVE;
+            });
+
+            write(db.async(), "oldest").join();
+
+            assertThat(listed.get()).isEmpty();
         }
     }
 

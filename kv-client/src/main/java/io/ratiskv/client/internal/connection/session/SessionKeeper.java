@@ -294,11 +294,18 @@ public final class SessionKeeper {
                 write.send(through, new RequestId(identity, through.id(), through.incarnation(), sequence));
             }
         }
-        // The other half remains for the writes that continue while the oldest one is resolved.
-        if (through.sequences().retained() >= through.window() / 2
+        // An unresolved write keeps all later responses from being confirmed. The other half of the window remains for
+        // the writes that continue while the oldest one is resolved.
+        if ((through.sequences().retained() >= through.window() / 2 || hasFilled(through))
                 && unresolved.oldestHeld(through).isPresent()) {
             resolver.get().settleOldest();
         }
+    }
+
+    /** Whether the session has reached its own limit, and not one that it shares with others. */
+    private boolean hasFilled(Session through) {
+        Failure full = windowFull;
+        return full != null && full.error() != null && full.error().getLimit() <= through.window();
     }
 
     private boolean isCurrent(Session other) {
@@ -488,7 +495,11 @@ public final class SessionKeeper {
     private void noRoom(Write write, Session through, RequestId id, Failure failure) {
         Failure full = new Failure(
                 "the cluster has no room for the response", failure.error(), false, false, failure.tried(), null);
+        boolean isFirst = windowFull == null;
         windowFull = full;
+        if (isFirst) {
+            drain(waiting).forEach(this::enqueue);
+        }
         write.refused(full);
         inFlightMax = inFlight;
         if (!backingOff) {
@@ -504,17 +515,17 @@ public final class SessionKeeper {
         } else {
             through.sequences().answered(id.sequence());
             requeue(write);
-            // A write with an unknown outcome may be what keeps the responses from being confirmed.
-            resolver.get().settleOldest();
         }
     }
 
     /** An earlier attempt may still arrive. Resolving finds its response, or makes sure that it will be refused. */
     private void requeueOnceFenced(Write write, RequestId id, Failure failure) {
         remember(id);
+        unresolved.running.add(id);
         Call<Resolution> call = new Call<>();
         write.awaits(call);
         call.whenComplete((found, unresolvable) -> {
+            unresolved.running.remove(id);
             if (found == null || found.outcome() == Outcome.UNKNOWN) {
                 write.fail(Errors.ofWrite(failure, write.request(), id));
             } else if (found.answer().isPresent()) {

@@ -4,6 +4,7 @@ import io.ratiskv.client.Outcome;
 import io.ratiskv.client.RequestId;
 import io.ratiskv.client.Resolution;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -21,6 +22,9 @@ import org.jspecify.annotations.Nullable;
 public final class UnresolvedWrites {
     /** The maximum number of each. Beyond it the oldest are dropped. */
     static final int REMEMBERED_MAX = 4_096;
+
+    /** Those whose calls have not ended, and resolve them. The application must not act on their outcome. */
+    final Set<RequestId> running = new HashSet<>();
 
     private final Set<RequestId> ids = new LinkedHashSet<>();
     private final Map<RequestId, Resolution> found = new LinkedHashMap<>();
@@ -59,7 +63,7 @@ public final class UnresolvedWrites {
     }
 
     public List<RequestId> all() {
-        return List.copyOf(ids);
+        return ids.stream().filter(id -> !running.contains(id)).toList();
     }
 
     Optional<RequestId> oldest() {
@@ -69,7 +73,7 @@ public final class UnresolvedWrites {
     /** Returns the oldest write whose response the session must still store. */
     Optional<RequestId> oldestHeld(Session session) {
         return ids.stream()
-                .filter(id -> id.sessionId() == session.id() && !found.containsKey(id))
+                .filter(id -> id.sessionId() == session.id() && !found.containsKey(id) && !running.contains(id))
                 .findFirst();
     }
 
