@@ -132,8 +132,7 @@ public final class MoneyRun implements AutoCloseable {
             long seed,
             Sabotage sabotage,
             Optional<Distribution> oldBuild) {
-        private FrontEnd.Kind kindOf(String service, long lastedNanos) {
-            boolean isExchanged = lastedNanos > lasting.toNanos() / 2;
+        private FrontEnd.Kind kindOf(String service, boolean isExchanged) {
             return service.equals(Transfer.A) == isExchanged ? released() : FrontEnd.Kind.JTA;
         }
 
@@ -209,7 +208,7 @@ public final class MoneyRun implements AutoCloseable {
                     name,
                     plan.databases(),
                     cluster.directory().toAbsolutePath(),
-                    plan.kindOf(name, 0),
+                    plan.kindOf(name, false),
                     true,
                     cluster.endpoints(),
                     ports.get(0),
@@ -296,11 +295,15 @@ public final class MoneyRun implements AutoCloseable {
         long nextFault = begun + plan.interval().toNanos();
         long doneBefore = 0;
         long resumeNanos = 0;
+        boolean isExchanged = false;
         while (isAnyAddressStale() || !isEnough(System.nanoTime() - begun)) {
             for (ReplicatedDatabase database : replicated) {
                 database.updateAddressIfDue();
             }
-            services.forEach((name, service) -> service.restartAs(plan.kindOf(name, System.nanoTime() - begun)));
+            if (!isExchanged && isHalfDone(System.nanoTime() - begun)) {
+                isExchanged = true;
+                services.forEach((name, service) -> service.restartAs(plan.kindOf(name, true)));
+            }
             services.values().forEach(MoneyProcess::keepAlive);
             if (!root.isStopped()) {
                 resumeNanos = System.nanoTime() + STOPPED.toNanos();
@@ -329,6 +332,13 @@ public final class MoneyRun implements AutoCloseable {
             TimeUnit.MILLISECONDS.sleep(TICK_MILLIS);
         }
         return Duration.ofNanos(System.nanoTime() - begun);
+    }
+
+    /** The services exchange their front ends once, so the first pair must have committed by then. */
+    private boolean isHalfDone(long lastedNanos) {
+        return lastedNanos > plan.lasting().toNanos() / 2
+                && (plan.sabotage() != Sabotage.NONE
+                        || !missingPairs().contains(MoneyProcess.pair(FrontEnd.Kind.JTA, plan.released())));
     }
 
     private boolean isAnyAddressStale() {
