@@ -10,8 +10,11 @@ import java.util.function.Function;
  * <p>Thread: the call's event loop.
  */
 public final class Reservation {
-    /** Only a result that grows meanwhile, or exceeds half of the budget, needs more than two. */
-    private static final int ATTEMPTS_MAX = 4;
+    /** Only a result that grows meanwhile, or exceeds half of the budget, needs more than three. */
+    private static final int ATTEMPTS_MAX = 5;
+
+    /** At first, the worst case of an incomplete result is so many times the part that is known. */
+    private static final int GROWTH_MAX = 16;
 
     private final Call call;
     private final int attempt;
@@ -35,7 +38,7 @@ public final class Reservation {
     private <T> CompletableFuture<T> run(Function<Reservation, CompletableFuture<T>> read) {
         return read.apply(this)
                 .whenComplete((result, failure) -> call.releaseForRead(failure == null ? held - needed : held))
-                .exceptionallyCompose(failure -> worstCase == 0 || attempt == ATTEMPTS_MAX
+                .exceptionallyCompose(failure -> worstCase == 0 || attempt == ATTEMPTS_MAX || call.isEnded()
                         ? CompletableFuture.failedFuture(failure)
                         : call.awaitForRead(worstCase)
                                 .thenCompose(granted -> new Reservation(call, attempt + 1, worstCase).run(read)));
@@ -44,6 +47,20 @@ public final class Reservation {
     /** Returns the bytes of the result so far. */
     public long needed() {
         return needed;
+    }
+
+    /**
+     * Releases a large part of the result, which will be read again, and returns whether it did. A read that has waited
+     * for its memory keeps it.
+     */
+    public boolean tryRemove(long bytes) {
+        if (attempt > 1 || bytes <= MemoryBudget.SMALL_BYTES) {
+            return false;
+        }
+        needed -= bytes;
+        held -= bytes;
+        call.releaseForRead(bytes);
+        return true;
     }
 
     /**
@@ -56,7 +73,8 @@ public final class Reservation {
         needed += bytes;
         if (worstCase > 0 || (needed > held && !call.tryReserveForRead(needed - held, attempt > 1))) {
             // Only one read at a time gets half of the budget, so it usually finds room to grow beyond that.
-            worstCase = isLast ? needed : Math.max(needed, call.budget.limit() / 2);
+            long half = call.budget.limit() / 2;
+            worstCase = isLast ? needed : Math.max(needed, attempt == 1 ? Math.min(half, GROWTH_MAX * needed) : half);
             throw call.busy();
         }
         held = Math.max(held, needed);

@@ -7,6 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLongArray;
@@ -34,6 +35,10 @@ public final class Turns {
     private static final int LARGE_BYTES = 32 << 10;
 
     private static final int LARGE_PAGE_BYTES = 256 << 10;
+
+    /** No estimate exceeds a budget, which could then never serve it. */
+    private static final int ESTIMATE_MAX = 4 << 20;
+
     private static final int SCANS_MAX = 4;
     private static final int SIZES_BITS = 14;
 
@@ -42,10 +47,13 @@ public final class Turns {
 
     private final Budget scans = new Budget("scans", SCANS_MAX);
     private final Budget largePages = new Budget("large range reads", 3);
-    private final Budget largeValues = new Budget("reads of large values", RESULT_BYTES_MAX / 2);
+    private final Budget largeValues = new Budget("reads of large values", ESTIMATE_MAX);
+
+    /** Apart, because a new key of a connection that reads large values may well be small. */
+    private final Budget newValues = new Budget("reads of new values", ESTIMATE_MAX);
 
     /** A client keeps its writes in order, so a small write can overtake only those that wait here. */
-    private final Budget largeWrites = new Budget("large writes", 4 << 20);
+    private final Budget largeWrites = new Budget("large writes", 2 << 20);
 
     /** The sizes of recent results, each below the hash of its request. A collision only spoils an estimate. */
     private final AtomicLongArray sizes = new AtomicLongArray(1 << SIZES_BITS);
@@ -88,7 +96,7 @@ public final class Turns {
     public static <T> CompletableFuture<T> write(
             Call call, int operations, Object request, ToLongFunction<T> size, Supplier<CompletableFuture<T>> write) {
         Turns turns = call.budget.turns;
-        long estimate = turns.estimate(call, request, turns.largeWrites);
+        long estimate = turns.lastSize(request.hashCode()).orElse(0);
         long bytes = call.requestBytes + operations * OPERATION_BYTES + estimate;
         Supplier<CompletableFuture<T>> measured = turns.measured(call, request, turns.largeWrites, size, write);
         // Unlike a read, a write cannot start again if there is no memory for its result.
@@ -100,7 +108,7 @@ public final class Turns {
     private static <T> CompletableFuture<T> inTurn(Call call, long bytes, Supplier<CompletableFuture<T>> write) {
         return bytes < LARGE_BYTES
                 ? write.get()
-                : call.budget.turns.largeWrites.run(call, Math.min(bytes, 1 << 20), write);
+                : call.budget.turns.largeWrites.run(call, Math.min(bytes, 512 << 10), write);
     }
 
     /** Reads a key, or a whole range, with one request. */
@@ -124,6 +132,11 @@ public final class Turns {
                 : turns.largePages.run(call, 1, page);
     }
 
+    /** Returns whether a scan of many keys would have to wait. */
+    public static boolean areScansBusy(Call call) {
+        return call.budget.turns.scans.used() >= SCANS_MAX;
+    }
+
     /** Returns the memory that the entries take. */
     public static long size(RangeResult result) {
         long bytes = 0;
@@ -144,7 +157,9 @@ public final class Turns {
         if (range.keys().isSingleKey()) {
             long estimate = estimate(call, request, largeValues);
             Supplier<CompletableFuture<RangeResult>> get = measured(call, request, largeValues, Turns::size, read);
-            return estimate < LARGE_BYTES ? get.get() : largeValues.run(call, estimate, get);
+            return estimate < LARGE_BYTES
+                    ? get.get()
+                    : (lastSize(request.hashCode()).isPresent() ? largeValues : newValues).run(call, estimate, get);
         }
         if (!range.countOnly()
                 && !range.wantsCount()
@@ -154,7 +169,7 @@ public final class Turns {
         }
         Supplier<CompletableFuture<RangeResult>> scan =
                 () -> scans.run(call, 1, range.countOnly() ? read : () -> pages.run(call, 1, read));
-        if (scans.used() < SCANS_MAX) {
+        if (!areScansBusy(call)) {
             return scan.get();
         }
         // A scan of no more keys than a page has is light.
@@ -166,20 +181,19 @@ public final class Turns {
 
     /** Returns the size of the last result of this request, or else that of its kind on this connection, or 0. */
     private long estimate(Call call, Object request, Budget kind) {
-        for (int hash : new int[] {request.hashCode(), Objects.hash(call.connection(), kind)}) {
-            long known = sizes.get(index(hash));
-            if ((int) (known >> Integer.SIZE) == hash) {
-                return (int) known;
-            }
-        }
-        return 0;
+        return lastSize(request.hashCode())
+                .orElseGet(() -> lastSize(Objects.hash(call.connection(), kind)).orElse(0));
+    }
+
+    private OptionalInt lastSize(int hash) {
+        long known = sizes.get(index(hash));
+        return (int) (known >> Integer.SIZE) == hash ? OptionalInt.of((int) known) : OptionalInt.empty();
     }
 
     private <T> Supplier<CompletableFuture<T>> measured(
             Call call, Object request, Budget kind, ToLongFunction<T> size, Supplier<CompletableFuture<T>> read) {
         return () -> call.resume(read.get()).thenApply(result -> {
-            // No estimate exceeds a budget, which could then never serve it.
-            long bytes = Math.min(size.applyAsLong(result), RESULT_BYTES_MAX / 2);
+            long bytes = Math.min(size.applyAsLong(result), ESTIMATE_MAX);
             for (int hash : new int[] {request.hashCode(), Objects.hash(call.connection(), kind)}) {
                 sizes.set(index(hash), (long) hash << Integer.SIZE | bytes);
             }

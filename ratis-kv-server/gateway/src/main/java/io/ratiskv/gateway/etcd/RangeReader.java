@@ -135,7 +135,10 @@ final class RangeReader {
             if (range.revision() > latest) {
                 throw EtcdError.FUTURE_REVISION.exception();
             }
-            return range(range.revision() == 0 ? range.atRevision(latest) : range, isLast);
+            return range(
+                    fixedAt(range.revision() == 0 ? latest : range.revision(), range)
+                            .minRevision(latest),
+                    isLast);
         }
 
         CompletableFuture<RangeResult> range(Range range, boolean isLast) {
@@ -144,7 +147,7 @@ final class RangeReader {
                     && range.order().by() == Range.SortBy.KEY
                     && !range.keys().isSingleKey();
             return isPage
-                    ? entries(uncounted(range), isLast).thenCompose(page -> counted(range, page))
+                    ? entries(uncounted(range), isLast).thenCompose(page -> counted(range, page, isLast))
                     : entries(range, isLast);
         }
 
@@ -173,32 +176,51 @@ final class RangeReader {
             return result;
         }
 
-        /** Adds the count of the whole range to a page, and remembers it for the pages that follow. */
-        private CompletableFuture<RangeResult> counted(Range range, RangeResult page) {
-            List<KeyValue> entries = page.entries();
-            KeyRange keys = range.keys();
-            boolean hasAll = !Turns.isFiltered(range);
-            Snapshot snapshot = new Snapshot(new WeakReference<>(client), history, page.revision());
-            CompletableFuture<Long> counted = hasAll && !page.more()
-                    ? CompletableFuture.completedFuture((long) entries.size())
-                    : count(snapshot, keys);
-            return counted.thenApply(count -> {
-                if (page.more()) {
-                    counts.add(new Count(snapshot, keys, count));
-                }
-                if (page.more() && hasAll) {
-                    Bytes last = entries.get(entries.size() - 1).key();
-                    KeyRange rest = range.order().descending() ? keys.below(last) : keys.atOrAbove(last.next());
-                    counts.add(new Count(snapshot, rest, count - entries.size()));
-                }
-                return new RangeResult(
-                        page.revision(), entries, page.more(), page.nextKey(), OptionalLong.of(count), page.age());
-            });
+        /** Adds the count of the whole range to a page. */
+        private CompletableFuture<RangeResult> counted(Range range, RangeResult page, boolean isLast) {
+            if (!page.more() && !Turns.isFiltered(range)) {
+                return CompletableFuture.completedFuture(
+                        withCount(range, page, page.entries().size()));
+            }
+            boolean mayWait = Turns.areScansBusy(call);
+            CompletableFuture<Long> counted = count(snapshot(page), range);
+            if (counted.isDone() || !mayWait || !memory.tryRemove(Turns.size(page))) {
+                return counted.thenApply(count -> withCount(range, page, count));
+            }
+            Range again = fixedAt(page.revision(), uncounted(range));
+            return counted.thenCompose(
+                    count -> entries(again, isLast).thenApply(same -> withCount(range, same, count)));
         }
 
-        /** Scans only the keys by which the range differs from an earlier one, which are those of one page. */
-        private CompletableFuture<Long> count(Snapshot snapshot, KeyRange keys) {
-            Count known = counts.enclosing(snapshot, keys).orElse(null);
+        /** Also remembers the count for the pages that follow. */
+        private RangeResult withCount(Range range, RangeResult page, long count) {
+            List<KeyValue> entries = page.entries();
+            KeyRange keys = range.keys();
+            if (page.more()) {
+                counts.add(new Count(snapshot(page), keys, count));
+            }
+            if (page.more() && !Turns.isFiltered(range)) {
+                Bytes last = entries.get(entries.size() - 1).key();
+                KeyRange rest = range.order().descending() ? keys.below(last) : keys.atOrAbove(last.next());
+                counts.add(new Count(snapshot(page), rest, count - entries.size()));
+            }
+            return new RangeResult(
+                    page.revision(), entries, page.more(), page.nextKey(), OptionalLong.of(count), page.age());
+        }
+
+        private Snapshot snapshot(RangeResult page) {
+            return new Snapshot(new WeakReference<>(client), history, page.revision());
+        }
+
+        /**
+         * Scans only the keys by which the range differs from an earlier one. Those are the keys of one page if it
+         * names its revision, as a later page does. Otherwise they may be far more than its own.
+         */
+        private CompletableFuture<Long> count(Snapshot snapshot, Range range) {
+            KeyRange keys = range.keys();
+            Count known = counts.enclosing(snapshot, keys)
+                    .filter(found -> range.revision() > 0 || found.keys().equals(keys))
+                    .orElse(null);
             if (known == null) {
                 return scanCount(snapshot, keys);
             } else if (known.keys().equals(keys)) {

@@ -24,7 +24,7 @@ import java.util.function.Consumer;
 
 /** Authenticated calls without connections. The test's thread is their event loop, and only it expires timers. */
 public final class FakeCalls {
-    final MemoryBudget budget = new MemoryBudget(16 << 20);
+    public final MemoryBudget budget = new MemoryBudget(16 << 20);
     private final Queue<Handler<?>> tasks = new ConcurrentLinkedQueue<>();
     private final IdentityHashMap<HttpServerResponse, Handler<?>> closeHandlers = new IdentityHashMap<>();
     private final IdentityHashMap<Caller, Object> whenInvalid = new IdentityHashMap<>();

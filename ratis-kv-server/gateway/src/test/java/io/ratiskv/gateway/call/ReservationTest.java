@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -103,6 +104,31 @@ class ReservationTest {
 
         assertThat(calls.budget.used()).isEqualTo(9 * MEBIBYTE);
         assertThat(calls.of("", "other").tryReserveForStream(2 * MEBIBYTE)).isTrue();
+    }
+
+    @Test
+    void a_read_whose_caller_has_gone_makes_nobody_drop_anything() {
+        AtomicBoolean dropped = new AtomicBoolean();
+        calls.of("eve").offerToDrop(() -> dropped.set(true));
+        Call gone = calls.of("ann");
+        end(gone);
+
+        assertThat(read(gone, MEBIBYTE, MEBIBYTE)).isCompletedExceptionally();
+
+        assertThat(dropped).isFalse();
+    }
+
+    @Test
+    void a_read_of_small_parts_does_not_wait_for_half_of_the_memory() {
+        read(calls.of("eve"), 10 * MEBIBYTE);
+        Call other = calls.of("bob");
+        read(other, 4 * MEBIBYTE);
+        CompletableFuture<String> txn = read(calls.of("ann"), 100_000, 100_000, 100_000);
+        assertThat(txn).isNotDone();
+
+        end(other);
+
+        assertThat(txn).isCompleted();
     }
 
     private void end(Call call) {

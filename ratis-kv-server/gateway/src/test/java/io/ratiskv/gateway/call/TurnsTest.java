@@ -46,7 +46,7 @@ class TurnsTest {
                         .forEach(connection -> assertThat(Turns.range(calls.of("", connection), range))
                                 .isNotDone()));
 
-        assertThat(unanswered).as("4 scans, 3 pages and 8 MiB of values").hasSize(4 + 3 + 8);
+        assertThat(unanswered).as("4 scans, 3 pages and 4 MiB of values").hasSize(4 + 3 + 4);
         assertThat(Stream.of(Range.key("light"), LIGHT, LIGHT.withCountOnly(), LIGHT.modifiedBetween(1, 2)))
                 .allSatisfy(
                         range -> assertThat(Turns.range(calls.of(""), range)).isCompleted());
@@ -62,7 +62,18 @@ class TurnsTest {
                 .forEach(i -> assertThat(Turns.range(calls.of("", "shared"), Range.key("heavy" + i)))
                         .isNotDone());
 
-        assertThat(unanswered).hasSize(8);
+        assertThat(unanswered).hasSize(4);
+        assertThat(Turns.range(calls.of("", "shared"), Range.key("light"))).isCompleted();
+    }
+
+    @Test
+    void a_new_key_does_not_wait_for_the_known_large_values_of_its_connection() {
+        Turns.range(calls.of("", "shared"), Range.key("heavy")).join();
+        busy = true;
+        IntStream.range(0, 20)
+                .forEach(i -> assertThat(Turns.range(calls.of("", "shared"), Range.key("heavy")))
+                        .isNotDone());
+
         assertThat(Turns.range(calls.of("", "shared"), Range.key("light"))).isCompleted();
     }
 

@@ -39,6 +39,7 @@ class RangeReaderTest {
     private final FakeCalls calls = new FakeCalls(client());
     private List<KeyValue> stored = keys(KEYS);
     private Consumer<Range> beforeRead = range -> {};
+    private CompletableFuture<?> countsStart = CompletableFuture.completedFuture(null);
     private long revision = 10;
     private long history;
     private long scanned;
@@ -109,7 +110,34 @@ class RangeReaderTest {
             }
         };
 
-        assertThat(read(LIST.atOrAbove(key(30))).count()).hasValue(KEYS - 30);
+        assertThat(read(LIST.atOrAbove(key(30)).atRevision(revision)).count()).hasValue(KEYS - 30);
+    }
+
+    @Test
+    void a_new_list_near_the_end_of_a_counted_range_scans_only_its_own_keys() {
+        read(LIST);
+        scanned = 0;
+
+        assertThat(read(LIST.atOrAbove(key(KEYS - 30))).count()).hasValue(30);
+
+        assertThat(scanned).isLessThan(60);
+    }
+
+    @Test
+    void a_large_page_holds_no_memory_while_its_count_waits_for_a_turn() {
+        countsStart = new CompletableFuture<>();
+        List<CompletableFuture<RangeResult>> lists = IntStream.range(0, 10)
+                .mapToObj(i -> reader.read(LIST.limit(100), calls.of("ann")))
+                .toList();
+        assertThat(calls.budget.used()).as("the pages of four counts").isEqualTo(4 * 100 * 205);
+
+        countsStart.complete(null);
+        calls.runTasks();
+
+        assertThat(lists)
+                .allSatisfy(list -> assertThat(list)
+                        .isCompletedWithValueMatching(page ->
+                                page.entries().size() == 100 && page.count().orElseThrow() == KEYS));
     }
 
     @Test
@@ -173,10 +201,12 @@ class RangeReaderTest {
     }
 
     private KvClient client() {
-        AsyncKvClient async = FakeCalls.fake(
-                AsyncKvClient.class,
-                (self, method, arguments) ->
-                        CompletableFuture.completedFuture((Range) arguments[0]).thenApply(this::serve));
+        AsyncKvClient async = FakeCalls.fake(AsyncKvClient.class, (self, method, arguments) -> {
+            Range range = (Range) arguments[0];
+            Range limited = method.getName().equals("page") && range.limit() == 0 ? range.limit(128) : range;
+            return (range.countOnly() ? countsStart : CompletableFuture.completedFuture(null))
+                    .thenApply(any -> serve(limited));
+        });
         return FakeCalls.fake(
                 KvClient.class, (self, method, arguments) -> method.getName().equals("async") ? async : history);
     }
