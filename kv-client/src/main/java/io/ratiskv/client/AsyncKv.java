@@ -99,6 +99,15 @@ public interface AsyncKv {
         return last.thenApply(done -> List.copyOf(results));
     }
 
+    /**
+     * Like {@link #ranges}, but makes one request, and returns the results of the leading ranges that it has served:
+     * that of the first range, and up to about 1 MiB in all. A caller can thus limit its memory for a long list.
+     */
+    default CompletableFuture<List<RangeResult>> leadingRanges(List<Range> ranges) {
+        ManyReads.requireOneSnapshot(ranges);
+        return ranges(ranges.subList(0, Math.min(1, ranges.size())));
+    }
+
     /** See {@link Kv#range}. */
     CompletableFuture<RangeResult> range(Range range);
 

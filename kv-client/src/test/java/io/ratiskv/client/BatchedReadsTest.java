@@ -63,6 +63,16 @@ class BatchedReadsTest {
     }
 
     @Test
+    void leading_ranges_are_those_that_one_request_serves() {
+        List<Range> ranges = fill(40).stream().map(Range::key).toList();
+        store.serveFurther(7);
+
+        assertThat(db.async().leadingRanges(ranges).join()).hasSize(8);
+        assertThat(db.async().leadingRanges(List.of()).join()).isEmpty();
+        assertThat(requests()).isEqualTo(1);
+    }
+
+    @Test
     void what_the_member_omits_or_the_client_cannot_accept_is_read_at_the_same_revision() {
         List<String> keys = fill(40);
         try (KvClient narrow = client().inFlightMax(4).rangeBytesMax(1_024).build()) {

@@ -46,6 +46,7 @@ import io.ratiskv.client.internal.codec.LeaseRpcs;
 import io.ratiskv.client.internal.kv.AsyncTransaction;
 import io.ratiskv.client.internal.kv.BatchRead;
 import io.ratiskv.client.internal.lease.ClientLeases;
+import io.ratiskv.client.internal.local.ManyReads;
 import io.ratiskv.client.internal.local.PageSize;
 import io.ratiskv.client.internal.local.QueueBounds;
 import io.ratiskv.client.internal.queue.ClientAsyncQueues;
@@ -129,6 +130,14 @@ final class AsyncClient implements AsyncKvClient {
     @Override
     public CompletableFuture<List<RangeResult>> ranges(List<Range> ranges) {
         return new BatchRead(cluster, options.inCallersTrace(), ranges, List.of()).start();
+    }
+
+    @Override
+    public CompletableFuture<List<RangeResult>> leadingRanges(List<Range> ranges) {
+        ManyReads.requireOneSnapshot(ranges);
+        int first = Math.min(1, ranges.size());
+        List<Range> rest = ranges.subList(first, ranges.size());
+        return new BatchRead(cluster, options.inCallersTrace(), ranges.subList(0, first), rest).start();
     }
 
     @Override

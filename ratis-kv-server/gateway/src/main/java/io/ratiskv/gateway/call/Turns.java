@@ -121,6 +121,26 @@ public final class Turns {
         return call.budget.turns.read(call, range, () -> call.db().page(range));
     }
 
+    /** Reads the leading ranges that one request serves. */
+    public static CompletableFuture<List<RangeResult>> batch(Call call, List<Range> ranges) {
+        Turns turns = call.budget.turns;
+        Supplier<CompletableFuture<List<RangeResult>>> read = () -> call.db().leadingRanges(ranges);
+        if (ranges.stream().anyMatch(Turns::isScan)) {
+            return turns.scans.run(call, 1, () -> turns.pages.run(call, 1, read));
+        }
+        Object request = ranges.stream().map(Range::keys).toList();
+        return list(call, request, all -> all.stream().mapToLong(Turns::size).sum(), read);
+    }
+
+    /** Returns whether the member may have to read far more keys than it returns. */
+    public static boolean isScan(Range range) {
+        return !range.keys().isSingleKey()
+                && (range.countOnly()
+                        || range.wantsCount()
+                        || isFiltered(range)
+                        || range.order().by() != Range.SortBy.KEY);
+    }
+
     /** @param request equal for reads whose results probably have the same size */
     public static <T> CompletableFuture<T> list(
             Call call, Object request, ToLongFunction<T> size, Supplier<CompletableFuture<T>> read) {
@@ -161,10 +181,7 @@ public final class Turns {
                     ? get.get()
                     : (lastSize(request.hashCode()).isPresent() ? largeValues : newValues).run(call, estimate, get);
         }
-        if (!range.countOnly()
-                && !range.wantsCount()
-                && !isFiltered(range)
-                && range.order().by() == Range.SortBy.KEY) {
+        if (!isScan(range)) {
             return list(call, request, Turns::size, read);
         }
         Supplier<CompletableFuture<RangeResult>> scan =

@@ -3,6 +3,7 @@ package io.ratiskv.gateway.etcd;
 import io.ratiskv.client.Bytes;
 import io.ratiskv.client.KeyRange;
 import io.ratiskv.client.KvClient;
+import io.ratiskv.client.Range;
 import java.lang.ref.WeakReference;
 import java.util.ArrayDeque;
 import java.util.Comparator;
@@ -26,7 +27,8 @@ final class RangeCounts {
         }
     }
 
-    record Count(Snapshot snapshot, KeyRange keys, long count) {
+    /** @param isRest whether the keys are those that follow a page */
+    record Count(Snapshot snapshot, KeyRange keys, long count, boolean isRest) {
         /** Returns the keys that this count has besides those of a range that it encloses, if they differ. */
         KeyRange without(KeyRange inner) {
             return keys.end().equals(inner.end())
@@ -54,6 +56,15 @@ final class RangeCounts {
         return counts.stream()
                 .filter(known -> known.snapshot.isSame(snapshot) && known.encloses(keys))
                 .min(Comparator.comparingLong(Count::count).thenComparing(known -> !known.keys.equals(keys)));
+    }
+
+    /** Returns whether an earlier count may serve the range, whose revision need not be known yet. */
+    synchronized boolean mayHave(KvClient client, Range range) {
+        return counts.stream()
+                .anyMatch(known -> known.snapshot.client.refersTo(client)
+                        && (range.revision() > 0
+                                ? known.snapshot.revision == range.revision() && known.encloses(range.keys())
+                                : known.isRest && known.keys.equals(range.keys())));
     }
 
     synchronized void add(Count count) {

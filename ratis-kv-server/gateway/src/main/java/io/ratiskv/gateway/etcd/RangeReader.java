@@ -28,6 +28,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 
 /**
  * Reads ranges within the gateway's memory budget. A range in key order is read in pages at one revision, and each page
@@ -39,9 +40,6 @@ final class RangeReader {
 
     /** More than the request of a range holds of the budget, with its two keys. */
     private static final int REQUEST_BYTES_MAX = 64 << 10;
-
-    /** How many ranges of one transaction are read at a time. */
-    private static final int CONCURRENT_MAX = 8;
 
     private final RangeCounts counts = new RangeCounts();
     private final ClusterView cluster;
@@ -109,36 +107,47 @@ final class RangeReader {
 
         <T> CompletableFuture<T> ranges(List<Range> ranges, BiFunction<Long, List<RangeResult>, T> combine) {
             Range first = ranges.get(0);
-            boolean givesRevision = first.revision() == 0;
-            Range latest =
-                    givesRevision ? first : Range.key(first.keys().start()).withKeysOnly();
-            return range(latest, ranges.size() == 1).thenCompose(head -> {
-                List<CompletableFuture<RangeResult>> reads = new ArrayList<>();
-                CompletableFuture<RangeResult> begun = CompletableFuture.completedFuture(head);
-                for (Range range : ranges) {
-                    int index = reads.size();
-                    reads.add(
-                            index == 0 && givesRevision
-                                    ? begun
-                                    : (index < CONCURRENT_MAX ? begun : reads.get(index - CONCURRENT_MAX))
-                                            .thenCompose(any -> at(head.revision(), range, ranges.size() == 1)));
-                }
-                // All must have ended before their memory is released, and etcd reports the first failure.
-                return CompletableFuture.allOf(reads.toArray(CompletableFuture[]::new))
-                        .handle((any, failure) -> combine.apply(
-                                head.revision(),
-                                reads.stream().map(CompletableFuture::join).toList()));
-            });
+            List<Range> all = new ArrayList<>(ranges);
+            if (first.revision() != 0) {
+                all.add(0, Range.key(first.keys().start()).withKeysOnly());
+            }
+            List<RangeResult> results = new ArrayList<>();
+            return rest(all, results)
+                    .thenApply(
+                            latest -> combine.apply(latest, results.subList(all.size() - ranges.size(), all.size())));
         }
 
-        private CompletableFuture<RangeResult> at(long latest, Range range, boolean isLast) {
-            if (range.revision() > latest) {
+        /**
+         * Reads the ranges that have no result yet, and returns the revision of the first. They are combined into few
+         * requests, because a rate quota counts a transaction as one.
+         */
+        private CompletableFuture<Long> rest(List<Range> ranges, List<RangeResult> results) {
+            int done = results.size();
+            long latest = done == 0 ? 0 : results.get(0).revision();
+            if (done == ranges.size()) {
+                return CompletableFuture.completedFuture(latest);
+            }
+            long named = ranges.get(done).revision();
+            if (named > latest) {
                 throw EtcdError.FUTURE_REVISION.exception();
             }
-            return range(
-                    fixedAt(range.revision() == 0 ? latest : range.revision(), range)
-                            .minRevision(latest),
-                    isLast);
+            UnaryOperator<Range> fixed = range -> done == 0
+                    ? range
+                    : fixedAt(named == 0 ? latest : named, range).minRevision(latest);
+            boolean scansWait = Turns.areScansBusy(call);
+            List<Range> batch = ranges.stream()
+                    .skip(done)
+                    .takeWhile(range -> range.revision() == named && !(scansWait && Turns.isScan(range)))
+                    .map(fixed)
+                    .toList();
+            Range next = fixed.apply(ranges.get(done));
+            CompletableFuture<?> read =
+                    batch.isEmpty() || (batch.size() == 1 && (next.keys().isSingleKey() || next.limit() > 0))
+                            ? range(next, done + 1 == ranges.size()).thenAccept(results::add)
+                            : inTurn(Turns.batch(call, batch))
+                                    .thenAccept(served -> served.forEach(result ->
+                                            results.add(charged(result, results.size() + 1 == ranges.size()))));
+            return read.thenCompose(any -> rest(ranges, results));
         }
 
         CompletableFuture<RangeResult> range(Range range, boolean isLast) {
@@ -146,9 +155,15 @@ final class RangeReader {
                     && range.limit() > 0
                     && range.order().by() == Range.SortBy.KEY
                     && !range.keys().isSingleKey();
-            return isPage
+            if (!isPage) {
+                return entries(range, isLast);
+            }
+            // A first page is one request, unless it would wait for scans that it may not need.
+            return counts.mayHave(client, range) || Turns.areScansBusy(call)
                     ? entries(uncounted(range), isLast).thenCompose(page -> counted(range, page, isLast))
-                    : entries(range, isLast);
+                    : entries(range, isLast)
+                            .thenApply(
+                                    page -> withCount(range, page, page.count().orElseThrow()));
         }
 
         private CompletableFuture<RangeResult> entries(Range range, boolean isLast) {
@@ -197,12 +212,12 @@ final class RangeReader {
             List<KeyValue> entries = page.entries();
             KeyRange keys = range.keys();
             if (page.more()) {
-                counts.add(new Count(snapshot(page), keys, count));
+                counts.add(new Count(snapshot(page), keys, count, false));
             }
             if (page.more() && !Turns.isFiltered(range)) {
                 Bytes last = entries.get(entries.size() - 1).key();
                 KeyRange rest = range.order().descending() ? keys.below(last) : keys.atOrAbove(last.next());
-                counts.add(new Count(snapshot(page), rest, count - entries.size()));
+                counts.add(new Count(snapshot(page), rest, count - entries.size(), true));
             }
             return new RangeResult(
                     page.revision(), entries, page.more(), page.nextKey(), OptionalLong.of(count), page.age());
@@ -243,7 +258,7 @@ final class RangeReader {
     }
 
     /** Without a leader, reads keep their turns until they time out. Clients retry after "no leader", not overload. */
-    private CompletableFuture<RangeResult> inTurn(CompletableFuture<RangeResult> read) {
+    private <T> CompletableFuture<T> inTurn(CompletableFuture<T> read) {
         return read.exceptionallyCompose(failure -> CompletableFuture.failedFuture(
                 Futures.cause(failure) instanceof BusyException && cluster.isLeaderless()
                         ? EtcdError.NO_LEADER.exception()

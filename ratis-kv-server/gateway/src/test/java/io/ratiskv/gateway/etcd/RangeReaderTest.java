@@ -33,7 +33,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Reads from a store that counts the keys which it scans. Every second key has the modification revision 3. */
 class RangeReaderTest {
     private static final int KEYS = 1_000;
+    private static final int BATCH_MAX = 100;
     private static final Range LIST = Range.prefix("k").withCount().limit(20);
+    private static final Range SECOND_PAGE = LIST.atOrAbove(key(19).next());
 
     private final RangeReader reader = new RangeReader(null);
     private final FakeCalls calls = new FakeCalls(client());
@@ -43,6 +45,7 @@ class RangeReaderTest {
     private long revision = 10;
     private long history;
     private long scanned;
+    private int requests;
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
@@ -70,7 +73,7 @@ class RangeReaderTest {
             }
         }
 
-        assertThat(scanned).isLessThan(KEYS * 8);
+        assertThat(scanned).as("three first pages, and the overlapping rest").isLessThan(KEYS * (3 + 6));
     }
 
     @Test
@@ -79,15 +82,19 @@ class RangeReaderTest {
 
         stored = keys(900);
         revision++;
-        assertThat(read(LIST).count()).hasValue(900);
+        assertThat(read(SECOND_PAGE).count()).hasValue(880);
 
+        read(LIST);
         stored = keys(800);
         history++;
-        assertThat(read(LIST).count()).hasValue(800);
+        assertThat(read(SECOND_PAGE).count()).hasValue(780);
 
+        read(LIST);
         stored = keys(700);
-        assertThat(reader.read(LIST, new FakeCalls(client()).of("bob")).join().count())
-                .hasValue(700);
+        assertThat(reader.read(SECOND_PAGE, new FakeCalls(client()).of("bob"))
+                        .join()
+                        .count())
+                .hasValue(680);
     }
 
     @Test
@@ -98,7 +105,7 @@ class RangeReaderTest {
             history = 1;
         };
 
-        assertThat(read(LIST).count()).hasValue(500);
+        assertThat(read(SECOND_PAGE).count()).hasValue(480);
     }
 
     @Test
@@ -129,7 +136,7 @@ class RangeReaderTest {
         List<CompletableFuture<RangeResult>> lists = IntStream.range(0, 10)
                 .mapToObj(i -> reader.read(LIST.limit(100), calls.of("ann")))
                 .toList();
-        assertThat(calls.budget.used()).as("the pages of four counts").isEqualTo(4 * 100 * 205);
+        assertThat(calls.budget.used()).isZero();
 
         countsStart.complete(null);
         calls.runTasks();
@@ -147,7 +154,7 @@ class RangeReaderTest {
                 new WeakReference<>(calls.of("ann").caller().client());
         KeyRange large = KeyRange.prefix(new byte[RangeCounts.BYTES_MAX / 20]);
 
-        IntStream.range(0, 11).forEach(i -> counts.add(new Count(new Snapshot(client, 0, i), large, 1)));
+        IntStream.range(0, 11).forEach(i -> counts.add(new Count(new Snapshot(client, 0, i), large, 1, false)));
 
         assertThat(counts.enclosing(new Snapshot(client, 0, 0), large)).isEmpty();
         assertThat(counts.enclosing(new Snapshot(client, 0, 2), large)).isPresent();
@@ -176,6 +183,19 @@ class RangeReaderTest {
         assertThat(revisions(Range.key("a"), Range.key("b"))).isCompletedWithValue(List.of(11L, 11L));
     }
 
+    @Test
+    void a_transaction_and_a_first_page_use_no_more_of_a_rate_quota_than_their_results_need() {
+        Range[] gets = IntStream.range(0, 128).mapToObj(i -> Range.key(key(i))).toArray(Range[]::new);
+        beforeRead = range -> revision++;
+
+        assertThat(revisions(gets)).isCompletedWithValue(Collections.nCopies(128, 11L));
+        assertThat(requests).as("a full batch, and the rest").isEqualTo(2);
+
+        read(LIST);
+        read(LIST);
+        assertThat(requests).isEqualTo(4);
+    }
+
     private CompletableFuture<List<Long>> revisions(Range... ranges) {
         return reader.read(
                 List.of(ranges),
@@ -202,9 +222,21 @@ class RangeReaderTest {
 
     private KvClient client() {
         AsyncKvClient async = FakeCalls.fake(AsyncKvClient.class, (self, method, arguments) -> {
+            requests++;
+            if (arguments[0] instanceof List<?> ranges) {
+                List<RangeResult> served = new ArrayList<>();
+                for (Object any : ranges.subList(0, Math.min(BATCH_MAX, ranges.size()))) {
+                    Range next = (Range) any;
+                    served.add(serve(
+                            served.isEmpty()
+                                    ? next
+                                    : next.atRevision(served.get(0).revision())));
+                }
+                return CompletableFuture.completedFuture(served);
+            }
             Range range = (Range) arguments[0];
             Range limited = method.getName().equals("page") && range.limit() == 0 ? range.limit(128) : range;
-            return (range.countOnly() ? countsStart : CompletableFuture.completedFuture(null))
+            return (range.countOnly() || range.wantsCount() ? countsStart : CompletableFuture.completedFuture(null))
                     .thenApply(any -> serve(limited));
         });
         return FakeCalls.fake(
