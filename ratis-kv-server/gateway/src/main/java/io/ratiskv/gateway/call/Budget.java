@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Divides a limited number of units, such as bytes or requests in flight, among calls. A call that does not get its
  * units waits. The user who holds the least is next, and of that user's connections the one that holds the least;
- * equals take turns. While a call waits, a connection gets no more than its share out of turn.
+ * equals take turns. While a call waits, a connection gets only a limited amount out of turn.
  *
  * <p>Thread-safe. A method that takes a call runs on its event loop, and so do the futures that it returns.
  */
@@ -56,6 +56,7 @@ public final class Budget {
     private final long limit;
     private final long share;
     private final long shareLimit;
+    private final long outOfTurnMax;
     private final AtomicLong used = new AtomicLong();
     private final AtomicLong successes = new AtomicLong();
     private final Map<Party, Account> accounts = new HashMap<>();
@@ -76,11 +77,15 @@ public final class Budget {
 
     /** @param name of what waits, in the error of a call that has waited too long */
     public Budget(String name, long limit) {
-        this(name, limit, 0, limit);
+        this(name, limit, 0, limit, 0);
     }
 
-    /** @param shareLimit applies instead of the limit to a connection that stays within its share */
-    Budget(String name, long limit, long share, long shareLimit) {
+    /**
+     * @param shareLimit applies instead of the limit to a connection that stays within its share
+     * @param outOfTurnMax what a connection may hold although a larger claim waits
+     */
+    Budget(String name, long limit, long share, long shareLimit, long outOfTurnMax) {
+        this.outOfTurnMax = outOfTurnMax;
         this.name = name;
         this.limit = limit;
         this.share = share;
@@ -141,7 +146,7 @@ public final class Budget {
     /** Like {@link #take}, without waiting. A call that has had its turn need not leave units to those that wait. */
     synchronized boolean tryTake(Call call, long units, boolean hasTurn) {
         long total = account(call).held + units;
-        boolean taken = (total <= share || hasTurn || !contended) && tryUse(units, limitFor(total));
+        boolean taken = (total <= outOfTurnMax || hasTurn || !contended) && tryUse(units, limitFor(total));
         book(call, taken ? units : 0);
         return taken;
     }
@@ -226,6 +231,7 @@ public final class Budget {
             Account next = waiting.stream()
                     .filter(account -> usedOutside + account.first().units <= limitFor(account))
                     .min(Comparator.<Account>comparingLong(account -> -limitFor(account))
+                            .thenComparing(account -> account.held + account.first().units > outOfTurnMax)
                             .thenComparing(account -> account.user, ORDER)
                             .thenComparing(ORDER))
                     .orElse(null);

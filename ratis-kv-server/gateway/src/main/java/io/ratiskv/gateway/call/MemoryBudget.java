@@ -29,7 +29,7 @@ public final class MemoryBudget {
 
     public MemoryBudget(long limit) {
         this.limit = limit;
-        bytes = new Budget("large reads", limit - limit / 8, limit / 128, limit - limit / 16);
+        bytes = new Budget("large reads", limit - limit / 8, limit / 128, limit - limit / 16, limit / 16);
     }
 
     public long limit() {

@@ -1,6 +1,7 @@
 package io.ratiskv.gateway.etcd;
 
 import io.ratiskv.client.CompactResult;
+import io.ratiskv.client.CompactedException;
 import io.ratiskv.client.Delete;
 import io.ratiskv.client.MemberStatus;
 import io.ratiskv.client.Op;
@@ -21,6 +22,7 @@ import io.ratiskv.gateway.wire.KvWire.RangeRequest;
 import io.ratiskv.gateway.wire.KvWire.RangeResponse;
 import io.ratiskv.gateway.wire.KvWire.TxnRequest;
 import io.ratiskv.gateway.wire.KvWire.TxnResponse;
+import io.ratiskv.protocol.platform.Futures;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
@@ -96,7 +98,12 @@ final class KvService {
                     txn.ranges().forEach(range -> requireUncompacted(range.revision()));
                     return ReadOnlyTxn.result(request, revision, results.iterator());
                 }))
-                .thenApply(result -> Results.txn(request, result, cluster.header(result.revision())));
+                .thenApply(result -> Results.txn(request, result, cluster.header(result.revision())))
+                // In the log, the latest state cannot be compacted between two ranges, however often that happens.
+                .exceptionallyCompose(failure -> Futures.cause(failure) instanceof CompactedException
+                                && txn.ranges().stream().allMatch(range -> range.revision() == 0)
+                        ? write(request, call)
+                        : CompletableFuture.failedFuture(failure));
     }
 
     private CompletableFuture<TxnResponse> write(TxnRequest request, Call call) {

@@ -60,6 +60,15 @@ class ReservationTest {
     }
 
     @Test
+    void a_read_of_a_large_value_uses_free_memory_while_a_far_larger_one_waits_for_slow_readers() {
+        read(calls.of("", "slow"), 10 * MEBIBYTE);
+        CompletableFuture<String> waiting = read(calls.of("", "third"), 8 * MEBIBYTE);
+
+        assertThat(read(calls.of("", "other"), MEBIBYTE)).isCompleted();
+        assertThat(waiting).isNotDone();
+    }
+
+    @Test
     void a_read_that_cannot_fit_beside_the_memory_of_other_calls_blocks_nobody_and_leaves_with_its_caller() {
         Call stream = calls.of("eve");
         stream.reserve(6 * MEBIBYTE);
