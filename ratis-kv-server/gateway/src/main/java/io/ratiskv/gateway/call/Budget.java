@@ -57,6 +57,7 @@ public final class Budget {
     private final long share;
     private final long shareLimit;
     private final long outOfTurnMax;
+    private long keptForOtherUsers;
     private final AtomicLong used = new AtomicLong();
     private final AtomicLong successes = new AtomicLong();
     private final Map<Party, Account> accounts = new HashMap<>();
@@ -90,6 +91,16 @@ public final class Budget {
         this.limit = limit;
         this.share = share;
         this.shareLimit = shareLimit;
+    }
+
+    /**
+     * Returns a budget whose last quarter is only for users who hold nothing. The requests of a user who waits for a
+     * rate quota keep their units meanwhile.
+     */
+    static Budget ofTurns(String name, long limit) {
+        Budget budget = new Budget(name, limit);
+        budget.keptForOtherUsers = (limit + 3) / 4;
+        return budget;
     }
 
     long used() {
@@ -145,8 +156,10 @@ public final class Budget {
 
     /** Like {@link #take}, without waiting. A call that has had its turn need not leave units to those that wait. */
     synchronized boolean tryTake(Call call, long units, boolean hasTurn) {
-        long total = account(call).held + units;
-        boolean taken = (total <= outOfTurnMax || hasTurn || !contended) && tryUse(units, limitFor(total));
+        Account account = account(call);
+        long total = account.held + units;
+        boolean taken =
+                (total <= outOfTurnMax || hasTurn || !contended) && tryUse(units, limitFor(call, account, units));
         book(call, taken ? units : 0);
         return taken;
     }
@@ -249,7 +262,12 @@ public final class Budget {
     }
 
     private long limitFor(Account waiter) {
-        return limitFor(waiter.held + waiter.first().units);
+        return limitFor(waiter.first().call, waiter, waiter.first().units);
+    }
+
+    private long limitFor(Call call, Account account, long units) {
+        boolean leavesSome = account.user.held > 0 && !call.caller().user().isEmpty();
+        return limitFor(account.held + units) - (leavesSome ? keptForOtherUsers : 0);
     }
 
     /** Returns how many units may be in use when a party gets so many in total. */

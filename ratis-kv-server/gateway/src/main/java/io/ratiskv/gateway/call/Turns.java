@@ -43,17 +43,17 @@ public final class Turns {
     private static final int SIZES_BITS = 14;
 
     /** Each may be as large as {@link #RESULT_BYTES_MAX}. Scans and large pages leave one to light ranges. */
-    private final Budget pages = new Budget("range reads", 8);
+    private final Budget pages = Budget.ofTurns("range reads", 8);
 
-    private final Budget scans = new Budget("scans", SCANS_MAX);
-    private final Budget largePages = new Budget("large range reads", 3);
-    private final Budget largeValues = new Budget("reads of large values", ESTIMATE_MAX);
+    private final Budget scans = Budget.ofTurns("scans", SCANS_MAX);
+    private final Budget largePages = Budget.ofTurns("large range reads", 3);
+    private final Budget largeValues = Budget.ofTurns("reads of large values", ESTIMATE_MAX);
 
     /** Apart, because a new key of a connection that reads large values may well be small. */
-    private final Budget newValues = new Budget("reads of new values", ESTIMATE_MAX);
+    private final Budget newValues = Budget.ofTurns("reads of new values", ESTIMATE_MAX);
 
     /** A client keeps its writes in order, so a small write can overtake only those that wait here. */
-    private final Budget largeWrites = new Budget("large writes", 2 << 20);
+    private final Budget largeWrites = Budget.ofTurns("large writes", 2 << 20);
 
     /** The sizes of recent results, each below the hash of its request. A collision only spoils an estimate. */
     private final AtomicLongArray sizes = new AtomicLongArray(1 << SIZES_BITS);
@@ -154,7 +154,8 @@ public final class Turns {
 
     /** Returns whether a scan of many keys would have to wait. */
     public static boolean areScansBusy(Call call) {
-        return call.budget.turns.scans.used() >= SCANS_MAX;
+        Budget scans = call.budget.turns.scans;
+        return scans.used() >= SCANS_MAX || scans.isContended();
     }
 
     /** Returns the memory that the entries take. */

@@ -32,6 +32,18 @@ class BudgetTest {
     }
 
     @Test
+    void a_user_whose_reads_do_not_end_leaves_a_turn_to_another_but_anonymous_callers_get_all() {
+        slots = Budget.ofTurns("reads", 4);
+        Stream.of("ann 1", "ann 2", "ann 3", "ann 4", "bob 1").forEach(this::read);
+        calls.runTasks();
+        assertThat(started.keySet()).containsExactly("ann 1", "ann 2", "ann 3", "bob 1");
+
+        slots = Budget.ofTurns("reads", 4);
+        Stream.of("a", "b", "c", "d").forEach(name -> read(calls.of(""), name));
+        assertThat(started).containsKeys("a", "b", "c", "d");
+    }
+
+    @Test
     void users_with_the_same_number_of_slots_are_served_round_robin() {
         Stream.of("ann 1", "ann 2", "bob 1", "bob 2", "eve 1", "eve 2").forEach(this::read);
 
