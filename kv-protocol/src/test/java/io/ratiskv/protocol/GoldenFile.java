@@ -11,7 +11,7 @@ import java.util.TreeMap;
 /** A file of recorded {@code name = value} lines under {@code src/test/resources/golden}. */
 final class GoldenFile {
     /** Adds what is missing and never changes what is there. */
-    static final String HOW_TO_ADD = "./mvnw -q -pl kv-protocol test -Dratiskv.regenerate=true";
+    static final String HOW_TO_ADD = "./mvnw -q -pl kv-protocol -am test -Dratiskv.regenerate=true";
 
     private static final Path DIRECTORY = Path.of("src", "test", "resources", "golden");
     private static final String SEPARATOR = " = ";

@@ -8,14 +8,18 @@ import io.ratiskv.protocol.AccessQueryResponse;
 import io.ratiskv.protocol.AccessStatus;
 import io.ratiskv.protocol.AccessTest;
 import io.ratiskv.protocol.AccessVerdict;
+import io.ratiskv.protocol.Grant;
 import io.ratiskv.protocol.PasswordVerifier;
 import io.ratiskv.protocol.RetainedPasswordUse;
+import io.ratiskv.protocol.RoleGrants;
 import io.ratiskv.protocol.UserStatus;
+import java.util.EnumSet;
 import java.util.NavigableMap;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** Builds the responses to queries about permissions. No response contains a password verifier. */
 public final class AccessReport {
@@ -36,7 +40,7 @@ public final class AccessReport {
         AccessReport report = new AccessReport(permissions);
         int limit = request.getLimit() == 0 ? PAGE_MAX : Math.min(PAGE_MAX, request.getLimit());
         switch (request.getQuestionCase()) {
-            case STATUS -> report.status(caller);
+            case STATUS -> report.status(caller, request.getStatus().getOwnGrants());
             case USERS_AFTER ->
                 report.page(
                         permissions.users().tailMap(request.getUsersAfter(), false),
@@ -93,7 +97,7 @@ public final class AccessReport {
         }
     }
 
-    private void status(Caller caller) {
+    private void status(Caller caller, boolean withGrants) {
         AccessStatus.Builder status = AccessStatus.newBuilder()
                 .setMode(permissions.row().getMode())
                 .setAccessRevision(permissions.revision())
@@ -108,7 +112,27 @@ public final class AccessReport {
         if (user != null) {
             status.addAllOwnRoles(user.roles());
         }
+        if (withGrants) {
+            RoleGrants own = ownGrants(caller, user);
+            if (own.getSerializedSize() <= ANSWER_BYTES_MAX) {
+                status.setOwnGrants(own);
+            }
+        }
         response.setStatus(status);
+    }
+
+    /** A caller who is no user is either shut out, or restricted only in the administration of access. */
+    private static RoleGrants ownGrants(Caller caller, @Nullable User user) {
+        RoleGrants.Builder own = RoleGrants.newBuilder();
+        if (user != null) {
+            user.granted()
+                    .forEach((verb, ranges) ->
+                            ranges.intervals().forEach(range -> own.addGrants(new Need(verb, range).toGrant())));
+        } else {
+            EnumSet.range(Grant.Verb.READ, caller.isMember() ? Grant.Verb.ADMIN : Grant.Verb.BACKUP)
+                    .forEach(verb -> own.addGrants(Need.cluster(verb).toGrant()));
+        }
+        return own.build();
     }
 
     private <T, M extends MessageLite> void page(

@@ -62,6 +62,15 @@ public record Need(Verb verb, KeyInterval range, boolean isNamed, String reason)
                 : cluster(grant.getVerb());
     }
 
+    Grant toGrant() {
+        Grant.Builder grant = Grant.newBuilder().setVerb(verb);
+        byte[] end = range.to();
+        if (hasRange(verb)) {
+            grant.setKey(ByteString.copyFrom(range.from())).setRangeEnd(end == null ? ZERO : ByteString.copyFrom(end));
+        }
+        return grant.build();
+    }
+
     /** As messages and tools name it. */
     static String word(Verb verb) {
         return verb.name().toLowerCase(Locale.ROOT);

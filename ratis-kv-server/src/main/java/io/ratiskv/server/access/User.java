@@ -81,7 +81,7 @@ public final class User {
                 || granted().getOrDefault(verb, KeyRanges.NONE).overlaps(range);
     }
 
-    private Map<Verb, KeyRanges> granted() {
+    Map<Verb, KeyRanges> granted() {
         Map<Verb, KeyRanges> granted = allowed;
         if (granted == null) {
             granted = together();

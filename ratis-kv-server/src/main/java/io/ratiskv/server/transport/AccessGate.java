@@ -317,8 +317,13 @@ final class AccessGate {
      * @param command a command that has passed validation
      */
     @Nullable
-    Command admit(Command command, PendingReply reply) {
+    Command admit(Command command, Request request, PendingReply reply) {
         Permissions now = access.permissions();
+        if (request.hasAccessRevision() && request.getAccessRevision() != now.revision()) {
+            reply.refused(Refusal.of(ErrorCode.ACCESS_REFUSED, "users or roles have changed since the client asked")
+                    .field("changed"));
+            return null;
+        }
         Error denied = denial(command, now, reply);
         if (denied == null) {
             denied = denialOfOlderFormat(command, now);

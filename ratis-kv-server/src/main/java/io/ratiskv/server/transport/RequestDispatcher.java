@@ -310,7 +310,7 @@ final class RequestDispatcher implements Dispatcher {
     }
 
     private void admit(Command command, Request request, PendingReply reply) {
-        Command admitted = access.admit(command, reply);
+        Command admitted = access.admit(command, request, reply);
         if (admitted != null) {
             long deadline = deadlineNanos(request, reply);
             Runnable submit = () -> services.writes().submit(admitted, deadline, reply);
