@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
@@ -26,6 +27,17 @@ public interface AccessControl {
 
     /** Returns the state of access control and the identity of this client. */
     AccessStatus status();
+
+    /**
+     * Returns whether this client's user has a grant, through one or several roles, whether or not roles are enforced.
+     * Asking needs no permission and is not audited, so a program can choose its requests without being denied. A
+     * client that is no user has every grant except {@code ADMIN} until roles are enforced.
+     *
+     * @return empty if the leader runs release 0.7 or older
+     */
+    default Optional<Boolean> isGranted(Grant wanted) {
+        return Optional.empty();
+    }
 
     /**
      * Returns the requests that the member at {@code endpoint} ({@code host:port}) would have denied if roles were

@@ -293,6 +293,10 @@ final class AsyncClient implements AsyncKvClient {
     }
 
     private final class Leasing implements AsyncLeases {
+        private CompletableFuture<GrantResult> granted(Rpc.Write<GrantResult, GrantResult> grant) {
+            return handedOver(leases.request(grant, options));
+        }
+
         @Override
         public CompletableFuture<Lease> grant(Duration ttl) {
             return handedOver(leases.grantLater(ttl, options), leases::giveBackLater);
@@ -300,17 +304,17 @@ final class AsyncClient implements AsyncKvClient {
 
         @Override
         public CompletableFuture<Long> grantOnce(Duration ttl) {
-            return call(LeaseRpcs.grant(ttl)).thenApply(GrantResult::id);
+            return granted(LeaseRpcs.grant(ttl)).thenApply(GrantResult::id);
         }
 
         @Override
         public CompletableFuture<Long> grantOnce(Duration ttl, long id) {
-            return call(LeaseRpcs.grant(ttl, id)).thenApply(GrantResult::id);
+            return granted(LeaseRpcs.grant(ttl, id)).thenApply(GrantResult::id);
         }
 
         @Override
         public CompletableFuture<Long> grantDetached(Duration ttl, long id) {
-            return call(LeaseRpcs.grantDetached(ttl, id)).thenApply(GrantResult::id);
+            return granted(LeaseRpcs.grantDetached(ttl, id)).thenApply(GrantResult::id);
         }
 
         @Override

@@ -37,6 +37,7 @@ import io.ratiskv.client.WatchItem;
 import io.ratiskv.client.WatchList;
 import io.ratiskv.client.WatchStream;
 import io.ratiskv.client.internal.access.ClusterAccess;
+import io.ratiskv.client.internal.access.GrantsCache;
 import io.ratiskv.client.internal.backup.ArchiveRequests;
 import io.ratiskv.client.internal.backup.BackupDownload;
 import io.ratiskv.client.internal.cluster.BlockingCalls;
@@ -48,6 +49,7 @@ import io.ratiskv.client.internal.codec.QueueRpcs;
 import io.ratiskv.client.internal.connection.ConnectedCluster;
 import io.ratiskv.client.internal.kv.BlockingKv;
 import io.ratiskv.client.internal.lease.ClientLeases;
+import io.ratiskv.client.internal.local.KnownGrants;
 import io.ratiskv.client.internal.queue.ClientQueues;
 import io.ratiskv.client.internal.watch.BlockingWatchStream;
 import io.ratiskv.client.internal.watch.WatchSubscription;
@@ -56,6 +58,7 @@ import java.io.OutputStream;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.Flow;
 import java.util.function.Consumer;
@@ -64,16 +67,18 @@ import java.util.function.Consumer;
  * Implements {@link KvClient} as a thin blocking layer over the {@link Cluster}, and creates and closes the client's
  * other parts.
  */
-public final class BlockingKvClient extends BlockingKv implements KvClient {
+public final class BlockingKvClient extends BlockingKv implements KvClient, KnownGrants {
     private final ClientLeases leases;
     private final ClientQueues queues;
     private final AsyncClient async;
+    private final GrantsCache grants;
 
     private BlockingKvClient(ClientSettings settings, Cluster cluster, CallOptions options) {
         super(cluster, options);
         this.leases = new ClientLeases(cluster, options);
         this.queues = new ClientQueues(settings, cluster, options, leases);
         this.async = new AsyncClient(cluster, options.waiting(false), leases);
+        this.grants = new GrantsCache(cluster, options);
     }
 
     public static KvClient over(ClientSettings settings) {
@@ -119,6 +124,11 @@ public final class BlockingKvClient extends BlockingKv implements KvClient {
     @Override
     public AccessControl accessControl() {
         return new ClusterAccess(cluster, options);
+    }
+
+    @Override
+    public Optional<Reader> readerOf(List<KeyRange> keys) {
+        return grants.readerOf(keys);
     }
 
     @Override
@@ -174,7 +184,7 @@ public final class BlockingKvClient extends BlockingKv implements KvClient {
         // Leases last: a write that was started under a lock must complete, or be known to be lost, before the next
         // holder acquires the lock.
         boolean done = cluster.drain(left(endNanos));
-        leases.close(done ? left(endNanos) : Duration.ZERO);
+        leases.close(done, left(endNanos));
         cluster.close(left(endNanos));
     }
 

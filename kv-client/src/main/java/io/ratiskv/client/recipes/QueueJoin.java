@@ -6,18 +6,16 @@ import io.ratiskv.client.KeyRange;
 import io.ratiskv.client.KvClient;
 import io.ratiskv.client.Lease;
 import io.ratiskv.client.LeaseNotFoundException;
-import io.ratiskv.client.PermissionDeniedException;
 import io.ratiskv.client.Put;
 import io.ratiskv.client.Range;
 import io.ratiskv.client.RangeResult;
 import io.ratiskv.client.Txn;
 import io.ratiskv.client.TxnResult;
+import io.ratiskv.client.internal.local.KnownGrants;
 import io.ratiskv.client.internal.local.RecipeSupport;
-import java.util.Collections;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-import java.util.WeakHashMap;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.jspecify.annotations.Nullable;
 
@@ -30,10 +28,6 @@ final class QueueJoin {
 
     /** All writes wait for a transaction, and all members store its response. A longer queue is read separately. */
     private static final int ENTRIES_MAX = 48;
-
-    /** The clients that were denied the keys beside a queue. Each denial is audited, so they do not ask again. */
-    private static final Set<KvClient> NARROW =
-            Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
 
     /** A cache of the queues that were last found taken, so that callers poll them with reads instead of writes. */
     private static final AtomicReferenceArray<String> TAKEN = new AtomicReferenceArray<>(1024);
@@ -55,7 +49,8 @@ final class QueueJoin {
     private final KvClient db;
     private final Participants blockers;
     private final RecipeSupport support;
-    private boolean denied;
+    /** Set after users or roles have changed, so that further changes cannot delay this call. */
+    private boolean narrow;
 
     QueueJoin(WaitQueue queue) {
         this.queue = queue;
@@ -74,7 +69,8 @@ final class QueueJoin {
 
     private Optional<Joined> join(Bytes value, boolean onlyIfFree, boolean wasTaken) throws InterruptedException {
         for (int attempt = 1; ; attempt++) {
-            boolean direct = attempt == 1 && (!onlyIfFree || (isWide() && !wasTaken));
+            Optional<KnownGrants.Reader> reader = wideReader();
+            boolean direct = attempt == 1 && (!onlyIfFree || (reader.isPresent() && !wasTaken));
             Optional<Lease> spare = direct ? support.takeSpare(queue.ttl()) : Optional.empty();
             if (onlyIfFree && spare.isEmpty() && InterruptibleCalls.once(() -> blockers.exist(db))) {
                 return Optional.empty();
@@ -83,11 +79,19 @@ final class QueueJoin {
                     () -> spare.orElseGet(() -> db.leases().grant(queue.ttl())));
             Bytes key = Bytes.of(queue.prefix() + Participants.id(lease.id()));
             boolean conditional = onlyIfFree && spare.isPresent();
-            boolean wide = conditional || isWide();
+            // The grants may have become known meanwhile.
+            Optional<KnownGrants.Reader> wideReader = reader.or(this::wideReader);
+            boolean wide = wideReader.isPresent();
             boolean kept = false;
             try {
                 Txn txn = txn(Put.of(key, value).withLease(lease.id()), wide, conditional);
-                TxnResult result = InterruptibleCalls.once(() -> db.txn(txn));
+                Optional<TxnResult> response =
+                        InterruptibleCalls.once(() -> wide ? wideReader.get().txn(txn) : Optional.of(db.txn(txn)));
+                if (response.isEmpty()) {
+                    narrow = true;
+                    continue;
+                }
+                TxnResult result = response.get();
                 if (result.succeeded()) {
                     Joined joined = joined(new Waiter(key, lease, result.revision()), result, wide);
                     kept = true;
@@ -100,11 +104,6 @@ final class QueueJoin {
                         return Optional.empty();
                     }
                 }
-            } catch (PermissionDeniedException refusal) {
-                if (besideQueue(wide).isEmpty()) {
-                    throw refusal;
-                }
-                denied = true;
             } catch (LeaseNotFoundException ended) {
                 // The lease was revoked, or joining took longer than its time to live.
                 if (attempt >= ATTEMPTS_MAX) {
@@ -118,8 +117,11 @@ final class QueueJoin {
         }
     }
 
-    private boolean isWide() {
-        return !denied && !NARROW.contains(db) && support.skipsDeletedKeys();
+    /** Returns empty unless the transaction may read beyond the keys that the minimal grants cover. */
+    private Optional<KnownGrants.Reader> wideReader() {
+        List<KeyRange> keys = new ArrayList<>(besideQueue(true));
+        keys.add(queue.keys());
+        return narrow ? Optional.empty() : KnownGrants.of(db).readerOf(keys).filter(any -> support.skipsDeletedKeys());
     }
 
     private List<KeyRange> besideQueue(boolean wide) {
@@ -152,9 +154,6 @@ final class QueueJoin {
     }
 
     private Joined joined(Waiter waiter, TxnResult result, boolean wide) {
-        if (denied) {
-            NARROW.add(db);
-        }
         waiter.lease().requireKeys();
         support.replenish(queue.ttl());
         int beside = besideQueue(wide).size();

@@ -177,7 +177,7 @@ public final class Registration implements AutoCloseable {
      */
     public boolean isRegistered() {
         Lease last = lease();
-        return last != null && (last.state() == Lease.State.ALIVE || last.state() == Lease.State.AT_RISK);
+        return last != null && Waiter.isValid(last);
     }
 
     /**

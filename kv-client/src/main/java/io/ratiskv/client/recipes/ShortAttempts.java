@@ -4,28 +4,17 @@ import io.ratiskv.client.Bytes;
 import io.ratiskv.client.internal.support.SharedValues;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Limits how many calls of one client with a short timeout are in a {@link WaitQueue}, while such calls are timing out.
- * Each costs three writes, and blocks the later ones until it has left, so hundreds of them would leave the lock idle.
- * The others wait in the client, in order. Thread-safe.
+ * Keeps the calls of one client with a short timeout in that client while they would only time out in a
+ * {@link WaitQueue}. There, each costs three writes and blocks the later ones until it has left, so hundreds of them
+ * would leave the lock idle. {@link QueuePlaces} has the rule.
  */
 final class ShortAttempts {
-    static final int SLOTS = 16;
-
-    /** After this many acquisitions without a timeout, the limit is lifted. */
-    private static final int SUCCESSES_MAX = 2 * SLOTS;
-
-    /** How often an overdue call without a slot may find the queue free before it joins anyway. */
-    private static final int LOOKS_MAX = 32;
-
     /** By client and prefix. Has the queues with a call in progress. */
-    private static final SharedValues<List<Object>, ShortAttempts> IN_USE = new SharedValues<>();
-
-    private final java.util.concurrent.Semaphore slots = new java.util.concurrent.Semaphore(SLOTS, true);
-    private final AtomicInteger successes = new AtomicInteger(SUCCESSES_MAX);
+    private static final SharedValues<List<Object>, QueuePlaces> IN_USE = new SharedValues<>();
 
     private ShortAttempts() {}
 
@@ -33,22 +22,23 @@ final class ShortAttempts {
             WaitQueue queue, Bytes value, Deadline deadline, InterruptibleCalls.Attempt<Optional<Waiter>> attempt)
             throws InterruptedException {
         List<Object> id = List.of(queue.db(), queue.prefix());
-        ShortAttempts shared = IN_USE.acquire(id, ShortAttempts::new);
-        boolean hasSlot = false;
+        QueuePlaces places = IN_USE.acquire(id, QueuePlaces::new);
+        CountDownLatch place = places.request();
+        QueuePlaces.Outcome outcome = QueuePlaces.Outcome.FAILED;
         try {
-            boolean full = false;
-            for (int look = 0;
-                    !hasSlot && !full && look < LOOKS_MAX && shared.successes.get() < SUCCESSES_MAX;
-                    look++) {
-                hasSlot = shared.slots.tryAcquire(deadline.slice().toNanos(), TimeUnit.NANOSECONDS);
+            while (!place.await(deadline.slice().toNanos(), TimeUnit.NANOSECONDS)) {
+                long exceptions = places.exceptions();
                 // Only the store can tell that the call must fail.
-                full = !hasSlot && QueueMirror.wouldBlock(queue, value);
+                if (QueueMirror.wouldBlock(queue, value)) {
+                    return Optional.empty();
+                }
+                places.makeException(place, exceptions);
             }
-            Optional<Waiter> result = full ? Optional.empty() : attempt.run();
-            shared.successes.updateAndGet(count -> result.isEmpty() ? 0 : Math.min(SUCCESSES_MAX, count + 1));
+            Optional<Waiter> result = attempt.run();
+            outcome = result.isPresent() ? QueuePlaces.Outcome.ACQUIRED : QueuePlaces.Outcome.TIMED_OUT;
             return result;
         } finally {
-            shared.slots.release(hasSlot ? 1 : 0);
+            places.leave(place, outcome);
             IN_USE.release(id);
         }
     }

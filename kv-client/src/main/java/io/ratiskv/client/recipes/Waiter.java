@@ -109,7 +109,13 @@ final class Waiter implements AutoCloseable {
     }
 
     boolean isAlive() {
-        return lease.state() == Lease.State.ALIVE || lease.state() == Lease.State.AT_RISK;
+        return isValid(lease);
+    }
+
+    /** Reads the state once, because it can change between the two valid states in either direction. */
+    static boolean isValid(Lease lease) {
+        Lease.State state = lease.state();
+        return state == Lease.State.ALIVE || state == Lease.State.AT_RISK;
     }
 
     /** Returns whether this is its key, in a state in which the other participants count it. */

@@ -10,6 +10,7 @@ import io.ratiskv.client.Consistency;
 import io.ratiskv.client.Delete;
 import io.ratiskv.client.DeleteResult;
 import io.ratiskv.client.Fence;
+import io.ratiskv.client.KeyRange;
 import io.ratiskv.client.Kv;
 import io.ratiskv.client.KvClient;
 import io.ratiskv.client.Leases;
@@ -28,6 +29,7 @@ import io.ratiskv.client.WatchHandle;
 import io.ratiskv.client.WatchItem;
 import io.ratiskv.client.WatchListener;
 import io.ratiskv.client.WatchStream;
+import io.ratiskv.client.internal.local.KnownGrants;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -43,7 +45,7 @@ import java.util.function.Function;
  * A client of a {@link MemoryStore}. A test can pause it like a stopped process, cut it off from the store, or override
  * methods to inject faults. Its views call the overridden methods, except for writes with fences.
  */
-public class MemoryKv implements KvClient {
+public class MemoryKv implements KvClient, KnownGrants {
     /** The keys in a page; few, so that tests see ranges of several pages. */
     private static final int PAGE = 3;
 
@@ -362,5 +364,11 @@ public class MemoryKv implements KvClient {
         private Range withDefaults(Range range) {
             return range.consistency(range.consistency().orElse(viewConsistency));
         }
+    }
+
+    /** Its user may read all keys. */
+    @Override
+    public Optional<Reader> readerOf(List<KeyRange> keys) {
+        return Optional.of(txn -> Optional.of(txn(txn)));
     }
 }

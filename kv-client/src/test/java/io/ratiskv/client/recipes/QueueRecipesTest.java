@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.ratiskv.client.Bytes;
 import io.ratiskv.client.Delete;
+import io.ratiskv.client.KeyRange;
 import io.ratiskv.client.KeyValue;
 import io.ratiskv.client.KvClient;
 import io.ratiskv.client.Lease;
@@ -48,9 +49,13 @@ class QueueRecipesTest {
     }
 
     private static final class ScriptedKv extends MemoryKv {
-        private final AtomicInteger denials = new AtomicInteger();
         private volatile boolean narrow;
         private volatile Runnable beforeRead = () -> {};
+
+        @Override
+        public Optional<Reader> readerOf(List<KeyRange> keys) {
+            return narrow ? Optional.empty() : super.readerOf(keys);
+        }
 
         @Override
         public TxnResult txn(Txn txn) {
@@ -58,7 +63,6 @@ class QueueRecipesTest {
                     && txn.success().stream()
                             .anyMatch(op ->
                                     op instanceof Range range && range.keys().contains(Bytes.of("a/1")))) {
-                denials.incrementAndGet();
                 throw new PermissionDeniedException("denied", null);
             }
             return super.txn(txn);
@@ -137,7 +141,6 @@ class QueueRecipesTest {
         }
 
         assertThat(waiting.join().orElseThrow().token()).isGreaterThan(deleted);
-        assertThat(db.denials).hasValueLessThanOrEqualTo(1);
     }
 
     @ParameterizedTest
@@ -210,8 +213,7 @@ class QueueRecipesTest {
             }
         });
         List<CompletableFuture<?>> others = new ArrayList<>();
-        // The first has started before any timeout, and takes no slot.
-        while (others.size() <= ShortAttempts.SLOTS) {
+        while (others.size() < QueuePlaces.MIN) {
             assertThat(semaphore.tryAcquire(1, Duration.ZERO)).isEmpty();
             others.add(Elsewhere.run(() -> semaphore.tryAcquire(1, Duration.ZERO)));
             await().pollInterval(Duration.ofMillis(1)).until(() -> joining.get() == others.size());

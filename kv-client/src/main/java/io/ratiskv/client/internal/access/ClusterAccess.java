@@ -54,6 +54,7 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -310,6 +311,11 @@ public final class ClusterAccess implements AccessControl {
         return all(
                 last -> AccessQueryRequest.newBuilder().setRolesAfter(last == null ? "" : last.name()),
                 page -> page.getRolesList().stream().map(AccessMessages::role).toList());
+    }
+
+    @Override
+    public Optional<Boolean> isGranted(Grant wanted) {
+        return OwnGrants.of(await(cluster.call(OwnGrants.query(), options))).map(own -> own.include(wanted));
     }
 
     @Override

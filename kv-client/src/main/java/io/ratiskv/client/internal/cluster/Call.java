@@ -46,6 +46,11 @@ public class Call<T> extends CompletableFuture<T> {
         });
     }
 
+    /** Completes it like another call, from {@link #handle}. */
+    public boolean end(T value, @Nullable Throwable failure) {
+        return failure == null ? complete(value) : completeExceptionally(failure);
+    }
+
     /** Counts an attempt. */
     public void sent() {
         attempts++;

@@ -37,6 +37,9 @@ public interface Cluster {
     /** Returns whether less than half of the limit on calls in flight is in use. */
     boolean hasSpareCapacity();
 
+    /** Returns whether a member has refused a request because of overload or a rate quota within this time. */
+    boolean wasRefusedWithin(Duration time);
+
     /** Returns whether the connected members read a range without scanning its deleted keys, as from release 0.7 on. */
     boolean skipsDeletedKeys();
 

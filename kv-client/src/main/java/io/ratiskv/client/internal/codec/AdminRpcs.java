@@ -185,7 +185,7 @@ public final class AdminRpcs {
     }
 
     /** Queries users, roles or quotas. An empty endpoint selects the leader. */
-    public static Rpc<AccessQueryResponse> askAccess(String endpoint, AccessQueryRequest query) {
+    public static Rpc.Query<AccessQueryResponse> askAccess(String endpoint, AccessQueryRequest query) {
         return Rpc.query(request -> request.setAccessQuery(query), Response::hasAccessQuery, Response::getAccessQuery)
                 .to(endpoint.isEmpty() ? Target.LEADER : Target.only(endpoint));
     }

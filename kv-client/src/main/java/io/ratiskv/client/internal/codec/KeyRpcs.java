@@ -48,6 +48,12 @@ public final class KeyRpcs {
                 TxnResult.class);
     }
 
+    /** The leader refuses it if users or roles have changed since this revision. */
+    public static Rpc<TxnResult> txnAtAccessRevision(Txn txn, long accessRevision) {
+        return Rpc.write(
+                request -> request.setTxn(Requests.txn(txn)).setAccessRevision(accessRevision), TxnResult.class);
+    }
+
     /** Adds yield to reservations, or frequent ones would starve every transaction that reads their key. */
     private static long reservationId(Txn txn) {
         return txn.success().stream().anyMatch(Add.class::isInstance) ? 1 : 0;
@@ -84,12 +90,11 @@ public final class KeyRpcs {
                 ReservationRequest.newBuilder().setId(id).setRelease(true).build());
     }
 
-    /** It takes no place among the calls in flight, which the holder of the reservation needs. */
     private static Rpc<ReservationClaim.Answer> reservation(ReservationRequest reservation) {
         return Rpc.query(
                         request -> request.setReservation(reservation),
                         Response::hasReservation,
                         response -> Responses.reservation(response.getReservation()))
-                .unlimited();
+                .optional();
     }
 }

@@ -26,21 +26,21 @@ public final class LeaseRpcs {
     private LeaseRpcs() {}
 
     /** Grants a lease whose id the cluster chooses. */
-    public static Rpc<GrantResult> grant(Duration ttl) {
+    public static Rpc.Write<GrantResult, GrantResult> grant(Duration ttl) {
         return granting(checkedTtl(ttl), LeaseGrantRequest.newBuilder());
     }
 
-    public static Rpc<GrantResult> grant(Duration ttl, long id) {
+    public static Rpc.Write<GrantResult, GrantResult> grant(Duration ttl, long id) {
         return granting(checkedTtl(ttl), LeaseGrantRequest.newBuilder().setId(checkedId(id)));
     }
 
     /** Grants a lease that does not count against the session. With an id of 0, the cluster chooses the id. */
-    public static Rpc<GrantResult> grantDetached(Duration ttl, long id) {
+    public static Rpc.Write<GrantResult, GrantResult> grantDetached(Duration ttl, long id) {
         Durations.within("lease_grant.ttl_ms", ttl, Leases.TTL_MIN, Leases.DETACHED_TTL_MAX);
         return granting(ttl, LeaseGrantRequest.newBuilder().setId(id).setDetached(true));
     }
 
-    private static Rpc<GrantResult> granting(Duration ttl, LeaseGrantRequest.Builder grant) {
+    private static Rpc.Write<GrantResult, GrantResult> granting(Duration ttl, LeaseGrantRequest.Builder grant) {
         return Rpc.write(request -> request.setLeaseGrant(grant.setTtlMs(ttl.toMillis())), GrantResult.class);
     }
 
@@ -79,7 +79,7 @@ public final class LeaseRpcs {
     }
 
     /** Like {@link #revoke}, but works while the client drains. */
-    public static Rpc<RevokeResult> giveBack(LeaseRef lease) {
+    public static Rpc.Write<RevokeResult, RevokeResult> giveBack(LeaseRef lease) {
         return revoking(lease).unlimited();
     }
 

@@ -91,7 +91,8 @@ final class Calls {
 
     /** Starts a write, which is applied at most once. */
     <R extends WriteResult, T> Call<T> write(Rpc.Write<R, T> rpc, CallOptions options) {
-        if (rpc.limited()) {
+        boolean limited = rpc.priority() == Rpc.Priority.LIMITED;
+        if (limited) {
             TransactionThread.called();
         }
         Begin<T> writing = (call, deadlineNanos) -> {
@@ -113,15 +114,11 @@ final class Calls {
                 }
                 return call;
             });
-            Write write = new Write(network, keeper, template, deadlineNanos, options, result);
+            Write write = new Write(network, keeper, template, deadlineNanos, options, rpc.priority(), result);
             call.onGiveUp(() -> runUnlessClosed(threads.loop(), write::giveUp));
             return () -> keeper.submit(write);
         };
-        return begin(
-                options,
-                writing,
-                rpc.limited(),
-                rpc.limited() ? network.throttles().writes() : null);
+        return begin(options, writing, limited, limited ? network.throttles().writes() : null);
     }
 
     /** Starts an idempotent request. */
@@ -136,8 +133,10 @@ final class Calls {
         };
         Begin<T> begin = (call, deadlineNanos) ->
                 asking(query.body(), route, new Answering<>(decode, call), call, deadlineNanos, options)
-                        .withGrace(query.grace().toNanos())::start;
-        return begin(options.withDeadline(options.deadline().plus(query.pollWait())), begin, query.limited(), null);
+                        .withGrace(query.grace().toNanos())
+                        .withPriority(query.priority())::start;
+        boolean limited = query.priority() == Rpc.Priority.LIMITED;
+        return begin(options.withDeadline(options.deadline().plus(query.pollWait())), begin, limited, null);
     }
 
     /**

@@ -182,6 +182,11 @@ public final class ConnectedCluster implements Cluster {
         return gate.isMostlyFree();
     }
 
+    @Override
+    public boolean wasRefusedWithin(Duration time) {
+        return network.retries().wasRefusedSince(network.nanoTime() - time.toNanos());
+    }
+
     private <T> Call<T> read(
             Range range, RangeRequest encoded, Function<List<RangeResult>, T> answer, CallOptions options) {
         boolean linearizable = Requests.consistencyOf(range, options).equals(Consistency.LINEARIZABLE);

@@ -8,6 +8,7 @@ import io.ratiskv.client.Lease;
 import io.ratiskv.client.LeaseInfo;
 import io.ratiskv.client.LeaseNotFoundException;
 import io.ratiskv.client.Leases;
+import io.ratiskv.client.LimitReachedException;
 import io.ratiskv.client.OutcomeUnknownException;
 import io.ratiskv.client.RevokeResult;
 import io.ratiskv.client.SessionLostException;
@@ -27,6 +28,7 @@ import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
@@ -55,7 +57,7 @@ public final class ClientLeases implements Leases, RecipeSupport.Provider {
         this.cluster = cluster;
         this.options = options;
         this.keeper = new LeaseKeeper(new OfCluster(), scheduler::elapsedNanos, scheduler.random());
-        this.spares = new SpareLeases(this, cluster, options.waiting(false));
+        this.spares = new SpareLeases(this, cluster);
         // Even a restored lease may have lost keys, such as that of a lock.
         cluster.onHistoryChange(keeper::loseAll);
     }
@@ -75,9 +77,30 @@ public final class ClientLeases implements Leases, RecipeSupport.Provider {
         return granted(LeaseRpcs.grant(ttl, id), ttl);
     }
 
-    private Lease granted(Rpc<GrantResult> grant, Duration ttl) {
+    /** Requests a lease for the application. If spare leases may have used up a limit, they give way. */
+    public Call<GrantResult> request(Rpc.Write<GrantResult, GrantResult> grant, CallOptions how) {
+        Call<GrantResult> first = cluster.call(grant, how);
+        if (!spares.mayExist()) {
+            return first;
+        }
+        Call<GrantResult> result = new Call<>();
+        result.onGiveUp(first::giveUp);
+        first.handle((granted, failure) -> {
+            if (!(failure instanceof LimitReachedException)) {
+                return result.end(granted, failure);
+            }
+            // The session sends the revocations first.
+            spares.giveWay();
+            Call<GrantResult> second = cluster.call(grant.unlimited(), how);
+            result.onGiveUp(second::giveUp);
+            return second.handle(result::end);
+        });
+        return result;
+    }
+
+    private Lease granted(Rpc.Write<GrantResult, GrantResult> grant, Duration ttl) {
         long sentNanos = keeper.nanoTime();
-        GrantResult granted = BlockingCalls.awaitOrElse(cluster.call(grant, options), this::giveBack);
+        GrantResult granted = BlockingCalls.awaitOrElse(request(grant, options), this::giveBack);
         try {
             if (keeper.nanoTime() - sentNanos > ttl.toNanos() / 3) {
                 // The grant was slow, for example because of an election or a new session. Renew it, so that the caller
@@ -116,7 +139,7 @@ public final class ClientLeases implements Leases, RecipeSupport.Provider {
         // Leases do not age during an election, which the client's deadline is meant to outlast.
         Duration useful = options.deadline().plus(ttl.compareTo(REVOKE_EXTRA_MAX) < 0 ? ttl : REVOKE_EXTRA_MAX);
         Duration deadline = LeaseKeeper.isUnambiguous(lease) ? useful : timeout;
-        return cluster.call(LeaseRpcs.giveBack(lease), options.withDeadline(deadline));
+        return keeper.releasing(cluster.call(LeaseRpcs.giveBack(lease), options.withDeadline(deadline)));
     }
 
     /** Like {@link Lease#close}, without blocking. */
@@ -131,22 +154,35 @@ public final class ClientLeases implements Leases, RecipeSupport.Provider {
     /** Like {@link #grant}, without blocking. */
     public CompletableFuture<KeptLease> grantLater(Duration ttl, CallOptions how) {
         long sentNanos = keeper.nanoTime();
-        return cluster.call(LeaseRpcs.grant(ttl), how).thenApply(granted -> keep(granted, sentNanos));
+        return request(LeaseRpcs.grant(ttl), how).thenApply(granted -> keep(granted, sentNanos));
+    }
+
+    CompletableFuture<KeptLease> grantSpare(Duration ttl) {
+        long sentNanos = keeper.nanoTime();
+        Call<GrantResult> grant = cluster.call(LeaseRpcs.grant(ttl).optional(), options);
+        return keeper.releasing(grant.thenApply(granted -> keep(granted, sentNanos)));
+    }
+
+    /** If this fails, the lease expires. */
+    void revokeSpare(KeptLease spare) {
+        spare.abandon();
+        keeper.releasing(cluster.call(LeaseRpcs.giveBack(spare.ref()).optional(), options));
     }
 
     @Override
     public long grantOnce(Duration ttl) {
-        return call(LeaseRpcs.grant(ttl)).id();
+        return BlockingCalls.await(request(LeaseRpcs.grant(ttl), options)).id();
     }
 
     @Override
     public long grantOnce(Duration ttl, long id) {
-        return call(LeaseRpcs.grant(ttl, id)).id();
+        return BlockingCalls.await(request(LeaseRpcs.grant(ttl, id), options)).id();
     }
 
     @Override
     public long grantDetached(Duration ttl, long id) {
-        return call(LeaseRpcs.grantDetached(ttl, id)).id();
+        return BlockingCalls.await(request(LeaseRpcs.grantDetached(ttl, id), options))
+                .id();
     }
 
     @Override
@@ -183,23 +219,24 @@ public final class ClientLeases implements Leases, RecipeSupport.Provider {
     }
 
     /**
-     * Closes all leases of the client, and revokes each as soon as no work relies on it. Those that remain after
-     * {@code drain} expire.
+     * Closes all leases of the client, revokes each as soon as no work relies on it, and finishes the releases that have
+     * begun. Leases that remain after the timeout expire.
+     *
+     * @param drained false if writes may still be in flight; not even a holder that unlocks may then revoke its lease
      */
-    public void close(Duration drain) {
-        long endNanos = scheduler.nanoTime() + drain.toNanos();
+    public void close(boolean drained, Duration timeout) {
+        long endNanos = scheduler.nanoTime() + timeout.toNanos();
+        spares.giveWay();
         List<KeptLease> all = keeper.close();
-        if (drain.isZero()) {
-            // Writes may still be in flight, so not even a holder that unlocks may revoke its lease.
-            all.forEach(KeptLease::abandon);
-            return;
-        }
-        List<KeptLease> left = all.stream().filter(KeptLease::isRevocable).toList();
-        all.forEach(KeptLease::announceClose);
+        boolean revokes = drained && !timeout.isZero();
+        List<KeptLease> left =
+                revokes ? all.stream().filter(KeptLease::isRevocable).toList() : List.of();
+        all.forEach(revokes ? KeptLease::announceClose : KeptLease::abandon);
         // If a task closes the client, it has just interrupted itself.
         boolean interrupted = Thread.interrupted();
         try {
             revokeWhenUnused(left, endNanos);
+            finishReleases(Math.min(CLOSE_MAX.toNanos(), endNanos - scheduler.nanoTime()));
         } catch (InterruptedException e) {
             interrupted = true;
         } finally {
@@ -211,7 +248,6 @@ public final class ClientLeases implements Leases, RecipeSupport.Provider {
     }
 
     private void revokeWhenUnused(List<KeptLease> leases, long endNanos) throws InterruptedException {
-        List<Call<RevokeResult>> revoked = new ArrayList<>();
         List<KeptLease> left = leases;
         while (true) {
             List<KeptLease> used = new ArrayList<>();
@@ -222,7 +258,7 @@ public final class ClientLeases implements Leases, RecipeSupport.Provider {
                 if (use == Lease.Use.NONE) {
                     // Even if its holder has just closed it, because an interrupted holder does not wait for that.
                     lease.abandon();
-                    revoked.add(cluster.call(LeaseRpcs.giveBack(lease.ref()), options.withDeadline(CLOSE_MAX)));
+                    keeper.releasing(cluster.call(LeaseRpcs.giveBack(lease.ref()), options.withDeadline(CLOSE_MAX)));
                 } else {
                     used.add(lease);
                 }
@@ -239,9 +275,15 @@ public final class ClientLeases implements Leases, RecipeSupport.Provider {
                     "the client was closed while locks, leaderships or permits were held (leases: " + left.size()
                             + "); others acquire them only after their time to live. Release them before closing");
         }
-        CompletableFuture<Void> all = CompletableFuture.allOf(revoked.toArray(CompletableFuture[]::new));
-        // A lease whose revocation fails or is late is gone already, or expires after its time to live.
-        scheduler.await(all, Math.min(CLOSE_MAX.toNanos(), endNanos - scheduler.nanoTime()));
+    }
+
+    /** A lease whose revocation fails or is late is gone already, or expires after its time to live. */
+    private void finishReleases(long nanos) throws InterruptedException {
+        long endNanos = scheduler.nanoTime() + nanos;
+        Optional<CompletableFuture<?>> next = keeper.unfinishedRelease();
+        while (next.isPresent() && scheduler.await(next.get(), endNanos - scheduler.nanoTime())) {
+            next = keeper.unfinishedRelease();
+        }
     }
 
     private final class OfCluster implements LeaseKeeper.World {

@@ -9,6 +9,7 @@ import io.ratiskv.client.internal.support.Locks;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -153,10 +154,15 @@ public final class KeptLease implements Lease {
 
     @Override
     public void close() {
-        boolean revocable = isRevocable();
-        abandon();
-        if (revocable) {
-            keeper.revoke(this);
+        CompletableFuture<Boolean> release = keeper.releasing(new CompletableFuture<>());
+        try {
+            boolean revocable = isRevocable();
+            abandon();
+            if (revocable) {
+                keeper.revoke(this);
+            }
+        } finally {
+            release.complete(true);
         }
     }
 

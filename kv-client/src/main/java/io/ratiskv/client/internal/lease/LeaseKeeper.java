@@ -13,8 +13,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
@@ -84,6 +87,7 @@ public final class LeaseKeeper {
     private final RandomGenerator random;
     private final ReentrantLock lock = new ReentrantLock();
     private final Map<Long, KeptLease> leases = new LinkedHashMap<>();
+    private final Set<CompletableFuture<?>> releases = ConcurrentHashMap.newKeySet();
     private boolean awaits;
     private long wakeNanos;
     private boolean closed;
@@ -155,6 +159,26 @@ public final class LeaseKeeper {
 
     void revoke(KeptLease lease) {
         world.revoke(lease);
+    }
+
+    /** Records work that may end with a revocation, so that a closing client can wait for it. */
+    <F extends CompletableFuture<?>> F releasing(F work) {
+        releases.add(work);
+        work.handle((value, failure) -> releases.remove(work));
+        return work;
+    }
+
+    Optional<CompletableFuture<?>> unfinishedRelease() {
+        // Work that starts a revocation records it before it ends, possibly behind the iterator.
+        while (!releases.isEmpty()) {
+            for (CompletableFuture<?> release : releases) {
+                if (!release.isDone()) {
+                    return Optional.of(release);
+                }
+                releases.remove(release);
+            }
+        }
+        return Optional.empty();
     }
 
     /** Accepts no more leases. Returns the present ones, which it renews until the caller abandons them. */

@@ -1,7 +1,6 @@
 package io.ratiskv.client.internal.lease;
 
 import io.ratiskv.client.Lease;
-import io.ratiskv.client.internal.cluster.CallOptions;
 import io.ratiskv.client.internal.cluster.Cluster;
 import io.ratiskv.client.internal.codec.LeaseRpcs;
 import io.ratiskv.client.internal.local.RecipeSupport;
@@ -15,7 +14,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * Grants the leases of recipes in advance, in batches that share a log entry. Each lease serves one acquisition, so
- * revoking it cannot end a later one. Thread-safe and non-blocking.
+ * revoking it cannot end a later one. It pauses when a member refuses a request of the client, or a grant fails.
+ * Thread-safe and non-blocking.
  */
 final class SpareLeases implements RecipeSupport {
     /** The limits on the different times to live, and on the spare leases for each. */
@@ -24,14 +24,15 @@ final class SpareLeases implements RecipeSupport {
     private static final int STOCK_MIN = 4;
     private static final int STOCK_MAX = 128;
 
-    /** The spare leases are revoked after such a period without an acquisition. */
+    /** The spare leases are revoked after such a period without an acquisition. A pause lasts as long. */
     private static final Duration PERIOD = Duration.ofSeconds(10);
 
     private final ClientLeases leases;
     private final Cluster cluster;
-    private final CallOptions options;
     /** By time to live in milliseconds. */
     private final Map<Long, Stock> stocks = new ConcurrentHashMap<>();
+
+    private volatile long pausedUntilNanos;
 
     /**
      * @param size includes the grants in flight
@@ -39,10 +40,10 @@ final class SpareLeases implements RecipeSupport {
      */
     private record Stock(Queue<KeptLease> ready, AtomicInteger size, AtomicInteger uses) {}
 
-    SpareLeases(ClientLeases leases, Cluster cluster, CallOptions options) {
+    SpareLeases(ClientLeases leases, Cluster cluster) {
         this.leases = leases;
         this.cluster = cluster;
-        this.options = options;
+        this.pausedUntilNanos = cluster.scheduler().nanoTime();
     }
 
     @Override
@@ -54,7 +55,7 @@ final class SpareLeases implements RecipeSupport {
             if (spare.remaining().toNanos() >= ttl.toNanos() / 3 * 2) {
                 return Optional.of(spare);
             }
-            leases.giveBackLater(spare);
+            leases.revokeSpare(spare);
         }
         return Optional.empty();
     }
@@ -68,13 +69,16 @@ final class SpareLeases implements RecipeSupport {
             return stock;
         });
         if (kept == null) {
-            leases.giveBackLater(spare);
+            leases.revokeSpare(spare);
         }
     }
 
     @Override
     public void replenish(Duration ttl) {
         Stock stock = stocks.get(ttl.toMillis());
+        if (pausedUntilNanos - cluster.scheduler().nanoTime() > 0 || cluster.wasRefusedWithin(PERIOD)) {
+            return;
+        }
         if (stock == null) {
             Stock empty = new Stock(new ConcurrentLinkedQueue<>(), new AtomicInteger(), new AtomicInteger(1));
             if (stocks.size() < STOCKS_MAX && stocks.putIfAbsent(ttl.toMillis(), empty) == null) {
@@ -85,30 +89,49 @@ final class SpareLeases implements RecipeSupport {
         // About the use of one second, because a rate quota allows no larger bursts.
         int wanted = Math.min(STOCK_MAX, STOCK_MIN + stock.uses().incrementAndGet() / (int) PERIOD.toSeconds());
         int size = stock.size().get();
-        if (size > wanted / 4 || !stock.size().compareAndSet(size, wanted)) {
+        if (size > wanted / 4 || !cluster.hasSpareCapacity() || !stock.size().compareAndSet(size, wanted)) {
             return;
         }
-        for (; size < wanted && cluster.hasSpareCapacity(); size++) {
+        for (; size < wanted; size++) {
             // After a failure, a caller grants its own lease, and gets the error if it persists.
-            leases.grantLater(ttl, options).whenComplete((spare, failure) -> {
+            leases.grantSpare(ttl).whenComplete((spare, failure) -> {
                 if (failure == null) {
                     putBack(spare);
+                } else {
+                    pause();
                 }
                 stock.size().decrementAndGet();
             });
         }
-        stock.size().addAndGet(size - wanted);
+    }
+
+    private void pause() {
+        pausedUntilNanos = cluster.scheduler().nanoTime() + PERIOD.toNanos();
+    }
+
+    boolean mayExist() {
+        return !stocks.isEmpty();
+    }
+
+    /** Revokes all spare leases, and pauses. */
+    void giveWay() {
+        pause();
+        stocks.forEach(this::drop);
+    }
+
+    private void drop(long ttlMillis, Stock stock) {
+        stocks.remove(ttlMillis, stock);
+        for (KeptLease spare; (spare = stock.ready().poll()) != null; ) {
+            leases.revokeSpare(spare);
+        }
     }
 
     private void dropWhenIdle(Duration ttl, Stock stock) {
         cluster.after(PERIOD.toNanos(), () -> {
             if (stock.uses().getAndSet(0) > 0) {
                 dropWhenIdle(ttl, stock);
-                return;
-            }
-            stocks.remove(ttl.toMillis());
-            for (KeptLease spare; (spare = stock.ready().poll()) != null; ) {
-                leases.giveBackLater(spare);
+            } else {
+                drop(ttl.toMillis(), stock);
             }
         });
     }

@@ -1,13 +1,15 @@
 package io.ratiskv.client.internal.connection.retry;
 
+import java.util.OptionalLong;
+
 /**
  * Limits the load that retries add to slow or overloaded members. It allows one retry for every ten calls, and saves up
  * to a hundred. Without it, each call would be sent several times just when the members have the least capacity.
  * Retries after a member is unreachable or is not the leader do not count, because those calls must go elsewhere.
  *
- * <p>Thread: network.
+ * <p>Thread: network, except for {@link #wasRefusedSince}.
  */
-final class RetryBudget {
+public final class RetryBudget {
     /** The budget that each call adds. */
     static final double SHARE = 0.1;
 
@@ -18,6 +20,17 @@ final class RetryBudget {
     static final int PACED_SHARE = 4;
 
     private double saved = SAVED_MAX;
+    private volatile OptionalLong refusedNanos = OptionalLong.empty();
+
+    /** Records that a member has refused a request because of overload or a rate quota. */
+    void refused(long nowNanos) {
+        refusedNanos = OptionalLong.of(nowNanos);
+    }
+
+    public boolean wasRefusedSince(long nanos) {
+        OptionalLong last = refusedNanos;
+        return last.isPresent() && last.getAsLong() - nanos >= 0;
+    }
 
     /** Records a new call. */
     void called() {

@@ -3,6 +3,7 @@ package io.ratiskv.client.internal.connection.retry;
 import io.ratiskv.client.ErrorDetail;
 import io.ratiskv.client.KvException;
 import io.ratiskv.client.UnavailableException.Tried;
+import io.ratiskv.client.internal.cluster.Rpc;
 import io.ratiskv.client.internal.codec.DecodedRange;
 import io.ratiskv.client.internal.codec.ErrorKind;
 import io.ratiskv.client.internal.codec.Errors;
@@ -78,6 +79,7 @@ public final class RetryingCall {
     private boolean over;
     private boolean askedAfterLoss;
     private boolean awaitedTunnel;
+    private boolean optional;
 
     /** @param writeId called for each attempt */
     public RetryingCall(
@@ -110,6 +112,11 @@ public final class RetryingCall {
         return this;
     }
 
+    public RetryingCall withPriority(Rpc.Priority priority) {
+        optional = priority == Rpc.Priority.OPTIONAL;
+        return this;
+    }
+
     public void start() {
         startAfter(null);
     }
@@ -120,7 +127,9 @@ public final class RetryingCall {
     public void startAfter(@Nullable Error refusal) {
         lastError = refusal;
         network.calls().add(this);
-        network.retries().called();
+        if (!optional) {
+            network.retries().called();
+        }
         next();
     }
 
@@ -155,6 +164,7 @@ public final class RetryingCall {
         Error error = lastError;
         // Not for a rate quota: the throttle would hold back deletes and acknowledgements too, which members accept.
         if (throttle != null
+                && !optional
                 && !unsure
                 && own == null
                 && error != null
@@ -174,6 +184,10 @@ public final class RetryingCall {
         long now = network.nanoTime();
         if (deadlineNanos - now <= 0) {
             expire(now);
+            return;
+        }
+        if (optional && (isUnsure() || (lastError != null && lastError.getCode() != ErrorCode.NOT_LEADER))) {
+            end("an optional request is not retried", null);
             return;
         }
         if (lastError != null && !isUnsure() && !sink.isWorthRetrying(deadlineNanos - now)) {
@@ -430,8 +444,8 @@ public final class RetryingCall {
         }
         Attempt silent = current;
         if (silent != null) {
-            if (template.hasReservation() && remainingNanos() > 0 && isOnlySlow(silent)) {
-                // It waits in line. Another request would lose that place.
+            if (optional && remainingNanos() > 0 && isOnlySlow(silent)) {
+                // It has no other attempt. A reservation, for example, waits in line.
                 wakeIn(timeoutNanos());
                 return;
             }
@@ -624,6 +638,13 @@ public final class RetryingCall {
         }
         if (ErrorKind.isOfOneMember(error.getCode())) {
             doubt(attempt);
+        }
+        if (error.getCode() == ErrorCode.OVERLOADED) {
+            network.retries().refused(network.nanoTime());
+        }
+        if (optional && error.getCode() != ErrorCode.NOT_LEADER) {
+            next();
+            return;
         }
         if (QuotaErrors.isStorage(error.getCode(), error.getField()) && !isUnsure()) {
             end("refused by a quota", null);

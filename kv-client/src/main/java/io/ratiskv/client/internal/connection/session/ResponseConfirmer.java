@@ -1,6 +1,7 @@
 package io.ratiskv.client.internal.connection.session;
 
 import io.ratiskv.client.ClientClosedException;
+import io.ratiskv.client.internal.cluster.Rpc;
 import io.ratiskv.client.internal.codec.Failure;
 import io.ratiskv.client.internal.connection.retry.Network;
 import io.ratiskv.client.internal.connection.retry.ResponseSink;
@@ -88,6 +89,8 @@ final class ResponseConfirmer {
                 ended.run();
             }
         };
-        new RetryingCall(network, EMPTY, Route.LEADER, network.nanoTime() + timeoutNanos, () -> id, sink).start();
+        new RetryingCall(network, EMPTY, Route.LEADER, network.nanoTime() + timeoutNanos, () -> id, sink)
+                .withPriority(Rpc.Priority.OPTIONAL)
+                .start();
     }
 }

@@ -462,7 +462,7 @@ public final class SessionKeeper {
                 refusal = () ->
                         new SessionFencedException(String.valueOf(reason.getMessage()), Outcome.NOT_APPLIED, null);
             }
-            if (reason.outcome() == Outcome.UNKNOWN) {
+            if (reason.outcome() == Outcome.UNKNOWN && !write.isOptional()) {
                 remember(id);
             } else {
                 if (failure.maybeApplied() && write.readsOnly()) {

@@ -5,6 +5,7 @@ import io.ratiskv.client.RequestId;
 import io.ratiskv.client.WriteResult;
 import io.ratiskv.client.internal.cluster.Call;
 import io.ratiskv.client.internal.cluster.CallOptions;
+import io.ratiskv.client.internal.cluster.Rpc;
 import io.ratiskv.client.internal.codec.Errors;
 import io.ratiskv.client.internal.codec.Failure;
 import io.ratiskv.client.internal.codec.Requests;
@@ -31,6 +32,7 @@ public final class Write implements ResponseSink {
     private final long deadlineNanos;
     private final long retryMarginNanos;
     private final long historyChanges;
+    private final Rpc.Priority priority;
     private final Call<WriteResult> call;
     private @Nullable Future<?> waitTimer;
     private @Nullable RetryingCall sending;
@@ -54,6 +56,7 @@ public final class Write implements ResponseSink {
             Request template,
             long deadlineNanos,
             CallOptions options,
+            Rpc.Priority priority,
             Call<WriteResult> call) {
         this.network = network;
         this.keeper = keeper;
@@ -62,6 +65,7 @@ public final class Write implements ResponseSink {
         this.retryMarginNanos = options.retryMarginNanos();
         this.historyChanges =
                 options.historyChanges().orElseGet(network.members().history()::changes);
+        this.priority = priority;
         this.call = call;
     }
 
@@ -72,6 +76,10 @@ public final class Write implements ResponseSink {
     /** Returns whether it is sent as a write but has no effect, so that its outcome is never unknown. */
     boolean readsOnly() {
         return Requests.readsOnly(template);
+    }
+
+    boolean isOptional() {
+        return priority == Rpc.Priority.OPTIONAL;
     }
 
     /** Returns the request, without its write id. */
@@ -105,7 +113,8 @@ public final class Write implements ResponseSink {
         confirmsBelow = through.sequences().oldest();
         sending = new RetryingCall(
                         network, template, Route.LEADER, deadlineNanos, () -> through.writeId(newId.sequence()), this)
-                .madeAfter(historyChanges);
+                .madeAfter(historyChanges)
+                .withPriority(priority);
         sending.startAfter(refusal == null ? null : refusal.error());
     }
 
