@@ -71,16 +71,17 @@ final class QueuePlaces {
     }
 
     /**
-     * Admits an overdue call that has found the queue free, unless another one was admitted since it began to look.
+     * Admits the oldest call, because an overdue one has found the queue free. It does nothing if another was admitted
+     * this way since that call began to look.
      *
      * @param before {@link #exceptions} at that time
      */
-    void makeException(CountDownLatch call, long before) {
+    void makeException(long before) {
         Locks.run(lock, () -> {
-            if (exceptions == before && waiting.remove(call)) {
+            if (exceptions == before && !waiting.isEmpty()) {
                 exceptions++;
                 taken++;
-                call.countDown();
+                waiting.removeFirst().countDown();
             }
         });
     }

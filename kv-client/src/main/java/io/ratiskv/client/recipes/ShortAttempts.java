@@ -32,7 +32,7 @@ final class ShortAttempts {
                 if (QueueMirror.wouldBlock(queue, value)) {
                     return Optional.empty();
                 }
-                places.makeException(place, exceptions);
+                places.makeException(exceptions);
             }
             Optional<Waiter> result = attempt.run();
             outcome = result.isPresent() ? QueuePlaces.Outcome.ACQUIRED : QueuePlaces.Outcome.TIMED_OUT;

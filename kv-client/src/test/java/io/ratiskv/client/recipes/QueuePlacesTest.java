@@ -124,15 +124,15 @@ class QueuePlacesTest {
     }
 
     @Test
-    void of_the_overdue_calls_that_find_the_queue_free_together_only_one_joins() {
+    void of_the_overdue_calls_that_find_the_queue_free_together_only_the_oldest_joins() {
         QueuePlaces places = new QueuePlaces();
         places.leave(places.request(), Outcome.TIMED_OUT);
         List<CountDownLatch> calls =
                 Stream.generate(places::request).limit(QueuePlaces.MIN + 3).toList();
 
         long before = places.exceptions();
-        calls.forEach(call -> places.makeException(call, before));
+        calls.forEach(call -> places.makeException(before));
 
-        assertThat(calls).filteredOn(call -> call.getCount() == 0).hasSize(QueuePlaces.MIN + 1);
+        assertThat(calls).filteredOn(call -> call.getCount() == 0).isEqualTo(calls.subList(0, QueuePlaces.MIN + 1));
     }
 }

@@ -124,13 +124,13 @@ public final class AccessReport {
     /** A caller who is no user is either shut out, or restricted only in the administration of access. */
     private static RoleGrants ownGrants(Caller caller, @Nullable User user) {
         RoleGrants.Builder own = RoleGrants.newBuilder();
-        if (user != null) {
+        if (user == null) {
+            EnumSet.range(Grant.Verb.READ, caller.isMember() ? Grant.Verb.ADMIN : Grant.Verb.BACKUP)
+                    .forEach(verb -> own.addGrants(Need.cluster(verb).toGrant()));
+        } else if (!user.isDisabled()) {
             user.granted()
                     .forEach((verb, ranges) ->
                             ranges.intervals().forEach(range -> own.addGrants(new Need(verb, range).toGrant())));
-        } else {
-            EnumSet.range(Grant.Verb.READ, caller.isMember() ? Grant.Verb.ADMIN : Grant.Verb.BACKUP)
-                    .forEach(verb -> own.addGrants(Need.cluster(verb).toGrant()));
         }
         return own.build();
     }

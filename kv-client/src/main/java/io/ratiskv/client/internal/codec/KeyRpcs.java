@@ -81,7 +81,7 @@ public final class KeyRpcs {
 
     /** Waits for a reservation at the leader. Members of release 0.4 reject this. */
     public static Rpc<ReservationClaim.Answer> reserve(ReservationClaim claim) {
-        return reservation(Requests.reservation(claim));
+        return reservation(Requests.reservation(claim)).optional();
     }
 
     /** Ends a reservation without a commit. */
@@ -90,11 +90,12 @@ public final class KeyRpcs {
                 ReservationRequest.newBuilder().setId(id).setRelease(true).build());
     }
 
-    private static Rpc<ReservationClaim.Answer> reservation(ReservationRequest reservation) {
+    /** It takes no place among the calls in flight, which the holder of the reservation needs. */
+    private static Rpc.Query<ReservationClaim.Answer> reservation(ReservationRequest reservation) {
         return Rpc.query(
                         request -> request.setReservation(reservation),
                         Response::hasReservation,
                         response -> Responses.reservation(response.getReservation()))
-                .optional();
+                .unlimited();
     }
 }

@@ -1,6 +1,7 @@
 package io.ratiskv.client.internal.lease;
 
 import io.ratiskv.client.Lease;
+import io.ratiskv.client.LimitReachedException;
 import io.ratiskv.client.internal.cluster.Cluster;
 import io.ratiskv.client.internal.codec.LeaseRpcs;
 import io.ratiskv.client.internal.local.RecipeSupport;
@@ -11,6 +12,7 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 
 /**
  * Grants the leases of recipes in advance, in batches that share a log entry. Each lease serves one acquisition, so
@@ -33,6 +35,7 @@ final class SpareLeases implements RecipeSupport {
     private final Map<Long, Stock> stocks = new ConcurrentHashMap<>();
 
     private volatile long pausedUntilNanos;
+    private volatile boolean granted;
 
     /**
      * @param size includes the grants in flight
@@ -92,11 +95,15 @@ final class SpareLeases implements RecipeSupport {
         if (size > wanted / 4 || !cluster.hasSpareCapacity() || !stock.size().compareAndSet(size, wanted)) {
             return;
         }
+        granted = true;
         for (; size < wanted; size++) {
             // After a failure, a caller grants its own lease, and gets the error if it persists.
             leases.grantSpare(ttl).whenComplete((spare, failure) -> {
                 if (failure == null) {
                     putBack(spare);
+                } else if (failure.getCause() instanceof LimitReachedException) {
+                    // Other clients of the user share some of these limits.
+                    giveWay();
                 } else {
                     pause();
                 }
@@ -110,19 +117,19 @@ final class SpareLeases implements RecipeSupport {
     }
 
     boolean mayExist() {
-        return !stocks.isEmpty();
+        return granted;
     }
 
-    /** Revokes all spare leases, and pauses. */
+    /** Revokes all spare leases, and pauses. These revocations are retried, because the application needs them. */
     void giveWay() {
         pause();
-        stocks.forEach(this::drop);
+        stocks.forEach((ttlMillis, stock) -> drop(ttlMillis, stock, leases::giveBackLater));
     }
 
-    private void drop(long ttlMillis, Stock stock) {
+    private void drop(long ttlMillis, Stock stock, Consumer<KeptLease> revoke) {
         stocks.remove(ttlMillis, stock);
         for (KeptLease spare; (spare = stock.ready().poll()) != null; ) {
-            leases.revokeSpare(spare);
+            revoke.accept(spare);
         }
     }
 
@@ -131,7 +138,7 @@ final class SpareLeases implements RecipeSupport {
             if (stock.uses().getAndSet(0) > 0) {
                 dropWhenIdle(ttl, stock);
             } else {
-                drop(ttl.toMillis(), stock);
+                drop(ttl.toMillis(), stock, leases::revokeSpare);
             }
         });
     }

@@ -121,6 +121,18 @@ class SpareLeasesTest {
     }
 
     @Test
+    void a_batch_that_reaches_a_limit_on_leases_is_revoked_for_the_sake_of_other_clients() {
+        member.next(BodyCase.LEASE_GRANT, Action.SERVE, Action.SERVE, Action.error(ErrorCode.TOO_MANY_LEASES));
+
+        spares.replenish(TTL);
+        settle();
+        settle();
+
+        assertThat(member.seen(BodyCase.LEASE_REVOKE)).hasSize(BATCH - 1);
+        assertThat(store.leases().ids()).isEmpty();
+    }
+
+    @Test
     void an_interrupted_close_finishes_the_releases_that_have_begun_and_revokes_the_spare_leases() throws Exception {
         spares.replenish(TTL);
         var held = db.leases().grant(TTL);

@@ -51,12 +51,13 @@ final class ResponseConfirmer {
         }
         Session session = current.get();
         timer = isIdle && session != null && session.confirmableBelow() > 0
-                ? network.thread().after(delay.toNanos(), () -> confirm(TIMEOUT.toNanos(), () -> {}))
+                ? network.thread()
+                        .after(delay.toNanos(), () -> confirm(Rpc.Priority.OPTIONAL, TIMEOUT.toNanos(), () -> {}))
                 : null;
     }
 
     /** Confirms now, if there is enough to confirm, and then runs {@code ended} whatever the outcome. */
-    void confirm(long timeoutNanos, Runnable ended) {
+    void confirm(Rpc.Priority priority, long timeoutNanos, Runnable ended) {
         Session session = current.get();
         long below = session == null ? 0 : session.confirmableBelow();
         if (session == null || below == 0) {
@@ -90,7 +91,7 @@ final class ResponseConfirmer {
             }
         };
         new RetryingCall(network, EMPTY, Route.LEADER, network.nanoTime() + timeoutNanos, () -> id, sink)
-                .withPriority(Rpc.Priority.OPTIONAL)
+                .withPriority(priority)
                 .start();
     }
 }

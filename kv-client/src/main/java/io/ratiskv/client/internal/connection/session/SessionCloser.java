@@ -1,6 +1,7 @@
 package io.ratiskv.client.internal.connection.session;
 
 import io.ratiskv.client.internal.cluster.Call;
+import io.ratiskv.client.internal.cluster.Rpc;
 import io.ratiskv.client.internal.codec.Failure;
 import io.ratiskv.client.internal.connection.retry.Network;
 import io.ratiskv.client.internal.connection.retry.ResponseSink;
@@ -56,7 +57,7 @@ public final class SessionCloser {
     private void send(long nanos, Call<Boolean> closed) {
         Session session = keeper.session();
         if (session == null || keeper.hasStableIdentity()) {
-            keeper.confirmer().confirm(nanos, () -> closed.complete(false));
+            keeper.confirmer().confirm(Rpc.Priority.UNLIMITED, nanos, () -> closed.complete(false));
             return;
         }
         Request request = Request.newBuilder()
