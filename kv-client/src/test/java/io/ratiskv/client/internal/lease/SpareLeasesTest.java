@@ -71,14 +71,12 @@ class SpareLeasesTest {
         member.script(request -> Action.SERVE);
 
         time.advance(PAUSE.dividedBy(2));
-        spares.replenish(TTL);
-        settle();
+        acquireTwice();
         assertThat(member.seen(BodyCase.LEASE_GRANT)).hasSize(BATCH);
         assertThat(db.unresolved()).isEmpty();
 
         time.advance(PAUSE.dividedBy(2).plusMillis(1));
-        spares.replenish(TTL);
-        settle();
+        acquireTwice();
         assertThat(store.leases().ids()).hasSize(BATCH);
     }
 
@@ -149,6 +147,11 @@ class SpareLeasesTest {
         job.join();
 
         assertThat(store.leases().ids()).isEmpty();
+    }
+
+    private void acquireTwice() {
+        acquireOnce();
+        acquireOnce();
     }
 
     /** The member responds in order, so the earlier requests have ended when this returns. */
