@@ -1,6 +1,7 @@
 package io.ratiskv.spring.internal.client;
 
 import io.ratiskv.client.AsyncKvClient;
+import io.ratiskv.client.InvalidArgumentException;
 import io.ratiskv.client.KvClient;
 import io.ratiskv.client.KvException;
 import io.ratiskv.client.LeaseNotFoundException;
@@ -17,6 +18,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
@@ -54,22 +57,36 @@ public final class Reachability {
     }
 
     static Optional<Problem> problem(KvClient db, Duration timeout) {
-        Optional<Problem> problem = probe(db.async(), timeout);
+        // The call blocks until its deadline, which may be longer than the timeout.
+        FutureTask<?> probe = new FutureTask<>(() -> probe(db));
+        Thread probing = new Thread(probe, "kv-probe");
+        probing.setDaemon(true);
+        probing.start();
+        Optional<Problem> problem = await(probe, timeout);
         // A call reports a failing token supplier only at its deadline.
         if (problem.isPresent()
                 && problem.get().cause() instanceof TimeoutException
                 && db.async().withDeadline(Duration.ofMillis(1)) instanceof AsyncKvClient expiring) {
-            return probe(expiring, timeout)
+            return await(expiring.leases().timeToLive(Long.MAX_VALUE, false), timeout)
                     .filter(expired -> Refusals.isOfTokenSupplier(expired.cause()))
                     .or(() -> problem);
         }
         return problem;
     }
 
-    private static Optional<Problem> probe(AsyncKvClient db, Duration timeout) {
+    /** Sends a linearizable read that needs no grant, and that no rate quota counts. */
+    private static Object probe(KvClient db) {
         try {
-            // Every user may send this request, regardless of roles.
-            db.leases().timeToLive(Long.MAX_VALUE, false).get(timeout.toMillis(), TimeUnit.MILLISECONDS);
+            return db.accessControl().status();
+        } catch (InvalidArgumentException | UnsupportedOperationException unknown) {
+            // Release 0.1 has neither users nor quotas.
+            return db.leases().timeToLive(Long.MAX_VALUE, false);
+        }
+    }
+
+    private static Optional<Problem> await(Future<?> probe, Duration timeout) {
+        try {
+            probe.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
             return Optional.empty();
         } catch (ExecutionException failure) {
             return problem(failure.getCause());

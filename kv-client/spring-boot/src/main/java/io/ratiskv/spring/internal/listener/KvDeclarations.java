@@ -1,7 +1,11 @@
 package io.ratiskv.spring.internal.listener;
 
+import io.ratiskv.client.AccessControl;
 import io.ratiskv.client.Binding;
+import io.ratiskv.client.Grant;
+import io.ratiskv.client.Grant.Verb;
 import io.ratiskv.client.InvalidRequestException;
+import io.ratiskv.client.KeyRange;
 import io.ratiskv.client.KvClient;
 import io.ratiskv.client.PermissionDeniedException;
 import io.ratiskv.client.QueueNotFoundException;
@@ -71,15 +75,14 @@ public final class KvDeclarations implements QueueDeclarations, SmartLifecycle {
         if (client == null) {
             LOG.warn("Queues and bindings are not declared: there are several KvClient beans, and none is primary");
         } else if (client.queues() != null) { // Null if the client is a mock in a test.
-            Queues queues = client.queues();
             // Their listeners create these, with a lease.
             Set<String> temporary = listeners.get().queues(QueueListener::isTemporary);
             Set<String> visited = new HashSet<>(temporary);
             temporary.forEach(queue -> visited.add(queue + ".dead"));
-            declared.obtain().queues().values().forEach(spec -> declare(queues, spec, visited));
+            declared.obtain().queues().values().forEach(spec -> declare(client, spec, visited));
             declared.obtain().bindings().stream()
                     .filter(binding -> !temporary.contains(binding.queue()))
-                    .forEach(binding -> bind(queues, binding));
+                    .forEach(binding -> bind(client, binding));
         }
         done = true;
     }
@@ -97,23 +100,36 @@ public final class KvDeclarations implements QueueDeclarations, SmartLifecycle {
 
     /** Creates a listener's queue. One that exists needs no permission to create it. */
     void requireQueue(Queues queues, String queue) {
-        try {
+        if (queues.find(queue).isEmpty()) {
             queues.declare(spec(queue));
+        }
+    }
+
+    /** Creates a binding. One that exists is repeated if permitted, because that releases a withheld queue. */
+    static void requireBinding(KvClient client, Binding binding) {
+        Queues queues = client.queues();
+        if ((lacks(client, Verb.MANAGE, binding.queue()) || lacks(client, Verb.RECEIVE, binding.topic()))
+                && queues.bindings().contains(binding)) {
+            return;
+        }
+        try {
+            queues.bind(binding.topic(), binding.queue(), binding.pattern());
         } catch (PermissionDeniedException denied) {
-            if (Refusals.isOfTokenSupplier(denied) || queues.find(queue).isEmpty()) {
+            // Members of release 0.7 do not report grants.
+            if (Refusals.isOfTokenSupplier(denied) || !queues.bindings().contains(binding)) {
                 throw denied;
             }
         }
     }
 
-    /** Creates a binding. One that exists is repeated if permitted, because that releases a withheld queue. */
-    static void requireBinding(Queues queues, Binding binding) {
+    /** Whether the user is known not to have this grant. The request may still succeed, until roles are enforced. */
+    private static boolean lacks(KvClient client, Verb verb, String name) {
         try {
-            queues.bind(binding.topic(), binding.queue(), binding.pattern());
-        } catch (PermissionDeniedException denied) {
-            if (Refusals.isOfTokenSupplier(denied) || !queues.bindings().contains(binding)) {
-                throw denied;
-            }
+            AccessControl access = client.accessControl(); // Null if the client is a mock in a test.
+            return access != null
+                    && !access.isGranted(Grant.of(verb, KeyRange.key(name))).orElse(true);
+        } catch (UnsupportedOperationException unknown) {
+            return false;
         }
     }
 
@@ -121,7 +137,7 @@ public final class KvDeclarations implements QueueDeclarations, SmartLifecycle {
         return properties.declarations().enabled() && !declared.obtain().isEmpty();
     }
 
-    private void declare(Queues queues, QueueSpec spec, Set<String> visited) {
+    private void declare(KvClient client, QueueSpec spec, Set<String> visited) {
         if (!visited.add(spec.name())) {
             return;
         }
@@ -130,11 +146,19 @@ public final class KvDeclarations implements QueueDeclarations, SmartLifecycle {
                 .queues()
                 .get(spec.deadLetterQueue().isEmpty() ? spec.name() + ".dead" : spec.deadLetterQueue());
         if (deadLetters != null) {
-            declare(queues, deadLetters, visited);
+            declare(client, deadLetters, visited);
         }
         try {
-            // Reading needs fewer permissions than declaring, and writes nothing to the log.
-            if (queues.find(spec.name()).isEmpty() && queues.declare(spec)) {
+            Queues queues = client.queues();
+            boolean lacksManage = lacks(client, Verb.MANAGE, spec.name());
+            // Reading needs fewer permissions than declaring. The list needs none, and is complete until roles are
+            // enforced.
+            boolean exists = (lacksManage && lacks(client, Verb.RECEIVE, spec.name()))
+                    ? queues.list().stream().anyMatch(queue -> queue.name().equals(spec.name()))
+                    : queues.find(spec.name()).isPresent();
+            if (!exists && lacksManage && client.accessControl().status().required()) {
+                LOG.warn("The queue '{}' is not declared: the user lacks the permission manage", spec.name());
+            } else if (!exists && queues.declare(spec)) {
                 LOG.info("Created the queue '{}'", spec.name());
             } else if (!spec.equals(QueueSpec.of(spec.name()))) {
                 LOG.info("The queue '{}' exists and keeps its settings", spec.name());
@@ -148,12 +172,12 @@ public final class KvDeclarations implements QueueDeclarations, SmartLifecycle {
         }
     }
 
-    private void bind(Queues queues, Binding binding) {
+    private void bind(KvClient client, Binding binding) {
         if (listeners.get().queues(QueueListener::declares).contains(binding.queue())) {
-            requireQueue(queues, binding.queue());
+            requireQueue(client.queues(), binding.queue());
         }
         try {
-            requireBinding(queues, binding);
+            requireBinding(client, binding);
         } catch (QueueNotFoundException missing) {
             throw new KvSetupException(
                     "There is no queue '" + binding.queue() + "' to bind to the topic '" + binding.topic() + "'.",

@@ -185,13 +185,13 @@ final class QueueListener implements Listener {
         if (isTemporary) {
             beans.getBean(TemporaryQueues.class).add(this, lease -> {
                 declarations.declareTemporary(queues, source(), lease);
-                bind(queues);
+                bind(db);
             });
         } else {
             if (declares) {
                 declarations.requireQueue(queues, source());
             }
-            bind(queues);
+            bind(db);
         }
         // A worker that waits for a result must not occupy the client's executor, on which the result may complete. The
         // pool has no threads until it is used, and the consumer limits its tasks.
@@ -211,10 +211,10 @@ final class QueueListener implements Listener {
         };
     }
 
-    private void bind(Queues queues) {
+    private void bind(KvClient db) {
         if (!topic.isEmpty()) {
             (patterns.isEmpty() ? List.of(Binding.ALL) : patterns)
-                    .forEach(pattern -> KvDeclarations.requireBinding(queues, new Binding(topic, source(), pattern)));
+                    .forEach(pattern -> KvDeclarations.requireBinding(db, new Binding(topic, source(), pattern)));
         }
     }
 
