@@ -1,5 +1,9 @@
 package io.ratiskv.sync.internal.capture;
 
+import io.ratiskv.client.AccessControl;
+import io.ratiskv.client.Grant;
+import io.ratiskv.client.InvalidArgumentException;
+import io.ratiskv.client.KeyRange;
 import io.ratiskv.client.KeyValue;
 import io.ratiskv.client.KvClient;
 import io.ratiskv.client.PermissionDeniedException;
@@ -11,6 +15,7 @@ import io.ratiskv.sync.internal.state.JobKeys;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -39,6 +44,7 @@ public final class SourceLookup {
     private final String prefix;
     private final Ticker retry = new Ticker(DENIED_INTERVAL);
     private boolean isDenied;
+    private boolean mayReadSchema;
 
     /** The capture that is tried first, which saves a search; or empty. */
     private String likely;
@@ -57,6 +63,7 @@ public final class SourceLookup {
                 return search();
             } catch (PermissionDeniedException e) {
                 isDenied = true;
+                mayReadSchema = false;
                 retry.restart();
             }
         }
@@ -64,12 +71,16 @@ public final class SourceLookup {
     }
 
     private Source search() {
+        if (!likely.isEmpty() && !mayReadSchema) {
+            requireReadable(db, KeyRange.key(JobKeys.schemaKey(likely)));
+            mayReadSchema = true;
+        }
         Optional<SourceSchema> expected = likely.isEmpty() ? Optional.empty() : schemaOf(likely);
         if (expected.isPresent()) {
             return Source.of(expected.get());
         }
         Writer writer = Writer.NO_CAPTURE;
-        for (String job : PublishedStatus.jobsWith(db, JobKeys::receiptKey)) {
+        for (String job : jobs(db)) {
             if (db.get(JobKeys.receiptKey(job)).filter(this::coversPrefix).isPresent()) {
                 Optional<SourceSchema> schema = schemaOf(job);
                 if (schema.isPresent()) {
@@ -80,6 +91,24 @@ public final class SourceLookup {
             }
         }
         return new Source(writer, Optional.empty());
+    }
+
+    private static Set<String> jobs(KvClient db) {
+        requireReadable(db, KeyRange.prefix(JobKeys.ROOT));
+        return PublishedStatus.jobsWith(db, JobKeys::receiptKey);
+    }
+
+    /** Fails like a denied read, without sending one. Until roles are enforced, the job uses what the read returns. */
+    private static void requireReadable(KvClient db, KeyRange keys) {
+        try {
+            AccessControl access = db.accessControl();
+            if (!access.isGranted(Grant.of(Grant.Verb.READ, keys)).orElse(true)
+                    && access.status().required()) {
+                throw new PermissionDeniedException("the store's user may not read " + keys, null);
+            }
+        } catch (UnsupportedOperationException | InvalidArgumentException unknown) {
+            // Release 0.1 has no users.
+        }
     }
 
     private Optional<SourceSchema> schemaOf(String capture) {
@@ -102,7 +131,7 @@ public final class SourceLookup {
     /** Returns the longer prefixes that captures write below this one; none if their receipts may not be read. */
     static List<String> prefixesBelow(KvClient db, String prefix) {
         try {
-            return PublishedStatus.jobsWith(db, JobKeys::receiptKey).stream()
+            return jobs(db).stream()
                     .flatMap(job -> db.get(JobKeys.receiptKey(job)).flatMap(SourceLookup::prefixOf).stream())
                     .filter(other -> other.startsWith(prefix) && !other.equals(prefix))
                     .toList();
