@@ -5,7 +5,9 @@ import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ratiskv.client.fake.FakeMember.Action;
+import io.ratiskv.protocol.Error;
 import io.ratiskv.protocol.ErrorCode;
+import io.ratiskv.protocol.QuotaErrors;
 import io.ratiskv.protocol.SettleRequest;
 import io.ratiskv.protocol.SettleRequest.Kind;
 import java.time.Duration;
@@ -13,6 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
@@ -56,6 +59,44 @@ class HandlerTimeTest extends QueueFixture {
                 .untilAsserted(() ->
                         assertThat(settlements(Kind.EXTEND)).anyMatch(extension -> extension.getMillis() > 3_500_000));
         assertThat(settlements(Kind.EXTEND)).allMatch(extension -> extension.getMillis() <= 3_600_000);
+    }
+
+    @Test
+    void a_delivery_is_extended_while_a_rate_quota_refuses_every_peek() {
+        shortenHandlerTime();
+        send("a");
+        Action limited = Action.error(Error.newBuilder()
+                .setCode(ErrorCode.OVERLOADED)
+                .setField(QuotaErrors.RATE)
+                .setRetryAfterMs(10));
+        for (var member : List.of(one, two)) {
+            member.script(request -> request.hasPeek() ? limited : Action.SERVE);
+        }
+        queues.consume(
+                Consume.from("jobs").extendUpTo(Duration.ofHours(1)), (message, tx) -> new Semaphore(0).acquire());
+        eventually()
+                .untilAsserted(() ->
+                        assertThat(settlements(Kind.EXTEND)).anyMatch(extension -> extension.getMillis() > 3_500_000));
+    }
+
+    @Tag("extended")
+    @Test
+    void a_failed_lookup_of_the_handler_time_is_repeated_only_after_a_pause() {
+        store.reportHandlerTime(false);
+        send("a");
+        List<Long> peekNanos = new CopyOnWriteArrayList<>();
+        for (var member : List.of(one, two)) {
+            member.script(request -> {
+                if (!request.hasPeek()) {
+                    return Action.SERVE;
+                }
+                peekNanos.add(System.nanoTime());
+                return Action.error(ErrorCode.OVERLOADED);
+            });
+        }
+        queues.consume(Consume.from("jobs"), (message, tx) -> new Semaphore(0).acquire());
+        eventually().until(() -> peekNanos.size() > 1);
+        assertThat(Duration.ofNanos(peekNanos.get(1) - peekNanos.get(0))).isGreaterThan(Duration.ofMillis(999));
     }
 
     @Test

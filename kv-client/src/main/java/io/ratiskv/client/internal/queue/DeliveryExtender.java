@@ -3,6 +3,7 @@ package io.ratiskv.client.internal.queue;
 import io.ratiskv.client.Consume;
 import io.ratiskv.client.OutcomeUnknownException;
 import io.ratiskv.client.QueuedMessage;
+import io.ratiskv.client.RateLimitedException;
 import io.ratiskv.client.Settlement;
 import io.ratiskv.client.internal.cluster.CallOptions;
 import io.ratiskv.client.internal.cluster.Cluster;
@@ -29,9 +30,18 @@ final class DeliveryExtender {
     /** How long a handler time that was looked up stays valid. */
     private static final Duration LOOKUP_INTERVAL = Duration.ofSeconds(30);
 
+    /** The pause after a failed peek; at most a tenth of the handler time, if that is known. */
+    private static final long PAUSE_MAX_NANOS = Duration.ofSeconds(1).toNanos();
+
     private static final Duration TIME_MIN = Duration.ofMillis(1);
 
-    private record Extension(HeldMessage held, long untilNanos, boolean isActive) {}
+    private record Extension(HeldMessage held, long untilNanos, boolean isActive, boolean isUrgent, long pauseNanos) {}
+
+    private record Pause(long untilNanos, boolean isOfQuota) {
+        boolean lasts() {
+            return System.nanoTime() - untilNanos < 0;
+        }
+    }
 
     private final Cluster cluster;
     private final CallOptions options;
@@ -42,6 +52,7 @@ final class DeliveryExtender {
     private boolean lookingUp;
     private long nextLookupNanos = System.nanoTime();
     private @Nullable HeldMessage oldestAtLastCheck;
+    private volatile Pause pause = new Pause(System.nanoTime(), false);
 
     DeliveryExtender(Cluster cluster, CallOptions options, Consume consume, Lock lock, HeldMessages messages) {
         this.cluster = cluster;
@@ -56,13 +67,16 @@ final class DeliveryExtender {
         List<Extension> due = new ArrayList<>();
         lock.lock();
         try {
+            long pauseNanos = Math.min(PAUSE_MAX_NANOS, messages.handlerNanos() / 10);
             for (HeldMessage held : messages.all()) {
                 long nanos = inFlight < IN_FLIGHT_MAX
                         ? held.beginExtension(consume.extensionLimit().toNanos(), nowNanos)
                         : 0;
                 if (nanos > 0) {
                     inFlight++;
-                    due.add(new Extension(held, nowNanos + nanos, held.state == HeldMessage.State.ACTIVE));
+                    boolean isActive = held.state == HeldMessage.State.ACTIVE;
+                    due.add(new Extension(
+                            held, nowNanos + nanos, isActive, held.isAboutToTimeOut(nowNanos), pauseNanos));
                 }
             }
         } finally {
@@ -77,12 +91,17 @@ final class DeliveryExtender {
         }
     }
 
-    /** The application may have extended the delivery in a transaction of its own, which this one would shorten. */
+    /**
+     * The application may have extended the delivery in a transaction of its own, which this one would shorten. A rate
+     * quota refuses only the peek, so the last resort is to extend without it.
+     */
     private void sendUnlessExtended(Extension extension) {
         long askedNanos = System.nanoTime();
-        peek(extension.held()).thenAccept(found -> {
+        peek(extension.held(), extension.pauseNanos()).thenAccept(found -> {
             Optional<Long> untilNanos = found.flatMap(QueuedMessage::due).map(due -> askedNanos + due.toNanos());
-            if (untilNanos.isPresent() && untilNanos.get() - extension.untilNanos() < 0) {
+            if (untilNanos.isPresent()
+                    ? untilNanos.get() - extension.untilNanos() < 0
+                    : extension.isUrgent() && pause.isOfQuota() && pause.lasts()) {
                 send(extension);
             } else {
                 ended(extension.held(), untilNanos);
@@ -113,15 +132,22 @@ final class DeliveryExtender {
         }
     }
 
-    /** Returns the message as the members see it; empty if no consumer holds it, or if they do not respond. */
-    private CompletableFuture<Optional<QueuedMessage>> peek(HeldMessage held) {
+    /** Returns the message as the members see it; empty if no consumer holds it, or during a pause. */
+    private CompletableFuture<Optional<QueuedMessage>> peek(HeldMessage held, long pauseNanos) {
+        if (pause.lasts()) {
+            return CompletableFuture.completedFuture(Optional.empty());
+        }
         long id = held.message.id();
-        return cluster.call(QueueRpcs.peek(consume.queue(), id - 1, 1).unlimited(), options)
-                .handle((found, failure) -> failure != null
-                        ? Optional.empty()
-                        : found.stream()
-                                .filter(message -> message.id() == id && message.state() == QueuedMessage.State.HELD)
-                                .findFirst());
+        return cluster.call(QueueRpcs.peek(consume.queue(), id - 1, 1).optional(), options)
+                .handle((found, failure) -> {
+                    if (failure != null) {
+                        pause = new Pause(System.nanoTime() + pauseNanos, failure instanceof RateLimitedException);
+                        return Optional.empty();
+                    }
+                    return found.stream()
+                            .filter(message -> message.id() == id && message.state() == QueuedMessage.State.HELD)
+                            .findFirst();
+                });
     }
 
     /**
@@ -146,7 +172,7 @@ final class DeliveryExtender {
         } finally {
             lock.unlock();
         }
-        peek(oldest).thenAccept(found -> lookedUp(oldest, found));
+        peek(oldest, PAUSE_MAX_NANOS).thenAccept(found -> lookedUp(oldest, found));
     }
 
     private void lookedUp(HeldMessage held, Optional<QueuedMessage> found) {

@@ -101,6 +101,11 @@ final class HeldMessage {
         return extending ? needed : 0;
     }
 
+    /** Whether the last quarter of the handler time has begun. */
+    boolean isAboutToTimeOut(long nowNanos) {
+        return handedOutNanos + grantedNanos() - nowNanos < handlerNanos / 4;
+    }
+
     private long grantedNanos() {
         return extendedNanos > 0 ? extendedNanos : handlerNanos;
     }
