@@ -12,6 +12,7 @@ import io.ratiskv.client.PermissionDeniedException;
 import io.ratiskv.client.ProtocolMismatchException;
 import io.ratiskv.client.QueueFullException;
 import io.ratiskv.client.QueueNotFoundException;
+import io.ratiskv.client.RateLimitedException;
 import io.ratiskv.client.ReceivedMessage;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -91,15 +92,24 @@ final class Carrier {
         }
     }
 
-    /** Measures the backlog, and notices changes of the clusters while there is nothing to carry. */
-    Source.Backlog check() {
+    /**
+     * Notices changes of the clusters while there is nothing to carry, and measures the backlog. That only serves
+     * monitoring, so a rate quota that refuses it is no failure.
+     */
+    Optional<Source.Backlog> check() {
         if (run != null && !run.isCurrent()) {
             release();
         }
         if (!refusals.isEmpty()) {
             refusals.keySet().retainAll(atSource(() -> source.queued(Set.copyOf(refusals.keySet()))));
         }
-        return atSource(source::backlog);
+        try {
+            return Optional.of(source.backlog());
+        } catch (RateLimitedException refused) {
+            return Optional.empty();
+        } catch (KvException failure) {
+            throw RouteException.atSource(route, failure);
+        }
     }
 
     /** Describes a message that waits at the source because the target cannot accept it. */

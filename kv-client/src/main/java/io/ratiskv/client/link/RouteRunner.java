@@ -70,7 +70,7 @@ final class RouteRunner implements Runnable {
             long carriedBefore = carrier.carried();
             try {
                 if (System.nanoTime() - checkAtNanos >= 0) {
-                    measured(carrier.check());
+                    carrier.check().ifPresent(this::measured);
                     checkAtNanos = System.nanoTime() + CHECK_INTERVAL_NANOS;
                 }
                 carrier.carry();

@@ -10,8 +10,10 @@ import io.ratiskv.client.KvClient;
 import io.ratiskv.client.KvException;
 import io.ratiskv.client.Lease;
 import io.ratiskv.client.LeaseNotFoundException;
+import io.ratiskv.client.PermissionDeniedException;
 import io.ratiskv.client.Put;
 import io.ratiskv.client.Txn;
+import io.ratiskv.client.internal.support.Refusals;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -26,6 +28,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Registration implements AutoCloseable {
     private static final long RETRY_MILLIS = 500;
+
+    /** Members audit each denial, and only an operator can end it. */
+    private static final long DENIED_RETRY_MILLIS = 5_000;
 
     private final KvClient db;
     private final Bytes key;
@@ -145,7 +150,8 @@ public final class Registration implements AutoCloseable {
             note(end);
         } catch (KvException notNow) {
             note(notNow);
-            later(RETRY_MILLIS);
+            boolean isDenied = notNow instanceof PermissionDeniedException && !Refusals.isOfTokenSupplier(notNow);
+            later(isDenied ? DENIED_RETRY_MILLIS : RETRY_MILLIS);
         }
     }
 

@@ -6,7 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.ratiskv.client.Message;
 import io.ratiskv.client.Origin;
 import io.ratiskv.client.QueueNotFoundException;
+import io.ratiskv.client.RateLimitedException;
 import io.ratiskv.client.UnavailableException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -45,6 +47,23 @@ final class CarrierTest {
         carry(ROUTE, "without the option");
 
         assertThat(clusters.arrivedBodies()).containsExactly("before", "after", "without the option");
+    }
+
+    @Test
+    void a_rate_quota_that_refuses_to_measure_the_backlog_does_not_stop_carrying() {
+        Source limited = clusters.new ModelSource(() -> {}) {
+            @Override
+            public Backlog backlog() {
+                throw new RateLimitedException("too many requests", 1, Duration.ofSeconds(1), List.of(), null);
+            }
+        };
+        Carrier carrier = new Carrier(ROUTE, limited, clusters.new ModelTarget(() -> {}));
+        clusters.send("", "order");
+
+        carrier.check();
+        carrier.carry();
+
+        assertThat(clusters.arrivedBodies()).containsExactly("order");
     }
 
     @Test

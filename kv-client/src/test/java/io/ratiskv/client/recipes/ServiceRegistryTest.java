@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.ratiskv.client.Bytes;
+import io.ratiskv.client.PermissionDeniedException;
 import io.ratiskv.client.UnavailableException;
 import io.ratiskv.client.WatchHandle;
 import io.ratiskv.client.memory.MemoryKv;
@@ -15,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class ServiceRegistryTest {
@@ -86,6 +88,24 @@ class ServiceRegistryTest {
         alice.cut(false);
         await().until(() -> listed().equals(List.of("s1=a")));
         await().until(() -> one.failure().isEmpty());
+    }
+
+    @Tag("extended")
+    @Test
+    void a_denied_registration_is_repeated_only_after_a_longer_pause() {
+        Registration one = alices.register("shop", "s1", "a");
+        List<Long> attemptNanos = new CopyOnWriteArrayList<>();
+        alice.onGrant(() -> {
+            attemptNanos.add(System.nanoTime());
+            if (attemptNanos.size() == 1) {
+                throw new PermissionDeniedException("no grant", null);
+            }
+        });
+        alice.pause();
+        db.pass(TTL.multipliedBy(2));
+        alice.resume();
+        await().until(one::isRegistered);
+        assertThat(Duration.ofNanos(attemptNanos.get(1) - attemptNanos.get(0))).isGreaterThan(Duration.ofSeconds(4));
     }
 
     @Test
