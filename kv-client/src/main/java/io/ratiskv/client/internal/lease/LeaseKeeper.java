@@ -14,12 +14,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentNavigableMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
@@ -87,7 +88,8 @@ public final class LeaseKeeper {
     private final RandomGenerator random;
     private final ReentrantLock lock = new ReentrantLock();
     private final Map<Long, KeptLease> leases = new LinkedHashMap<>();
-    private final Set<CompletableFuture<?>> releases = ConcurrentHashMap.newKeySet();
+    private final ConcurrentNavigableMap<Long, CompletableFuture<?>> releases = new ConcurrentSkipListMap<>();
+    private final AtomicLong releasesBegun = new AtomicLong();
     private boolean awaits;
     private long wakeNanos;
     private boolean closed;
@@ -163,19 +165,17 @@ public final class LeaseKeeper {
 
     /** Records work that may end with a revocation, so that a closing client can wait for it. */
     <F extends CompletableFuture<?>> F releasing(F work) {
-        releases.add(work);
-        work.handle((value, failure) -> releases.remove(work));
+        long number = releasesBegun.incrementAndGet();
+        releases.put(number, work);
+        work.handle((value, failure) -> releases.remove(number));
         return work;
     }
 
     Optional<CompletableFuture<?>> unfinishedRelease() {
-        // Work that starts a revocation records it before it ends, possibly behind the iterator.
-        while (!releases.isEmpty()) {
-            for (CompletableFuture<?> release : releases) {
-                if (!release.isDone()) {
-                    return Optional.of(release);
-                }
-                releases.remove(release);
+        // Work that starts a revocation records it before it ends, and so before the next lookup.
+        for (var next = releases.firstEntry(); next != null; next = releases.higherEntry(next.getKey())) {
+            if (!next.getValue().isDone()) {
+                return Optional.of(next.getValue());
             }
         }
         return Optional.empty();
