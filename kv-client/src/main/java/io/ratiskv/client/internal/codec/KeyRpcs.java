@@ -48,6 +48,12 @@ public final class KeyRpcs {
                 TxnResult.class);
     }
 
+    /** Has no effect, except that it confirms the responses to earlier writes, as every write does. */
+    public static Rpc<TxnResult> confirmation() {
+        return Rpc.write(request -> request.setTxn(Requests.txn(Txn.of())), TxnResult.class)
+                .optional();
+    }
+
     /** The leader refuses it if users or roles have changed since this revision. */
     public static Rpc<TxnResult> txnAtAccessRevision(Txn txn, long accessRevision) {
         return Rpc.write(

@@ -21,6 +21,7 @@ import io.ratiskv.client.internal.cluster.Cluster;
 import io.ratiskv.client.internal.cluster.LeaseRef;
 import io.ratiskv.client.internal.cluster.Rpc;
 import io.ratiskv.client.internal.cluster.Scheduler;
+import io.ratiskv.client.internal.codec.KeyRpcs;
 import io.ratiskv.client.internal.codec.LeaseRpcs;
 import io.ratiskv.client.internal.local.RecipeSupport;
 import io.ratiskv.client.internal.support.ClientLog;
@@ -226,6 +227,7 @@ public final class ClientLeases implements Leases, RecipeSupport.Provider {
      */
     public void close(boolean drained, Duration timeout) {
         long endNanos = scheduler.nanoTime() + timeout.toNanos();
+        boolean hadSpares = spares.mayExist();
         spares.giveWay();
         List<KeptLease> all = keeper.close();
         boolean revokes = drained && !timeout.isZero();
@@ -236,7 +238,12 @@ public final class ClientLeases implements Leases, RecipeSupport.Provider {
         boolean interrupted = Thread.interrupted();
         try {
             revokeWhenUnused(left, endNanos);
-            finishReleases(Math.min(CLOSE_MAX.toNanos(), endNanos - scheduler.nanoTime()));
+            long limitNanos = scheduler.nanoTime() + Math.min(CLOSE_MAX.toNanos(), endNanos - scheduler.nanoTime());
+            finishReleases(limitNanos);
+            if (hadSpares && limitNanos - scheduler.nanoTime() > 0) {
+                // Otherwise the next run with this identity would find each revocation among its unresolved writes.
+                scheduler.await(cluster.call(KeyRpcs.confirmation(), options), limitNanos - scheduler.nanoTime());
+            }
         } catch (InterruptedException e) {
             interrupted = true;
         } finally {
@@ -278,8 +285,7 @@ public final class ClientLeases implements Leases, RecipeSupport.Provider {
     }
 
     /** A lease whose revocation fails or is late is gone already, or expires after its time to live. */
-    private void finishReleases(long nanos) throws InterruptedException {
-        long endNanos = scheduler.nanoTime() + nanos;
+    private void finishReleases(long endNanos) throws InterruptedException {
         Optional<CompletableFuture<?>> next = keeper.unfinishedRelease();
         while (next.isPresent() && scheduler.await(next.get(), endNanos - scheduler.nanoTime())) {
             next = keeper.unfinishedRelease();
