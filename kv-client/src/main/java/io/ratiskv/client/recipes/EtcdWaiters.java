@@ -153,7 +153,7 @@ final class EtcdWaiters {
         KeyValue found = null;
         long foundAt = 0;
         while (true) {
-            RangeResult page = read(db, rest);
+            RangeResult page = readPage(db, rest);
             for (KeyValue entry : page.entries()) {
                 if (contains(entry) && (found == null || newest == (entry.createRevision() > found.createRevision()))) {
                     found = entry;
@@ -185,6 +185,18 @@ final class EtcdWaiters {
     /** Has one character for each byte. */
     private String afterPrefix(Bytes key) {
         return new String(key.toArray(), prefix.length(), key.length() - prefix.length(), ISO_8859_1);
+    }
+
+    /**
+     * A member chooses whether to reveal the keys before it authorizes the read, and so denies it if the user loses the
+     * grant in between. It then serves the second request without revealing them.
+     */
+    private RangeResult readPage(KvClient db, Range waiters) {
+        try {
+            return read(db, waiters);
+        } catch (PermissionDeniedException possiblyNarrowed) {
+            return read(db, waiters);
+        }
     }
 
     private RangeResult read(KvClient db, Range range) {

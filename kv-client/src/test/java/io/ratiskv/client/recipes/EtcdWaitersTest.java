@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -200,6 +201,25 @@ class EtcdWaitersTest {
 
     private static String proposal(Optional<Leader> leader) {
         return leader.map(Leader::proposalText).orElse("none");
+    }
+
+    @Test
+    void a_lock_is_acquired_although_the_grants_are_narrowed_during_its_read_of_the_waiters() throws Exception {
+        AtomicBoolean narrowed = new AtomicBoolean();
+        InvocationHandler deniesOnce = (proxy, method, arguments) -> {
+            if (arguments != null
+                    && arguments[0] instanceof Range range
+                    && !range.keys().start().startsWith(Bytes.of("a/q/"))
+                    && !narrowed.getAndSet(true)) {
+                throw new PermissionDeniedException("denied", null);
+            }
+            return method.invoke(db, arguments);
+        };
+        Class<?>[] types = {KvClient.class};
+        KvClient limited = (KvClient) Proxy.newProxyInstance(getClass().getClassLoader(), types, deniesOnce);
+
+        assertThat(FencedLock.of(limited, "a", TTL).lockAndGetFence()).isPositive();
+        assertThat(narrowed).isTrue();
     }
 
     @Test
