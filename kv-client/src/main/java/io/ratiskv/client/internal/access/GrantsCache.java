@@ -1,5 +1,7 @@
 package io.ratiskv.client.internal.access;
 
+import static java.util.Objects.requireNonNull;
+
 import io.ratiskv.client.AccessException;
 import io.ratiskv.client.Grant;
 import io.ratiskv.client.KeyRange;
@@ -42,7 +44,7 @@ public final class GrantsCache implements KnownGrants {
 
     @Override
     public Optional<Reader> readerOf(List<KeyRange> keys) {
-        State known = state.get();
+        State known = requireNonNull(state.get());
         Optional<OwnGrants> sufficient = known.grants()
                 .filter(own -> keys.stream().allMatch(range -> own.include(Grant.of(Grant.Verb.READ, range))));
         if (sufficient.isEmpty()) {
