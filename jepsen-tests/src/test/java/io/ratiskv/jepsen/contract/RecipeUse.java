@@ -2,6 +2,7 @@ package io.ratiskv.jepsen.contract;
 
 import static io.ratiskv.testing.Timeouts.BEYOND_TIMEOUT;
 import static io.ratiskv.testing.Timeouts.TIMEOUT;
+import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -257,18 +258,16 @@ final class RecipeUse implements AutoCloseable {
     /** Fails as soon as one thread does. */
     void inParallel(int count, Task task) throws Exception {
         CompletionService<Boolean> tasks = new ExecutorCompletionService<>(threads);
-        List<Future<Boolean>> running = new ArrayList<>();
         for (int i = 0; i < count; i++) {
             int thread = i;
-            running.add(tasks.submit(() -> {
+            tasks.submit(() -> {
                 task.run(thread);
                 return true;
-            }));
+            });
         }
-        while (!running.isEmpty()) {
+        for (int i = 0; i < count; i++) {
             Future<Boolean> ended = tasks.poll(TIMEOUT.toSeconds(), SECONDS);
-            assertThat(running.remove(ended)).as("a thread has ended in time").isTrue();
-            ended.get();
+            requireNonNull(ended, "no thread has ended in time").get();
         }
     }
 
