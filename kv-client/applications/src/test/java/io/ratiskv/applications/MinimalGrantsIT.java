@@ -110,7 +110,8 @@ class MinimalGrantsIT {
                     admin.queues().send(Message.to("orders").body("book"));
                     assertThat(context.getBean(Shipping.class).received).succeedsWithin(TIMEOUT);
                     context.getBean(KvTemplate.class).send("invoices", "book");
-                    Cache names = requireNonNull(context.getBean(CacheManager.class).getCache("names"));
+                    Cache names =
+                            requireNonNull(context.getBean(CacheManager.class).getCache("names"));
                     assertThat(names.get("7", () -> "book")).isEqualTo("book");
                     names.evict("7");
                     names.clear();
