@@ -89,7 +89,7 @@ final class StoreProcedures {
     /** Restores to the end of the archive, or to a point in time. */
     private void restoreArchive(Random random) {
         Instant point = Instant.now().truncatedTo(ChronoUnit.SECONDS);
-        List<String> source = new ArrayList<>(List.of(cluster.archive().toString(), "--heap", "256m"));
+        List<String> source = new ArrayList<>(List.of(cluster.archive().toString(), "--heap", "512m"));
         if (random.nextBoolean()) {
             source.addAll(List.of("--to", point.toString()));
             workInLostInterval(random);
