@@ -130,6 +130,8 @@ public interface KvClient extends Kv, AutoCloseable {
      * leadership or a permit under which a thread may still work: it interrupts the tasks of {@code whileHeld} and
      * {@code whileLeading}, and waits for the holders for the rest of {@code drain}. Whatever they have not released by
      * then expires after its time to live.
+     *
+     * <p>If the calling thread is interrupted, {@code drain} is at most one second, and the thread stays interrupted.
      */
     void close(Duration drain);
 }

@@ -23,9 +23,11 @@ import io.ratiskv.client.internal.BlockingKvClient;
 import io.ratiskv.client.internal.connection.threads.Callbacks;
 import io.ratiskv.client.internal.connection.threads.NioThread;
 import io.ratiskv.client.internal.local.BackupReading;
+import io.ratiskv.client.internal.local.KnownGrants;
 import io.ratiskv.client.internal.local.PeekingTransaction;
 import io.ratiskv.client.internal.local.RecipeSupport;
 import io.ratiskv.client.internal.support.ClientLog;
+import io.ratiskv.client.internal.support.Locks;
 import io.ratiskv.client.internal.support.SharedValues;
 import io.ratiskv.testing.WithoutTests;
 import java.util.ArrayDeque;
@@ -157,12 +159,13 @@ class ArchitectureTest {
             .should(showOnlyOwnTypes());
 
     @ArchTest
-    static final ArchRule recipes_use_only_the_public_api_and_two_helpers = classes()
+    static final ArchRule recipes_use_only_the_public_api_and_a_few_helpers = classes()
             .that()
             .resideInAPackage("io.ratiskv.client.recipes")
             .should()
             .onlyDependOnClassesThat(resideInAnyPackage("io.ratiskv.client.recipes", "java..", "org.jspecify..")
-                    .or(JavaClass.Predicates.belongToAnyOf(RecipeSupport.class, SharedValues.class))
+                    .or(JavaClass.Predicates.belongToAnyOf(
+                            RecipeSupport.class, KnownGrants.class, SharedValues.class, Locks.class))
                     .or(resideInAPackage("io.ratiskv.client").and(modifier(JavaModifier.PUBLIC))));
 
     @ArchTest

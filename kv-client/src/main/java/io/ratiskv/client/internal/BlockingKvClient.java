@@ -68,6 +68,8 @@ import java.util.function.Consumer;
  * other parts.
  */
 public final class BlockingKvClient extends BlockingKv implements KvClient, KnownGrants {
+    private static final Duration INTERRUPTED_DRAIN_MAX = Duration.ofSeconds(1);
+
     private final ClientLeases leases;
     private final ClientQueues queues;
     private final AsyncClient async;
@@ -178,6 +180,18 @@ public final class BlockingKvClient extends BlockingKv implements KvClient, Know
 
     @Override
     public void close(Duration drain) {
+        // A cancelled job must end soon, but should not leave its keys behind.
+        boolean interrupted = Thread.interrupted();
+        try {
+            closeWithin(interrupted && drain.compareTo(INTERRUPTED_DRAIN_MAX) > 0 ? INTERRUPTED_DRAIN_MAX : drain);
+        } finally {
+            if (interrupted) {
+                Thread.currentThread().interrupt();
+            }
+        }
+    }
+
+    private void closeWithin(Duration drain) {
         long endNanos = cluster.scheduler().nanoTime() + drain.toNanos();
         // Consumers first: their handlers make calls.
         queues.close(drain);

@@ -25,7 +25,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Guarantee.</b> While {@link #isHeld} returns true, no other thread of any process has acquired the lock,
  * unless an operator has removed the holder. The tokens of a lock increase strictly. A waiter never acquires the lock
- * ahead of another whose key the store created earlier and who is still waiting.
+ * ahead of another whose key the store created earlier and who is still waiting. Of many threads with short
+ * timeouts, some may get their keys late (see docs/develop/leases.md).
  *
  * <p><b>If the holder pauses</b> or is cut off until its lease expires, the lock passes to the next waiter. The old
  * holder finds out at its next check, but its requests in flight may still arrive; only a fencing token prevents them

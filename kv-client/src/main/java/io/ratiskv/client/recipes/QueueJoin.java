@@ -6,9 +6,11 @@ import io.ratiskv.client.KeyRange;
 import io.ratiskv.client.KvClient;
 import io.ratiskv.client.Lease;
 import io.ratiskv.client.LeaseNotFoundException;
+import io.ratiskv.client.OutcomeUnknownException;
 import io.ratiskv.client.Put;
 import io.ratiskv.client.Range;
 import io.ratiskv.client.RangeResult;
+import io.ratiskv.client.RateLimitedException;
 import io.ratiskv.client.Txn;
 import io.ratiskv.client.TxnResult;
 import io.ratiskv.client.internal.local.KnownGrants;
@@ -104,6 +106,17 @@ final class QueueJoin {
                         return Optional.empty();
                     }
                 }
+            } catch (RateLimitedException notApplied) {
+                // Otherwise callers that try again would spend the whole quota on leases.
+                kept = true;
+                support.putBack(lease);
+                throw notApplied;
+            } catch (InterruptedException interrupt) {
+                // Revoking the lease removes the key, whatever the outcome was.
+                if (interrupt.getCause() instanceof OutcomeUnknownException unknown) {
+                    db.abandon(unknown.id());
+                }
+                throw interrupt;
             } catch (LeaseNotFoundException ended) {
                 // The lease was revoked, or joining took longer than its time to live.
                 if (attempt >= ATTEMPTS_MAX) {

@@ -148,7 +148,9 @@ final class AccessGate {
     private void countOpenWatches(Permissions now, long nowNanos) {
         for (Connection connection : connections) {
             for (WatchRequest watch : connection.watches()) {
-                dryRun.count(now, connection.caller(), RequestNeeds.of(watch), nowNanos);
+                Request least = WaiterRequests.withLeastNeeds(
+                        Request.newBuilder().setWatch(watch).build());
+                dryRun.count(now, connection.caller(), RequestNeeds.of(least.getWatch()), nowNanos);
             }
         }
     }

@@ -66,6 +66,7 @@ final class SpareLeases implements RecipeSupport {
     @Override
     public void putBack(Lease unused) {
         KeptLease spare = (KeptLease) unused;
+        granted = true;
         Stock kept = stocks.computeIfPresent(spare.ttl().toMillis(), (ttl, stock) -> {
             stock.size().incrementAndGet();
             stock.ready().add(spare);
@@ -79,9 +80,6 @@ final class SpareLeases implements RecipeSupport {
     @Override
     public void replenish(Duration ttl) {
         Stock stock = stocks.get(ttl.toMillis());
-        if (pausedUntilNanos - cluster.scheduler().nanoTime() > 0 || cluster.wasRefusedWithin(PERIOD)) {
-            return;
-        }
         if (stock == null) {
             Stock empty = new Stock(new ConcurrentLinkedQueue<>(), new AtomicInteger(), new AtomicInteger(1));
             if (stocks.size() < STOCKS_MAX && stocks.putIfAbsent(ttl.toMillis(), empty) == null) {
@@ -91,6 +89,9 @@ final class SpareLeases implements RecipeSupport {
         }
         // About the use of one second, because a rate quota allows no larger bursts.
         int wanted = Math.min(STOCK_MAX, STOCK_MIN + stock.uses().incrementAndGet() / (int) PERIOD.toSeconds());
+        if (pausedUntilNanos - cluster.scheduler().nanoTime() > 0 || cluster.wasRefusedWithin(PERIOD)) {
+            return;
+        }
         int size = stock.size().get();
         if (size > wanted / 4 || !cluster.hasSpareCapacity() || !stock.size().compareAndSet(size, wanted)) {
             return;

@@ -21,8 +21,10 @@ public interface RecipeSupport {
         return Optional.empty();
     }
 
-    /** Returns a spare lease to which no key was attached. */
-    default void putBack(Lease unused) {}
+    /** Keeps a lease that has never had a key as a spare one, or closes it. */
+    default void putBack(Lease unused) {
+        unused.close();
+    }
 
     /** Records that a lease was used, and grants spare ones in the background if this happens repeatedly. */
     default void replenish(Duration ttl) {}

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.ratiskv.client.KvClient;
 import io.ratiskv.client.LimitReachedException;
+import io.ratiskv.client.RateLimitedException;
 import io.ratiskv.client.TestClients;
 import io.ratiskv.client.UnavailableException;
 import io.ratiskv.client.fake.FakeMember;
@@ -13,10 +14,12 @@ import io.ratiskv.client.fake.FakeMember.Action;
 import io.ratiskv.client.fake.FakeStore;
 import io.ratiskv.client.fake.SteppedTime;
 import io.ratiskv.client.internal.local.RecipeSupport;
+import io.ratiskv.client.recipes.FencedLock;
 import io.ratiskv.protocol.Error;
 import io.ratiskv.protocol.ErrorCode;
 import io.ratiskv.protocol.Request.BodyCase;
 import java.time.Duration;
+import java.util.concurrent.FutureTask;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -127,6 +130,33 @@ class SpareLeasesTest {
         settle();
 
         assertThat(member.seen(BodyCase.LEASE_REVOKE)).hasSize(BATCH - 1);
+        assertThat(store.leases().ids()).isEmpty();
+    }
+
+    @Test
+    void the_lease_of_an_acquisition_that_a_rate_quota_has_refused_serves_the_next_one() {
+        Error.Builder refusal = Error.newBuilder().setCode(ErrorCode.OVERLOADED).setField("quota.rate");
+        member.script(request -> request.hasTxn() ? Action.error(refusal.setRetryAfterMs(7_200_000)) : Action.SERVE);
+
+        for (int i = 0; i < 3; i++) {
+            assertThatThrownBy(FencedLock.of(db, "a", TTL)::lockAndGetFence).isInstanceOf(RateLimitedException.class);
+        }
+
+        assertThat(member.seen(BodyCase.LEASE_GRANT)).hasSize(1);
+    }
+
+    @Test
+    void an_interrupted_acquisition_leaves_neither_a_lease_nor_an_unresolved_write() {
+        member.script(request -> request.hasTxn() ? Action.LOSE_REQUEST : Action.SERVE);
+        FutureTask<Long> acquisition = new FutureTask<>(FencedLock.of(db, "a", TTL)::lockAndGetFence);
+        Thread job = new Thread(acquisition);
+        job.start();
+        await().until(() -> !member.seen(BodyCase.TXN).isEmpty());
+
+        job.interrupt();
+
+        assertThatThrownBy(acquisition::get).hasCauseInstanceOf(InterruptedException.class);
+        assertThat(db.unresolved()).isEmpty();
         assertThat(store.leases().ids()).isEmpty();
     }
 
