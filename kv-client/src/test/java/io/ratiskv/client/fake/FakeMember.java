@@ -385,16 +385,19 @@ public final class FakeMember implements AutoCloseable {
         if (request.hasHello()) {
             String wanted = request.getHello().getClusterId();
             boolean wrong = !wanted.isEmpty() && !wanted.equals(welcome.getClusterId());
-            answer(
-                    out,
-                    request,
-                    wrong
-                            ? Response.newBuilder()
-                                    .setError(Error.newBuilder().setCode(ErrorCode.WRONG_CLUSTER))
-                                    .build()
-                            : Response.newBuilder().setWelcome(welcome).build());
-            if (request.getHello().getFollowsTopology()) {
-                following.add(out);
+            // A concurrent announcement is either in the welcome, or follows it.
+            synchronized (out) {
+                if (request.getHello().getFollowsTopology()) {
+                    following.add(out);
+                }
+                answer(
+                        out,
+                        request,
+                        wrong
+                                ? Response.newBuilder()
+                                        .setError(Error.newBuilder().setCode(ErrorCode.WRONG_CLUSTER))
+                                        .build()
+                                : Response.newBuilder().setWelcome(welcome).build());
             }
             return;
         }
