@@ -28,6 +28,7 @@ import io.ratiskv.client.internal.local.PeekingTransaction;
 import io.ratiskv.client.internal.local.RecipeSupport;
 import io.ratiskv.client.internal.support.ClientLog;
 import io.ratiskv.client.internal.support.Locks;
+import io.ratiskv.client.internal.support.Refusals;
 import io.ratiskv.client.internal.support.SharedValues;
 import io.ratiskv.testing.WithoutTests;
 import java.util.ArrayDeque;
@@ -165,7 +166,7 @@ class ArchitectureTest {
             .should()
             .onlyDependOnClassesThat(resideInAnyPackage("io.ratiskv.client.recipes", "java..", "org.jspecify..")
                     .or(JavaClass.Predicates.belongToAnyOf(
-                            RecipeSupport.class, KnownGrants.class, SharedValues.class, Locks.class))
+                            RecipeSupport.class, KnownGrants.class, SharedValues.class, Locks.class, Refusals.class))
                     .or(resideInAPackage("io.ratiskv.client").and(modifier(JavaModifier.PUBLIC))));
 
     @ArchTest
