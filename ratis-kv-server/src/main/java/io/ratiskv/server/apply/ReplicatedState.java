@@ -181,7 +181,9 @@ public final class ReplicatedState implements AutoCloseable {
                 if (txn.revision() > revisionMax) {
                     throw new RevisionLimitException(OptionalInt.of(i));
                 }
-                long unwritten = txn.sizeBytes() + tables.queues().unsavedBytes();
+                long unwritten = txn.sizeBytes()
+                        + tables.queues().unsavedBytes()
+                        + tables.sessions().unsavedBytes();
                 boolean step = unwritten > limits.batchBytesMax() || notifications.isDue();
                 if (i + 1 < batch.getCommandsCount()
                         && (step || CommandReads.includeHistory(batch.getCommands(i + 1)))) {

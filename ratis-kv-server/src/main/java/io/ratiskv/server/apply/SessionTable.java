@@ -62,6 +62,7 @@ final class SessionTable {
     final UserShares answerShares = new UserShares(RETAINED_BYTES_MAX);
     private long opened;
     private long retainedBytes;
+    private long unsavedBytes;
 
     private SessionTable(NavigableMap<Long, Session> sessions, long opened) {
         this.sessions = sessions;
@@ -189,6 +190,7 @@ final class SessionTable {
         }
         session.keep(new StoredResponse(write.getSequence(), write.getIncarnation(), answer, StoredResponse.INLINE));
         retain(session, retained(answer.length, 1));
+        unsavedBytes += answer.length;
         touch(session);
     }
 
@@ -236,6 +238,12 @@ final class SessionTable {
         gone.forEach(session -> SessionRows.delete(batch, session));
         touched.clear();
         gone.clear();
+        unsavedBytes = 0;
+    }
+
+    /** Returns the size of the new responses that the next {@link #save} adds to its batch. */
+    long unsavedBytes() {
+        return unsavedBytes;
     }
 
     /** Looks up the outcome of a write; empty if there is no such session. */

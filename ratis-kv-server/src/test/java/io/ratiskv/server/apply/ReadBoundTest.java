@@ -12,12 +12,15 @@ import io.ratiskv.protocol.Compare;
 import io.ratiskv.protocol.DeleteRangeRequest;
 import io.ratiskv.protocol.ErrorCode;
 import io.ratiskv.protocol.KeyRange;
+import io.ratiskv.protocol.OpenSessionRequest;
+import io.ratiskv.protocol.OpenSessionResponse;
 import io.ratiskv.protocol.Operation;
 import io.ratiskv.protocol.PutRequest;
 import io.ratiskv.protocol.RangeRequest;
 import io.ratiskv.protocol.Response;
 import io.ratiskv.protocol.SortTarget;
 import io.ratiskv.protocol.TxnRequest;
+import io.ratiskv.protocol.WriteId;
 import io.ratiskv.server.command.Command;
 import io.ratiskv.server.command.CommandBatch;
 import io.ratiskv.server.mvcc.WriteTxn;
@@ -152,6 +155,34 @@ class ReadBoundTest {
         }
 
         assertThat(outcomes).containsExactly(ErrorCode.RESULT_TOO_LARGE, ErrorCode.RESULT_TOO_LARGE);
+    }
+
+    @Test
+    void an_entry_whose_stored_responses_are_large_is_written_in_steps() {
+        open(BOUNDED, "store", 1 << 20);
+        write("k", 1);
+        List<Command> reads = new ArrayList<>();
+        for (int i = 0; i < 5; i++) {
+            OpenSessionResponse session = apply(Command.newBuilder()
+                            .setOpenSession(OpenSessionRequest.newBuilder()
+                                    .setIdentity("client-" + i)
+                                    .setInstance(1))
+                            .build())
+                    .getOpenSession();
+            reads.add(txn(List.of(operation(range(0, 1)))).toBuilder()
+                    .setWriteId(WriteId.newBuilder()
+                            .setSessionId(session.getSessionId())
+                            .setIncarnation(session.getIncarnation())
+                            .setSequence(1)
+                            .setOldestUnanswered(1))
+                    .build());
+        }
+        List<StateSummary> steps = new ArrayList<>();
+        state.listenWith((now, changes) -> steps.add(now));
+
+        assertThat(apply(reads)).allMatch(Response::hasTxn);
+
+        assertThat(steps).hasSameSizeAs(reads);
     }
 
     @Test
