@@ -9,4 +9,9 @@ public final class BadRowException extends IOException {
     BadRowException(long line, String problem) {
         super("line " + line + ": " + problem);
     }
+
+    /** For a setting, whose line is not known. The problem must identify it. */
+    BadRowException(String problem) {
+        super(problem);
+    }
 }

@@ -6,6 +6,7 @@ import io.ratiskv.client.Bytes;
 import java.io.IOException;
 import java.io.Reader;
 import java.io.StringReader;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
@@ -38,6 +39,7 @@ final class ConfigRows implements RowSource {
     /** Names of the YAML and JSON sequences, of all documents. */
     private final Set<String> sequences = new HashSet<>();
 
+    private final List<String> notes = new ArrayList<>();
     private List<Setting> settings = List.of();
     private long count;
     private Iterator<Setting> next = List.<Setting>of().iterator();
@@ -51,18 +53,30 @@ final class ConfigRows implements RowSource {
 
     static RowSource properties(Reader in, String prefix, SourceFormat.Details details) throws IOException {
         ConfigRows source = new ConfigRows(in, prefix, details);
-        for (String document : text(in).split("(?m)^[#!]---[ \t]*$")) {
-            source.documents.begin();
-            // Preserves the order and repeated names.
-            new Properties() {
-                private static final long serialVersionUID = 1;
+        PropertiesDocuments file = PropertiesDocuments.split(text(in));
+        // Preserves the order and repeated names.
+        Properties parser = new Properties() {
+            private static final long serialVersionUID = 1;
 
-                @Override
-                public synchronized Object put(Object name, Object value) {
-                    source.add((String) name, (String) value);
-                    return value;
-                }
-            }.load(new StringReader(document));
+            @Override
+            public synchronized Object put(Object name, Object value) {
+                source.add((String) name, (String) value);
+                return value;
+            }
+        };
+        for (String document : file.texts()) {
+            source.documents.begin();
+            try {
+                parser.load(new StringReader(document));
+            } catch (IllegalArgumentException malformed) {
+                throw new BadRowException(
+                        "a \\u is not followed by four hexadecimal digits: write a backslash as \\\\");
+            }
+        }
+        if (source.documents.hasConditions()) {
+            file.ignoredLines()
+                    .forEach(line -> source.notes.add("warning: as in Spring Boot, line " + line
+                            + " starts no document, because a comment is next to it"));
         }
         return source.whole();
     }
@@ -90,7 +104,15 @@ final class ConfigRows implements RowSource {
             }
         });
         try {
+            int number = 0;
             for (Object document : yaml.loadAll(in)) {
+                number++;
+                if (document == null || document.equals("")) {
+                    document = Map.of();
+                } else if (!(document instanceof Map || document instanceof List)) {
+                    throw new BadRowException("document " + number + " is one text, not settings: write 'name: value',"
+                            + " with a space after the colon");
+                }
                 source.documents.begin();
                 source.tree("", document);
             }
@@ -135,16 +157,22 @@ final class ConfigRows implements RowSource {
         return text.toString();
     }
 
-    private void tree(String name, @Nullable Object value) {
+    private void tree(String name, @Nullable Object value) throws BadRowException {
         if (value instanceof Map<?, ?> map) {
-            map.forEach((key, inner) -> tree(join(name, String.valueOf(key)), inner));
+            for (Map.Entry<?, ?> entry : map.entrySet()) {
+                tree(join(name, String.valueOf(entry.getKey())), entry.getValue());
+            }
         } else if (value instanceof JsonValue.Document map) {
-            map.fields().forEach((key, inner) -> tree(join(name, key), inner));
+            tree(name, map.fields());
         } else if (value instanceof JsonValue.Array array) {
             list(name, array.elements());
         } else if (value instanceof List<?> list) {
             list(name, list);
-        } else if (!name.isEmpty()) {
+        } else if (name.isEmpty()) {
+            throw new BadRowException("a setting has an empty name");
+        } else if (value != null && value.getClass().isArray()) {
+            throw new BadRowException("the value of " + name + " is not text: remove its tag, such as !!binary");
+        } else {
             String text = value instanceof JsonValue.Text string
                     ? string.text()
                     : value instanceof JsonValue scalar ? scalar.compact() : value == null ? "" : value.toString();
@@ -152,7 +180,7 @@ final class ConfigRows implements RowSource {
         }
     }
 
-    private void list(String name, List<?> elements) {
+    private void list(String name, List<?> elements) throws BadRowException {
         sequences.add(name);
         if (elements.isEmpty() && !name.isEmpty()) {
             // As in Spring: an empty value overrides the list of a source with lower precedence.
@@ -171,8 +199,9 @@ final class ConfigRows implements RowSource {
         documents.add(name, value, ++count);
     }
 
-    private ConfigRows whole() {
+    private ConfigRows whole() throws BadRowException {
         settings = documents.settings();
+        notes.addAll(documents.notes());
         next = settings.iterator();
         return this;
     }
@@ -197,10 +226,7 @@ final class ConfigRows implements RowSource {
 
     @Override
     public List<String> notes() {
-        return documents.leftOut().isEmpty()
-                ? List.of()
-                : List.of("skipped the settings for these profiles: " + String.join(", ", documents.leftOut())
-                        + "; --profile NAME includes them");
+        return notes;
     }
 
     @Override

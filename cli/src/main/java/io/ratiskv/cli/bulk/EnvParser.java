@@ -5,8 +5,9 @@ import java.util.List;
 
 /**
  * Parses a {@code .env} file like Docker Compose and the dotenv libraries. {@code export} is ignored, {@code #} starts
- * a comment, and a quoted value may span lines. In double quotes, {@code \n}, {@code \r}, {@code \t} and a backslash
- * before {@code " \ $} are escapes. Variables in values are not expanded.
+ * a comment at the start of a line or after a space, and a quoted value may span lines. In double quotes, {@code \n},
+ * {@code \r}, {@code \t} and a backslash before {@code " \ $} are escapes.
+ * Variables in values are not expanded.
  */
 final class EnvParser {
     private final String text;
@@ -39,12 +40,13 @@ final class EnvParser {
             throw new BadRowException(line, "'" + setting + "' is not NAME=VALUE");
         }
         at += typed.indexOf('=') + 1;
+        String unquoted = text.substring(at, end).split("\\s#", 2)[0].strip();
         while (at < end && Character.isWhitespace(text.charAt(at))) {
             at++;
         }
         boolean isQuoted = at < end && (text.charAt(at) == '"' || text.charAt(at) == '\'');
         int started = line;
-        String value = isQuoted ? quoted() : text.substring(at, end).strip().replaceFirst("(^|\\s+)#.*$", "");
+        String value = isQuoted ? quoted() : unquoted;
         settings.add(new Setting(setting.substring(0, equals).strip(), value, started));
         next(endOfLine());
     }

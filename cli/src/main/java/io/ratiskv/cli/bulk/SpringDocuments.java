@@ -1,33 +1,48 @@
 package io.ratiskv.cli.bulk;
 
+import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Arrays;
+import java.util.Deque;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
- * Merges the documents of one settings file. As in Spring Boot, if there are several, a document that names a profile
- * applies only if that profile is active. Otherwise the last profile's values would override the defaults.
+ * Merges the documents of one settings file. If there are several, their conditions are evaluated as in Spring Boot,
+ * and a condition that depends on the application's environment is rejected. A single document is taken as it is.
  */
 final class SpringDocuments {
-    private static final String CONDITION = "spring\\.(config\\.activate\\.on-profile|profiles)(\\[\\d+])?";
+    // Names in the form of canonical().
+    private static final String CONDITIONS = "spring.config.activate.";
+    private static final String ON_PROFILE = CONDITIONS + "onprofile";
+    /** The form of {@link #ON_PROFILE} before Spring Boot 2.4. */
+    private static final String PROFILES = "spring.profiles";
+
+    private static final String ACTIVE = "spring.profiles.active";
+    private static final String DEFAULT = "spring.profiles.default";
+    private static final String INCLUDE = "spring.profiles.include";
+    private static final String GROUP = "spring.profiles.group.";
 
     private final String separator;
-    private final Set<String> active;
+    private final Set<String> given;
     private final List<List<Setting>> documents = new ArrayList<>();
-    private final Set<String> leftOut = new LinkedHashSet<>();
+    private final List<String> notes = new ArrayList<>();
 
     /**
      * Creates an empty set of documents.
      *
      * @param separator separates the parts of a setting's name
-     * @param active the active profiles; if empty, the profile {@code default} is active
+     * @param given the profiles of the command line, which override the file's {@code spring.profiles.active}
      */
-    SpringDocuments(String separator, Set<String> active) {
+    SpringDocuments(String separator, Set<String> given) {
         this.separator = separator;
-        this.active = active.isEmpty() ? Set.of("default") : active;
+        this.given = given;
     }
 
     void begin() {
@@ -39,25 +54,130 @@ final class SpringDocuments {
         documents.get(documents.size() - 1).add(new Setting(name, value, line));
     }
 
-    List<Setting> settings() {
+    /** Returns the settings that apply. Call it once, after the last setting was added. */
+    List<Setting> settings() throws BadRowException {
         if (documents.size() == 1) {
             return documents.get(0);
         }
+        Set<String> active = hasConditions() ? activeProfiles() : Set.of();
+        Set<String> leftOut = new LinkedHashSet<>();
         List<Setting> settings = new ArrayList<>();
         for (List<Setting> document : documents) {
-            List<String> profiles = document.stream()
-                    .filter(this::isCondition)
-                    .flatMap(condition -> Arrays.stream(condition.value().split(",")))
-                    .map(String::strip)
-                    .toList();
-            if (profiles.isEmpty() || profiles.stream().anyMatch(this::isActive)) {
+            List<String> expressions = expressions(document);
+            boolean applies = expressions.isEmpty();
+            for (String expression : expressions) {
+                applies |= ProfileExpression.matches(expression, active);
+            }
+            if (applies) {
+                requireEvaluated(document, !expressions.isEmpty());
                 removeOverriddenLists(settings, document);
                 document.stream().filter(setting -> !isCondition(setting)).forEach(settings::add);
             } else {
-                leftOut.addAll(profiles);
+                leftOut.addAll(expressions);
             }
         }
+        if (!leftOut.isEmpty()) {
+            notes.add("skipped the settings for these profiles: " + String.join(", ", leftOut)
+                    + "; --profile NAME includes them");
+        }
         return settings;
+    }
+
+    /** Returns what the user should know about the result of {@link #settings}. */
+    List<String> notes() {
+        return notes;
+    }
+
+    boolean hasConditions() {
+        return documents.stream().flatMap(List::stream).anyMatch(this::isCondition);
+    }
+
+    /** Finds the active profiles. Only documents without a condition can select them. */
+    private Set<String> activeProfiles() throws BadRowException {
+        List<List<Setting>> common = new ArrayList<>();
+        Deque<String> pending = new ArrayDeque<>();
+        for (List<Setting> document : documents) {
+            if (expressions(document).isEmpty()) {
+                common.add(document);
+                pending.addAll(list(List.of(document), INCLUDE).orElse(List.of()));
+            }
+        }
+        pending.addAll(given.isEmpty() ? list(common, ACTIVE).orElse(List.of()) : given);
+        pending.removeIf(String::isBlank);
+        if (pending.isEmpty()) {
+            pending.addAll(list(common, DEFAULT).orElse(List.of("default")));
+        }
+        Set<String> active = new LinkedHashSet<>();
+        while (!pending.isEmpty()) {
+            String profile = pending.remove().strip();
+            if (active.add(profile)) {
+                pending.addAll(list(common, GROUP + profile).orElse(List.of()));
+            }
+        }
+        if (!active.equals(given) && !active.equals(Set.of("default"))) {
+            notes.add("the active profiles are: " + String.join(", ", active));
+        }
+        return active;
+    }
+
+    /** Returns the profile expressions of a document, which applies if there is none or if one of them matches. */
+    private List<String> expressions(List<Setting> document) throws BadRowException {
+        List<String> expressions =
+                new ArrayList<>(list(List.of(document), ON_PROFILE).orElse(List.of()));
+        expressions.addAll(list(List.of(document), PROFILES).orElse(List.of()));
+        return expressions;
+    }
+
+    /** Rejects a document that would be loaded although a part of it, which decides what applies, was ignored. */
+    private void requireEvaluated(List<Setting> document, boolean isConditional) throws BadRowException {
+        for (Setting setting : document) {
+            String name = canonical(setting);
+            if (name.startsWith(CONDITIONS)
+                    && !name.equals(ON_PROFILE)
+                    && !setting.value().isEmpty()) {
+                throw new BadRowException("the condition " + setting.name() + " cannot be evaluated outside the"
+                        + " application: replace it with spring.config.activate.on-profile, or remove its document");
+            }
+            boolean selects = name.equals(INCLUDE)
+                    || name.startsWith(GROUP)
+                    || (given.isEmpty() && (name.equals(ACTIVE) || name.equals(DEFAULT)));
+            if (isConditional && selects) {
+                throw new BadRowException(setting.name() + " is in a document for a profile, which Spring Boot"
+                        + " rejects: move it to a document without a condition, or use --profile");
+            }
+        }
+    }
+
+    /** Reads a list, which is a value with commas or has numbered elements, from the last document that has it. */
+    private Optional<List<String>> list(List<List<Setting>> candidates, String name) throws BadRowException {
+        Optional<List<String>> found = Optional.empty();
+        for (List<Setting> document : candidates) {
+            // The last of two lines with the same name wins.
+            Map<String, String> byIndex = new LinkedHashMap<>();
+            document.stream()
+                    .filter(setting -> canonical(setting).equals(name))
+                    .forEach(setting ->
+                            byIndex.put(setting.name().substring(setting.root().length()), setting.value()));
+            String joined = byIndex.get("");
+            if (joined != null) {
+                found = Optional.of(
+                        joined.isBlank()
+                                ? List.of()
+                                : Stream.of(joined.split(",", -1))
+                                        .map(String::strip)
+                                        .toList());
+            } else if (!byIndex.isEmpty()) {
+                found = Optional.of(List.copyOf(byIndex.values()));
+            }
+        }
+        for (String element : found.orElse(List.of())) {
+            // Maven replaces @name@.
+            if (element.contains("${") || element.matches("@.+@")) {
+                throw new BadRowException("the profile '" + element + "' has a variable, which kvctl does not expand: "
+                        + (name.equals(ACTIVE) ? "name the active profiles with --profile" : "write its value"));
+            }
+        }
+        return found;
     }
 
     /** A later document replaces a list as a whole, as in Spring Boot. */
@@ -68,16 +188,15 @@ final class SpringDocuments {
         earlier.removeIf(setting -> (setting.isInList() ? roots : lists).contains(setting.root()));
     }
 
-    /** Returns the profiles whose documents were skipped. */
-    Set<String> leftOut() {
-        return leftOut;
-    }
-
     private boolean isCondition(Setting setting) {
-        return setting.name().replace(separator, ".").matches(CONDITION);
+        String name = canonical(setting);
+        return name.startsWith(CONDITIONS) || name.equals(PROFILES);
     }
 
-    private boolean isActive(String profile) {
-        return profile.startsWith("!") ? !active.contains(profile.substring(1)) : active.contains(profile);
+    /** Returns the name without an index. Spring ignores case, hyphens and underscores, except in a group's name. */
+    private String canonical(Setting setting) {
+        String name = setting.root().replace("[]", "").replace(separator, ".");
+        String relaxed = name.toLowerCase(Locale.ROOT).replace("-", "").replace("_", "");
+        return relaxed.startsWith(GROUP) ? GROUP + name.split("\\.", 4)[3] : relaxed;
     }
 }

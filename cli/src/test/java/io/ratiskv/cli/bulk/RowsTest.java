@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.io.StringReader;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import net.jqwik.api.ForAll;
@@ -152,7 +153,7 @@ final class RowsTest {
                         "",
                         settings))
                 .containsExactly(
-                        "app/KEY=-----BEGIN\nabc\n", "app/PEM=-----BEGIN\n#abc\n", "app/DIR=C:\\temp\\x", "app/A=");
+                        "app/KEY=-----BEGIN\nabc\n", "app/PEM=-----BEGIN\n#abc\n", "app/DIR=C:\\temp\\x", "app/A=#1");
         refused(SourceFormat.YAML, "a: 1\nb: [\n", "line 3: expected the node content, but found '<stream end>'");
         refused(SourceFormat.ENV, "A=1\nnonsense\n", "line 2: 'nonsense' is not NAME=VALUE");
         assertThat(rows(
@@ -198,6 +199,64 @@ final class RowsTest {
                     .as("the only document of a file")
                     .containsExactly("spring.profiles=dev", "port=3");
         }
+    }
+
+    @Test
+    void a_hash_in_an_env_file_starts_a_comment_only_after_a_space() throws IOException {
+        assertThat(profiled(SourceFormat.ENV, "A=#alerts\nB=x#y\nC= # none\nD=#fff\t# white\nE=${A}\n"))
+                .containsExactly("A=#alerts", "B=x#y", "C=", "D=#fff", "E=${A}");
+    }
+
+    @Test
+    void settings_that_would_lose_a_value_are_refused() throws IOException {
+        String scalar = " is one text, not settings: write 'name: value', with a space after the colon";
+        refused(SourceFormat.YAML, "a:1\nb:2\n", "document 1" + scalar);
+        refused(SourceFormat.YAML, "a: 1\n---\nb=2\n", "document 2" + scalar);
+        refused(SourceFormat.YAML, "'': 1\n", "a setting has an empty name");
+        refused(SourceFormat.MAP, "{\"\": 1}", "a setting has an empty name");
+        refused(
+                SourceFormat.YAML,
+                "a: !!binary AAEC\n",
+                "the value of a is not text: remove its tag, such as !!binary");
+        refused(
+                SourceFormat.PROPERTIES,
+                "a=C:\\users\n",
+                "a \\u is not followed by four hexadecimal digits: write a backslash as \\\\");
+        assertThat(profiled(SourceFormat.YAML, "---\n# empty\n---\na: 1\n---\n"))
+                .containsExactly("a=1");
+    }
+
+    @Test
+    void a_condition_that_cannot_be_evaluated_is_refused_unless_its_file_has_one_document() throws IOException {
+        String on = "spring.config.activate.on-";
+        Map<String, String> problems = Map.of(
+                on + "cloud-platform: kubernetes", "cannot be evaluated",
+                on + "profiles: dev", "cannot be evaluated",
+                on + "profile: ${STAGE}", "has a variable",
+                on + "profile: a & b | c", "is malformed",
+                on + "profile: a & !!b", "is malformed",
+                on + "profile: (a", "is malformed",
+                on + "profile: a &", "is malformed",
+                on + "profile: " + "(".repeat(100_000), "is malformed",
+                on + "profile: default\nspring.profiles.include: a", "is in a document for a profile");
+        for (Map.Entry<String, String> problem : problems.entrySet()) {
+            assertThatThrownBy(() -> profiled(SourceFormat.YAML, "a: 1\n---\n" + problem.getKey()))
+                    .isInstanceOf(BadRowException.class)
+                    .hasMessageContaining(problem.getValue());
+            assertThat(profiled(SourceFormat.YAML, problem.getKey()))
+                    .isEqualTo(problem.getKey().replace(": ", "=").lines().toList());
+        }
+    }
+
+    @Test
+    void a_variable_in_the_active_profiles_needs_the_profile_option_only_if_there_is_a_condition() throws IOException {
+        String common = "spring.profiles.active: ${STAGE:dev}\n---\n";
+        String file = common + "spring.config.activate.on-profile: dev\na: 1\n";
+
+        assertThatThrownBy(() -> profiled(SourceFormat.YAML, file)).hasMessageContaining("with --profile");
+        assertThat(profiled(SourceFormat.YAML, file, "dev"))
+                .containsExactly("spring.profiles.active=${STAGE:dev}", "a=1");
+        assertThat(profiled(SourceFormat.YAML, common + "a: 1\n")).hasSize(2);
     }
 
     private static List<String> profiled(SourceFormat format, String text, String... profiles) throws IOException {

@@ -70,7 +70,8 @@ final class SourceOptions {
             names = "--profile",
             split = ",",
             paramLabel = "NAME",
-            description = "Include the settings for this profile of a Spring application. May be repeated.")
+            description = "Include the settings for this profile of a Spring application. May be repeated. Default:"
+                    + " the file's spring.profiles.active.")
     private Set<String> profiles = Set.of();
 
     @Mixin
