@@ -35,9 +35,11 @@ import io.ratiskv.client.TlsException;
 import io.ratiskv.client.TooLargeException;
 import io.ratiskv.client.UnavailableException;
 import io.ratiskv.client.WrongClusterException;
+import io.ratiskv.protocol.platform.FileErrors;
 import io.ratiskv.transactions.saga.SagaException;
 import io.ratiskv.transactions.saga.UnknownSagaException;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 
 /**
  * Maps a failure to an exit code, an error message and advice.
@@ -85,7 +87,7 @@ record ProblemReport(int exitCode, String message, String next) {
             String ifInvalid = "use another backup; 'kvctl snapshot verify' checks whether one is valid";
             return new ProblemReport(ExitCode.USAGE, text(failure), isTooNew ? ArchiveException.UPGRADE : ifInvalid);
         }
-        if (failure instanceof IOException) {
+        if (failure instanceof IOException || failure instanceof UncheckedIOException) {
             return new ProblemReport(ExitCode.LOCAL, text(failure), "");
         }
         return new ProblemReport(
@@ -211,7 +213,6 @@ record ProblemReport(int exitCode, String message, String next) {
     }
 
     private static String text(Throwable failure) {
-        String message = failure.getMessage();
-        return message == null ? failure.getClass().getSimpleName() : message;
+        return FileErrors.describe(failure);
     }
 }

@@ -20,12 +20,22 @@ import io.ratiskv.client.TooLargeException;
 import io.ratiskv.client.UnavailableException;
 import io.ratiskv.client.WrongClusterException;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.AccessDeniedException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Tests that each kind of failure has its exit code and advice. */
 final class ProblemReportTest {
     private static final RequestId ID = new RequestId("test", 1, 1, 1);
+
+    @Test
+    void an_unchecked_error_about_a_file_is_a_local_problem_with_its_cause() {
+        ProblemReport report = ProblemReport.of(new UncheckedIOException(new AccessDeniedException("secret")));
+
+        assertThat(report.exitCode()).isEqualTo(ExitCode.LOCAL);
+        assertThat(report.message()).endsWith("secret: permission denied");
+    }
 
     @Test
     void a_failed_membership_change_has_an_unknown_outcome_and_exits_as_rejected() {

@@ -1,6 +1,7 @@
 package io.ratiskv.cli.cert;
 
 import io.ratiskv.cli.cert.FoundCertificate.Kind;
+import io.ratiskv.protocol.platform.FileErrors;
 import io.ratiskv.protocol.tls.BadCertificatesException;
 import io.ratiskv.protocol.tls.CertificateNames;
 import io.ratiskv.protocol.tls.CertificateSet;
@@ -133,7 +134,7 @@ public final class CertificateChecker {
         } catch (BadCertificatesException refused) {
             problems.add(String.valueOf(refused.getMessage()));
         } catch (IOException e) {
-            problems.add("cannot read the permissions of " + CertificateStore.KEY + ": " + e.getMessage());
+            problems.add("cannot read the permissions of " + CertificateStore.KEY + ": " + FileErrors.reason(e));
         }
         return found(kind, Chains.path(chain, trusted), problems);
     }

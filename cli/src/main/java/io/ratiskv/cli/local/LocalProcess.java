@@ -1,5 +1,6 @@
 package io.ratiskv.cli.local;
 
+import io.ratiskv.protocol.platform.FileErrors;
 import io.ratiskv.protocol.platform.Platform;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -140,7 +141,7 @@ public abstract sealed class LocalProcess permits LocalMember, LocalGateway {
                     .toList();
             return lines.subList(Math.max(0, lines.size() - count), lines.size());
         } catch (IOException unreadable) {
-            return List.of("(" + log + " cannot be read: " + unreadable.getMessage() + ")");
+            return List.of("(" + log + " cannot be read: " + FileErrors.reason(unreadable) + ")");
         }
     }
 

@@ -1,5 +1,6 @@
 package io.ratiskv.cli.session;
 
+import io.ratiskv.protocol.platform.FileErrors;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -35,7 +36,7 @@ public record PasswordLogin(String user, Optional<Path> file) {
         try {
             return Passwords.ofFile(FILE_OPTION, from);
         } catch (IOException e) {
-            throw new UncheckedIOException(FILE_OPTION + ": cannot read " + from, e);
+            throw new UncheckedIOException(FILE_OPTION + ": cannot read " + from + ": " + FileErrors.reason(e), e);
         }
     }
 }

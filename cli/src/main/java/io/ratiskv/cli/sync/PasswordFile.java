@@ -3,6 +3,7 @@ package io.ratiskv.cli.sync;
 import io.ratiskv.cli.jdbc.DriverSource;
 import io.ratiskv.cli.session.Passwords;
 import io.ratiskv.cli.yaml.Place;
+import io.ratiskv.protocol.platform.FileErrors;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,8 +20,8 @@ record PasswordFile(Path path, Place place) implements DriverSource.Password {
         try {
             return Passwords.ofFile(place + ": password-file", path);
         } catch (IOException e) {
-            throw place.error("the password-file " + path + " cannot be read ("
-                    + e.getClass().getSimpleName() + "); it must be a file that this user may read");
+            throw place.error("the password-file " + path + " cannot be read (" + FileErrors.reason(e)
+                    + "); it must be a file that this user may read");
         }
     }
 }

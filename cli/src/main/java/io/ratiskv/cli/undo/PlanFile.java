@@ -1,6 +1,7 @@
 package io.ratiskv.cli.undo;
 
 import io.ratiskv.client.Bytes;
+import io.ratiskv.protocol.platform.FileErrors;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.DataInputStream;
@@ -37,7 +38,10 @@ public final class PlanFile implements AutoCloseable {
         try {
             path = Files.createTempFile(directory, "kvctl-undo-", ".plan");
         } catch (IOException e) {
-            throw new IOException("cannot create a file in " + directory + "; set TMPDIR. Nothing was changed", e);
+            throw new IOException(
+                    "cannot create a file in " + directory + ": " + FileErrors.reason(e)
+                            + "; set TMPDIR. Nothing was changed",
+                    e);
         }
         file = FileChannel.open(
                 path, StandardOpenOption.READ, StandardOpenOption.WRITE, StandardOpenOption.DELETE_ON_CLOSE);

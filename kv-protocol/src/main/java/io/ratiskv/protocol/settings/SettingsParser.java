@@ -1,12 +1,12 @@
 package io.ratiskv.protocol.settings;
 
+import io.ratiskv.protocol.platform.FileErrors;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.NoSuchFileException;
@@ -102,7 +102,11 @@ public final class SettingsParser {
             return settings.withDefault(setting);
         }
         try {
-            return settings.with(setting, setting.type().parse(text.value()), text.origin());
+            Settings resolved = settings.with(setting, setting.type().parse(text.value()), text.origin());
+            return setting.type().isAmbiguous(text.value())
+                    ? resolved.withWarning(setting + " = \"" + text.value() + "\" (" + text.origin()
+                            + ") is read as minutes: write minutes with m, and months as days")
+                    : resolved;
         } catch (IllegalArgumentException invalid) {
             problems.add(setting + " = \"" + text.value() + "\" (" + text.origin() + ") " + invalid.getMessage());
             return settings;
@@ -207,12 +211,9 @@ public final class SettingsParser {
         if (unreadable instanceof CharacterCodingException) {
             return "it is not UTF-8 text; save it as UTF-8";
         }
-        if (isGateway && unreadable instanceof AccessDeniedException) {
-            return "permission denied";
-        }
         if (!isGateway && unreadable instanceof InvalidPathException invalid) {
             return invalid.getReason();
         }
-        return unreadable instanceof NoSuchFileException ? "no such file" : String.valueOf(unreadable.getMessage());
+        return unreadable instanceof NoSuchFileException ? "no such file" : FileErrors.reason(unreadable);
     }
 }

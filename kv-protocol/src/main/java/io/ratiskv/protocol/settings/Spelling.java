@@ -6,9 +6,9 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 
 /** Suggests the intended name for a misspelled one. */
-final class Spelling {
+public final class Spelling {
     /** Returns the candidate nearest to {@code name} within this edit distance. Ties go to the first in order. */
-    static Optional<String> nearest(String name, Collection<String> candidates, int tolerance) {
+    public static Optional<String> nearest(String name, Collection<String> candidates, int tolerance) {
         return candidates.stream()
                 .filter(candidate -> distance(name, candidate) <= tolerance)
                 .min(Comparator.<String>comparingInt(candidate -> distance(name, candidate))

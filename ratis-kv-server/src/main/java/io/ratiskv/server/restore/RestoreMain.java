@@ -1,5 +1,6 @@
 package io.ratiskv.server.restore;
 
+import io.ratiskv.protocol.platform.FileErrors;
 import io.ratiskv.server.apply.RestoredStateInit.Option;
 import io.ratiskv.server.apply.StateLimits;
 import io.ratiskv.server.config.ClusterMember;
@@ -147,7 +148,7 @@ public final class RestoreMain {
         boolean isExpected = e instanceof IOException
                 || e instanceof DataDirectoryException
                 || e instanceof IllegalArgumentException;
-        return isExpected && e.getMessage() != null ? e.getMessage() : e.toString();
+        return isExpected && e.getMessage() != null ? FileErrors.describe(e) : e.toString();
     }
 
     private ReplicaFeed feed() {

@@ -2,6 +2,7 @@ package io.ratiskv.cli.archive;
 
 import static java.util.Objects.requireNonNull;
 
+import io.ratiskv.protocol.platform.FileErrors;
 import io.ratiskv.protocol.platform.Platform;
 import java.io.IOException;
 import java.io.InputStream;
@@ -9,7 +10,6 @@ import java.io.UncheckedIOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.FileAlreadyExistsException;
-import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
@@ -20,7 +20,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -210,9 +209,7 @@ public final class DirectoryTarget implements ArchiveTarget {
                         + " (see docs/operate/archive.md)"
                 : cause instanceof FileAlreadyExistsException file
                         ? file.getFile() + " is not a directory"
-                        : cause instanceof FileSystemException known && known.getReason() != null
-                                ? known.getReason()
-                                : Objects.requireNonNullElse(cause.getMessage(), cause.toString());
+                        : FileErrors.reason(cause);
         String message = "cannot " + verb + " " + root.resolve(name) + ": " + reason;
         boolean isPermanent = cause instanceof AccessDeniedException
                 || cause instanceof FileAlreadyExistsException

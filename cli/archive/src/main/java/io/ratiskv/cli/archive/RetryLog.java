@@ -1,8 +1,8 @@
 package io.ratiskv.cli.archive;
 
+import io.ratiskv.protocol.platform.FileErrors;
 import java.time.Duration;
 import java.time.InstantSource;
-import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
@@ -25,7 +25,7 @@ final class RetryLog {
 
     /** @throws InterruptedException if the failure was caused by the request to stop */
     void failed(Exception cause) throws InterruptedException {
-        failed(Objects.requireNonNullElse(cause.getMessage(), cause.toString()));
+        failed(FileErrors.describe(cause));
     }
 
     void failed(String cause) throws InterruptedException {

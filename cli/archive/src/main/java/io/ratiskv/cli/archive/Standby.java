@@ -1,5 +1,6 @@
 package io.ratiskv.cli.archive;
 
+import io.ratiskv.protocol.platform.FileErrors;
 import io.ratiskv.protocol.platform.Threads;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -115,7 +116,8 @@ public final class Standby {
         } catch (InterruptedException | ClosedByInterruptException ended) {
             Thread.currentThread().interrupt();
         } catch (IOException e) {
-            listener.note("warning: a promotion will wait for the standby's current request: " + e.getMessage());
+            listener.note(
+                    "warning: a promotion will wait for the standby's current request: " + FileErrors.describe(e));
         }
     }
 

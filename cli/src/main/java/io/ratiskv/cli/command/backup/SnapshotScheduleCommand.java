@@ -16,6 +16,7 @@ import io.ratiskv.client.BackupFileException;
 import io.ratiskv.client.BackupFiles;
 import io.ratiskv.client.KvClient;
 import io.ratiskv.client.KvException;
+import io.ratiskv.protocol.platform.FileErrors;
 import io.ratiskv.protocol.units.Units;
 import java.io.Closeable;
 import java.io.IOException;
@@ -141,7 +142,7 @@ final class SnapshotScheduleCommand extends SessionCommand {
                 throw new InterruptedException();
             }
             session.console()
-                    .note("kvctl: the backup at " + Instant.now() + " failed: " + failure.getMessage()
+                    .note("kvctl: the backup at " + Instant.now() + " failed: " + FileErrors.describe(failure)
                             + "; older backups are kept, and it will be retried");
             // Early retries would fail too, and displace the unverified backups of earlier hours.
             return RestoreException.isTooNew(failure);
@@ -182,7 +183,7 @@ final class SnapshotScheduleCommand extends SessionCommand {
         try {
             update.in(backupMetrics);
         } catch (IOException e) {
-            session.console().note("kvctl: cannot write the --metrics file " + metrics + ": " + e);
+            session.console().note("kvctl: cannot write the --metrics file " + metrics + ": " + FileErrors.reason(e));
         }
     }
 
