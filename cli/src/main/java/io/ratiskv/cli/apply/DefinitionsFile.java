@@ -44,6 +44,7 @@ public final class DefinitionsFile {
     final Definitions wanted = new Definitions();
     final Map<TokenSubject, String> usersBySubject = new HashMap<>();
     private final Map<String, YamlMapping> entries = new HashMap<>();
+    private final List<String> skipped = new ArrayList<>();
 
     /** Whether the defaults of release 0.7 protect other users' bindings and disabled users. */
     private boolean respectsOwners;
@@ -60,7 +61,7 @@ public final class DefinitionsFile {
     public static DefinitionsFile read(String name, InputStream in) throws IOException {
         DefinitionsFile file = new DefinitionsFile();
         file.add(name, in);
-        return file;
+        return file.requireContent();
     }
 
     /** Reads files as one. They must choose the same rules, and no two may define the same name. */
@@ -71,7 +72,23 @@ public final class DefinitionsFile {
                 file.add(path.getKey(), in);
             }
         }
-        return file;
+        return file.requireContent();
+    }
+
+    private DefinitionsFile requireContent() {
+        if (firstName.isEmpty()) {
+            throw empty(skipped.get(0));
+        }
+        return this;
+    }
+
+    private static UsageException empty(String name) {
+        return new UsageException(name + " is empty; 'kvctl export' prints a file to start from");
+    }
+
+    /** Returns the names of the files that have only comments. */
+    public List<String> skipped() {
+        return skipped;
     }
 
     /** Returns the token subjects of all users. */
@@ -96,8 +113,13 @@ public final class DefinitionsFile {
         } catch (TextInput.UndecodableException e) {
             throw new UsageException(name + ", " + e.getMessage());
         }
-        Node document = YamlText.parse(name, text)
-                .orElseThrow(() -> new UsageException(name + " is empty; 'kvctl export' prints a file to start from"));
+        Optional<Node> parsed = YamlText.parse(name, text);
+        // A file without even a comment may be the output of a generator that has failed.
+        if (parsed.isEmpty() && text.contains("#")) {
+            skipped.add(name);
+            return;
+        }
+        Node document = parsed.orElseThrow(() -> empty(name));
         YamlMapping root = new YamlMapping(new Place(name, 1), "the file", document, "use 'kvctl user password'")
                 .allow("defaults", "roles", "users", "queues", "topics", "bindings");
         boolean respects = root.apply(Defaults.parse(""), "defaults", root::text, Defaults::parse)

@@ -4,6 +4,7 @@ import io.ratiskv.cli.local.ClusterDirectory;
 import io.ratiskv.cli.local.ClusterLayout;
 import io.ratiskv.cli.output.Format;
 import io.ratiskv.cli.text.TextInput;
+import io.ratiskv.protocol.platform.FileErrors;
 import io.ratiskv.protocol.units.Units;
 import java.io.IOException;
 import java.io.Reader;
@@ -242,13 +243,14 @@ final class Configuration {
                 throw new UsageException("there is no config file " + path);
             }
         } catch (IOException | IllegalArgumentException unreadable) {
-            throw new UsageException("cannot read config file " + path + ": " + unreadable.getMessage());
+            throw new UsageException("cannot read config file " + path + ": " + FileErrors.reason(unreadable));
         }
         for (String key : properties.stringPropertyNames()) {
             if (!KEYS.contains(key)) {
                 throw new UsageException("config file " + path + ": unknown key '" + key + "'; expected one of "
                         + String.join(", ", KEYS.stream().sorted().toList()));
             }
+            properties.setProperty(key, properties.getProperty(key).strip());
         }
         return properties;
     }

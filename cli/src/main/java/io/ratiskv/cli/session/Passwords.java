@@ -6,6 +6,7 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,7 +34,7 @@ public final class Passwords {
     }
 
     /**
-     * Reads a password, which must be the only line.
+     * Reads a password, which must be the first line. Only blank lines may follow.
      *
      * @param name the name of the input, for error messages
      */
@@ -45,7 +46,7 @@ public final class Passwords {
         }
         // Some editors start a file with a byte order mark.
         String[] lines = (text.startsWith("\uFEFF") ? text.substring(1) : text).split("\r?\n", -1);
-        boolean isOneLine = lines.length == 1 || (lines.length == 2 && lines[1].isEmpty());
+        boolean isOneLine = Stream.of(lines).skip(1).allMatch(String::isBlank);
         if (content.length > FILE_BYTES_MAX || !isOneLine || lines[0].isEmpty()) {
             throw new UsageException(option + ": " + name + " must contain only the password, on one line");
         }

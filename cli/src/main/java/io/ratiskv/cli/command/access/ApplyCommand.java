@@ -72,6 +72,7 @@ public final class ApplyCommand extends SessionCommand {
         DefinitionsFile file = paths.isEmpty()
                 ? DefinitionsFile.read("standard input", session.console().in())
                 : DefinitionsFile.read(paths);
+        file.skipped().forEach(name -> session.console().note("skipped " + name + ", which has only comments"));
         try (KvClient db = session.connect()) {
             boolean byToken = session.access().tokenFile().isPresent();
             List<Changes.Change> changes =

@@ -111,7 +111,7 @@ public final class ClientFactory {
         } catch (IOException e) {
             throw new KvSetupException("The password file " + file + " cannot be read: " + e, remedy, e);
         }
-        if (lines.size() != 1 || lines.get(0).isEmpty()) {
+        if (lines.isEmpty() || lines.get(0).isEmpty() || !lines.stream().skip(1).allMatch(String::isBlank)) {
             throw new KvSetupException("The password file " + file + " is empty or has several lines.", remedy, null);
         }
         return lines.get(0);

@@ -30,6 +30,14 @@ class PasswordFileTest {
     }
 
     @Test
+    void blank_lines_after_the_password_are_ignored() throws IOException {
+        Path file = Files.writeString(directory.resolve("password"), "secret\n\n \r\n");
+
+        assertThat(password(Map.of("ratis-kv.password-file", file.toString())).get())
+                .isEqualTo("secret");
+    }
+
+    @Test
     void an_unusable_file_or_a_second_password_is_refused_at_startup() throws IOException {
         Path file = directory.resolve("password");
         Map<String, Object> ofFile = Map.of("ratis-kv.password-file", file.toString());
