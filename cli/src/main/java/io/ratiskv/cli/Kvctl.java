@@ -3,6 +3,7 @@ package io.ratiskv.cli;
 import static java.util.Objects.requireNonNull;
 
 import io.ratiskv.cli.command.Commands;
+import io.ratiskv.cli.command.Suggestions;
 import io.ratiskv.cli.command.Synonyms;
 import io.ratiskv.cli.command.common.SessionCommand;
 import io.ratiskv.cli.session.ClientFactory;
@@ -154,6 +155,7 @@ public final class Kvctl implements Callable<Integer> {
         sections.put(UsageMessageSpec.SECTION_KEY_OPTION_LIST, help -> {
             List<OptionSpec> own = help.commandSpec().options().stream()
                     .filter(option -> !option.inherited() && !option.hidden())
+                    .map(option -> option.required() ? markedAsRequired(option) : option)
                     .toList();
             String hint = help.commandSpec().parent() == null
                     ? ""
@@ -162,6 +164,12 @@ public final class Kvctl implements Callable<Integer> {
             return help.optionListExcludingGroups(own) + help.optionListGroupSections() + hint;
         });
         line.setHelpSectionMap(sections);
+    }
+
+    private static OptionSpec markedAsRequired(OptionSpec option) {
+        return option.toBuilder()
+                .description("Required. " + String.join(" ", option.description()))
+                .build();
     }
 
     /** Lists the commands by group, and before the global options. */
@@ -241,11 +249,10 @@ public final class Kvctl implements Callable<Integer> {
 
     private static String unknownCommand(CommandLine above, UnmatchedArgumentException typed) {
         String parent = above.getCommandSpec().qualifiedName();
-        // The most similar command comes first.
-        List<String> similar = typed.getSuggestions();
-        return "kvctl: unknown command '" + parent + " " + typed.getUnmatched().get(0) + "'"
-                + (similar.isEmpty()
-                        ? "\n  -> '" + parent + " --help' lists the commands"
-                        : "; did you mean '" + parent + " " + similar.get(0) + "'?");
+        String word = typed.getUnmatched().get(0);
+        return "kvctl: unknown command '" + parent + " " + word + "'"
+                + Suggestions.of(word, above.getSubcommands().keySet())
+                        .map(similar -> "; did you mean '" + parent + " " + similar + "'?")
+                        .orElse("\n  -> '" + parent + " --help' lists the commands");
     }
 }

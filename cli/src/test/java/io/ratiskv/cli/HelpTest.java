@@ -34,6 +34,13 @@ final class HelpTest {
         assertThat(printed("member", "--help")).contains("Commands:", "  add ").doesNotContain("Keys:");
     }
 
+    @Test
+    void only_required_options_are_marked_as_required() {
+        assertThat(printed("help", "snapshot", "schedule"))
+                .containsOnlyOnce("Required. ")
+                .containsPattern("--directory=\\S+\\s+Required\\. ");
+    }
+
     private static String printed(String... arguments) {
         return TestConsole.run(Path.of(""), Map.of(), "", ClientFactory.OVER_NETWORK, arguments)
                 .expect(0)

@@ -22,6 +22,11 @@ public final class KeySelection {
         return flags.range(start, end, encoding, startAloneIsOneKey);
     }
 
+    /** Returns whether the range was given as START and END. */
+    public boolean hasEnd() {
+        return end != null;
+    }
+
     /** Returns whether an empty START selects all keys, as an unset variable in a script would. */
     public boolean isEmptyPrefix() {
         return flags.isOpen() && "".equals(start);

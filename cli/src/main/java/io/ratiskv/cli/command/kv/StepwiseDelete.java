@@ -24,6 +24,8 @@ final class StepwiseDelete {
     private final Console console;
     private long deleted;
     private long revision;
+    private long firstRevision;
+    private long lastRevision;
 
     StepwiseDelete(Kv db, Console console) {
         this.db = db;
@@ -32,7 +34,7 @@ final class StepwiseDelete {
 
     DeleteResult run(Delete delete) {
         try {
-            return db.delete(delete);
+            return step(delete);
         } catch (TooLargeException tooMany) {
             if (delete.wantsPrevious() || delete.range().isSingleKey()) {
                 throw tooMany;
@@ -52,6 +54,27 @@ final class StepwiseDelete {
         return new DeleteResult(revision, deleted, List.of());
     }
 
+    /** Returns the options of {@code kvctl undo} that select what is known to be deleted, also after a failure. */
+    List<String> undoOptions() {
+        if (deleted == 0) {
+            return List.of();
+        }
+        // Other clients may have written between the steps.
+        return firstRevision == lastRevision
+                ? List.of("--revisions", Long.toString(lastRevision))
+                : List.of("--revisions", firstRevision + ".." + lastRevision, "--only-deletes");
+    }
+
+    private DeleteResult step(Delete delete) {
+        DeleteResult result = db.delete(delete);
+        if (result.deleted() > 0) {
+            firstRevision = deleted == 0 ? result.revision() : firstRevision;
+            lastRevision = result.revision();
+            deleted += result.deleted();
+        }
+        return result;
+    }
+
     private void inSteps(KeyRange range) {
         KeyRange rest = range;
         int step = STEP;
@@ -61,9 +84,7 @@ final class StepwiseDelete {
                     ? rest
                     : new KeyRange(rest.start(), page.nextKey().get());
             try {
-                DeleteResult result = db.delete(Delete.of(part));
-                deleted += result.deleted();
-                revision = result.revision();
+                revision = step(Delete.of(part)).revision();
                 // Large values may be followed by small ones, so the step grows again.
                 step = Math.min(STEP, step * 2);
             } catch (TooLargeException valuesToo) {

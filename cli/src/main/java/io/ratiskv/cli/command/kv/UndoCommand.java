@@ -199,7 +199,18 @@ public final class UndoCommand extends SessionCommand {
 
     /** The command that was typed, with revisions in place of times, and with {@code --apply}. */
     private String exactCommand(UndoSummary summary) {
-        ParseResult typed = requireNonNull(spec).commandLine().getParseResult();
+        List<String> selected = List.of();
+        if (!source.isEmpty() && revisions != null) {
+            selected = List.of("--revisions", revisions);
+        } else if (summary.revisions() > 0) {
+            selected = List.of("--revisions", summary.first() + ".." + summary.last());
+        }
+        return commandFor(requireNonNull(spec), session, selected);
+    }
+
+    /** Returns the command that undoes the selected changes, with the keys, encoding and cluster of a typed command. */
+    static String commandFor(CommandSpec command, Session session, List<String> selected) {
+        ParseResult typed = command.commandLine().getParseResult();
         List<String> keys = typed.matchedPositionals().stream()
                 .flatMap(parameter -> parameter.originalStringValues().stream())
                 .toList();
@@ -221,11 +232,8 @@ public final class UndoCommand extends SessionCommand {
                 words.addAll(List.of(name, value));
             }
         });
-        if (!source.isEmpty() && revisions != null) {
-            words.addAll(List.of("--revisions", revisions));
-        } else if (summary.revisions() > 0) {
-            words.addAll(List.of("--revisions", summary.first() + ".." + summary.last()));
-        } else {
+        words.addAll(selected);
+        if (selected.isEmpty()) {
             // It would select puts that were made after the preview.
             words.remove("--overwrite");
         }
