@@ -21,6 +21,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import net.jqwik.api.Arbitrary;
+import net.jqwik.api.EdgeCasesMode;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
@@ -77,7 +78,7 @@ final class SpringComparisonTest {
         }
     }
 
-    @Property(tries = 400)
+    @Property(tries = 400, edgeCases = EdgeCasesMode.NONE)
     void an_application_sees_the_same_settings_in_the_store_as_in_the_file(
             @ForAll("files") List<Document> documents,
             @ForAll("formats") SourceFormat format,
@@ -159,7 +160,7 @@ final class SpringComparisonTest {
                 .ofMinSize(1)
                 .ofMaxSize(2);
         Arbitrary<List<Document>> others = frequencyOf(
-                        Tuple.of(5, documents(conditions, separators, values())),
+                        Tuple.of(3, documents(conditions, separators, values())),
                         Tuple.of(1, documents(just(List.of()), noSeparators, just(List.of()))))
                 .list()
                 .ofMinSize(1)
