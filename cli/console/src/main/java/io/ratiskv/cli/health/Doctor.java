@@ -93,13 +93,12 @@ public final class Doctor {
             }
             return;
         }
-        String source = report.metrics().get().label("ratiskv_member_info", "member");
-        // A replacement that has not been admitted is reported as NAME@ENDPOINT.
-        if (!source.isEmpty() && !(report.member() + "@").startsWith(source + "@")) {
+        Optional<String> source = report.otherSource();
+        if (source.isPresent()) {
             found(
                     Severity.NOTE,
                     report.member(),
-                    "its metrics were not examined: " + report.http() + " serves those of " + source
+                    "its metrics were not examined: " + report.http() + " serves those of " + source.get()
                             + ", so other findings can be wrong",
                     "specify each member's own address with --http, ordered by member name");
         }
@@ -109,12 +108,10 @@ public final class Doctor {
     }
 
     private static String otherAddress(String location) {
-        if (location.startsWith("https://")) {
+        if (location.contains("https://")) {
             return "if http.tls-listen is set to another address, specify it with --http https://HOST:PORT; ";
         }
-        return location.startsWith("http://")
-                ? "if http.listen is set to another address, specify it with --http; "
-                : "";
+        return location.contains("http://") ? "if http.listen is set to another address, specify it with --http; " : "";
     }
 
     private void disk(MemberReport report, MetricsText metrics) {

@@ -21,7 +21,7 @@ import java.util.Optional;
  * @param voters the members in its configuration
  * @param alarms the alarms it reports
  * @param differences the differences between members that it knows of
- * @param http the URL or client address at which its metrics were requested; empty if their absence is no finding
+ * @param http where its metrics were requested; empty if their absence is no finding
  * @param metrics empty if unavailable
  * @param unready the failed checks of its /readyz, as {@code name: detail}
  * @param clockAheadSeconds how far its wall clock is ahead of ours; NaN if unknown
@@ -77,6 +77,13 @@ public record MemberReport(
                 status.map(s -> s.history().id()).orElse(""),
                 status.map(MemberStatus::otherHistories).orElse(List.of()),
                 view.detail());
+    }
+
+    /** Returns the member whose metrics were received instead of this one's, if any. */
+    public Optional<String> otherSource() {
+        // A replacement that has not been admitted is reported as NAME@ENDPOINT.
+        return metrics.map(text -> text.label("ratiskv_member_info", "member"))
+                .filter(source -> !source.isEmpty() && !(member + "@").startsWith(source + "@"));
     }
 
     boolean refusesLogin() {

@@ -127,9 +127,9 @@ public final class PlanCommand extends SessionCommand {
         if (silent.size() == addresses.size()) {
             throw new UnavailableException(
                     "no member serves metrics at " + String.join(", ", silent)
-                            + (scraper.usesClientPort()
-                                    ? ""
-                                    : "; if http.listen is set to other addresses, specify them with --http")
+                            + (scraper.usesHttp()
+                                    ? "; if http.listen is set to other addresses, specify them with --http"
+                                    : "")
                             + "; if roles are enforced, this requires 'observe'",
                     List.of(),
                     null);

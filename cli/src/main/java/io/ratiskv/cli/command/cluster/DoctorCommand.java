@@ -56,7 +56,7 @@ public final class DoctorCommand extends SessionCommand {
             for (int i = 0; i < views.size(); i++) {
                 MemberView view = views.get(i);
                 String address = addresses.get(i);
-                reports.add(MemberReport.of(view, scraper.location(address), scraper.scrape(view, address)));
+                reports.add(MemberReport.of(view, scraper.location(view, address), scraper.scrape(view, address)));
             }
             HistoryFindings.unacceptedRestore(views).ifPresent(waiting::add);
             Optional<MemberReport> leader =
@@ -76,15 +76,27 @@ public final class DoctorCommand extends SessionCommand {
         findings.addAll(restrictions);
         findings.sort(Comparator.comparing(Finding::severity));
         boolean healthy = findings.stream().allMatch(finding -> finding.severity() == Finding.Severity.NOTE);
-        show(findings, reports.size(), healthy);
-        if (hasNoProblems) {
+        List<String> unread = reports.stream()
+                .filter(report ->
+                        report.metrics().isEmpty() || report.otherSource().isPresent())
+                .map(report -> report.member().equals("?") ? report.endpoint() : report.member())
+                .toList();
+        show(
+                findings,
+                new Row()
+                        .flag("healthy", healthy)
+                        .number("members", reports.size())
+                        .number("unread", unread.size()));
+        if (!unread.isEmpty()) {
+            session.console().note("the diagnosis is incomplete: could not read " + String.join(", ", unread));
+        } else if (hasNoProblems) {
             int count = reports.size();
             session.console().note(count + (count == 1 ? " member" : " members") + " examined: no problems found");
         }
         return healthy ? ExitCode.OK : ExitCode.NO;
     }
 
-    private void show(List<Finding> findings, int members, boolean healthy) {
+    private void show(List<Finding> findings, Row summary) {
         Output output = session.output(Format.TABLE);
         List<Row> rows = findings.stream()
                 .map(finding -> new Row()
@@ -94,7 +106,7 @@ public final class DoctorCommand extends SessionCommand {
                         .text("do", finding.advice()))
                 .toList();
         if (!rows.isEmpty() || output.format() == Format.JSON) {
-            output.all("findings", rows, new Row().flag("healthy", healthy).number("members", members));
+            output.all("findings", rows, summary);
         }
     }
 }

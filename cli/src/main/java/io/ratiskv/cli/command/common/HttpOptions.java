@@ -21,10 +21,15 @@ public final class HttpOptions {
             names = "--http",
             split = ",",
             paramLabel = "HOST:PORT",
-            description = "HTTP addresses of the members (http.listen), ordered by member name. With certificates,"
-                    + " kvctl adds 100 to each port; https://HOST:PORT (http.tls-listen) is used as given. Default:"
-                    + " the client addresses, with 200 added to each port. Not used with a password or token.")
+            description = "Read the metrics from these HTTP addresses of the members (http.listen), ordered by member"
+                    + " name. With certificates, kvctl adds 100 to each port; https://HOST:PORT (http.tls-listen) is"
+                    + " used as given. Default: from each client port, or if that fails, from that port plus 200."
+                    + " HTTP is not used with a password or token.")
     private List<String> addresses = List.of();
+
+    boolean isGiven() {
+        return !addresses.isEmpty();
+    }
 
     /** Returns the HTTP address of each member, in the same order. */
     public List<String> of(List<MemberView> views, MemberPages pages) {

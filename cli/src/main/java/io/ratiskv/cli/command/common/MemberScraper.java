@@ -11,10 +11,13 @@ import io.ratiskv.client.MemberFigures;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 
 /**
- * Reads the metrics and the readiness of members. Their HTTPS port accepts only certificates, so a user with a password
- * or a token asks on the client port, which has the same content and requires the same grant.
+ * Reads the metrics and the readiness of members. It asks on the client port, because network policies and firewalls
+ * often close the HTTP ports. These are the fallback: an old member has its metrics only there, and one that accepts
+ * plaintext serves them there without a grant. {@code --http} selects them instead, except for a user with a password
+ * or a token, which they do not accept.
  */
 public final class MemberScraper {
     private static final String FAILED_CHECK = "[-] ";
@@ -23,33 +26,40 @@ public final class MemberScraper {
     private final HttpOptions http;
     private final MemberPages pages;
     private final boolean usesClientPort;
+    private final boolean usesHttp;
 
     public MemberScraper(KvClient db, Access access, HttpOptions http, Duration timeout) throws IOException {
         this.db = db;
         this.http = http;
         this.pages = MemberPages.of(timeout, access.certificates());
-        this.usesClientPort = access.login().isPresent() || access.tokenFile().isPresent();
+        this.usesHttp = access.login().isEmpty() && access.tokenFile().isEmpty();
+        this.usesClientPort = !usesHttp || !http.isGiven();
     }
 
-    public boolean usesClientPort() {
-        return usesClientPort;
+    public boolean usesHttp() {
+        return usesHttp;
     }
 
-    /** Returns the address at which each member is asked, in the same order. */
+    /** Returns the HTTP address of each member, in the same order, or its client address if HTTP is not used. */
     public List<String> addresses(List<MemberView> views) {
-        return usesClientPort ? views.stream().map(MemberView::endpoint).toList() : http.of(views, pages);
+        return usesHttp
+                ? http.of(views, pages)
+                : views.stream().map(MemberView::endpoint).toList();
     }
 
-    /** Returns the URL of the metrics, or the address itself if it is a client port. */
-    public String location(String address) {
-        return usesClientPort ? address : pages.url(address, "/metrics");
+    /** Describes where the metrics are requested, for messages. */
+    public String location(MemberView view, String address) {
+        return usesHttp
+                ? (usesClientPort ? view.endpoint() + " or " : "") + pages.url(address, "/metrics")
+                : view.endpoint();
     }
 
     /** Returns no samples if the member does not respond or denies the request, which the caller must report. */
     public MetricsText metrics(MemberView view, String address) {
         try {
-            return MetricsText.parse(usesClientPort ? figures(view).metrics() : pages.get(address, "/metrics"));
-        } catch (IOException | KvException unavailable) {
+            Optional<MemberFigures> figures = figures(view);
+            return MetricsText.parse(figures.isPresent() ? figures.get().metrics() : page(address, "/metrics"));
+        } catch (IOException unavailable) {
             return MetricsText.parse("");
         }
     }
@@ -58,25 +68,36 @@ public final class MemberScraper {
     public Scrape scrape(MemberView view, String address) {
         long asked = System.nanoTime();
         double before = System.currentTimeMillis() / 1000.0;
+        Optional<MemberFigures> figures = figures(view);
+        double waited = (System.nanoTime() - asked) / 1e9;
+        if (figures.isPresent()) {
+            return Scrape.of(figures.get().metrics(), figures.get().unready(), before, waited);
+        }
         try {
-            if (usesClientPort) {
-                MemberFigures figures = figures(view);
-                return Scrape.of(figures.metrics(), figures.unready(), before, (System.nanoTime() - asked) / 1e9);
-            }
-            String metrics = pages.get(address, "/metrics");
-            double took = (System.nanoTime() - asked) / 1e9;
-            return Scrape.of(metrics, unready(pages.get(address, "/readyz")), before, took);
-        } catch (IOException | KvException unavailable) {
+            String metrics = page(address, "/metrics");
+            double took = (System.nanoTime() - asked) / 1e9 - waited;
+            return Scrape.of(metrics, unready(page(address, "/readyz")), before + waited, took);
+        } catch (IOException unavailable) {
             return Scrape.NONE;
         }
     }
 
-    private MemberFigures figures(MemberView view) throws IOException {
-        if (view.status().isEmpty()) {
-            // Another request would wait for the whole timeout again.
-            throw new IOException(view.problem());
+    /** Returns empty if the HTTP port must be asked, or if there is no response. */
+    private Optional<MemberFigures> figures(MemberView view) {
+        // Without a status, another request would wait for the whole timeout again.
+        if (!usesClientPort || view.status().isEmpty()) {
+            return Optional.empty();
         }
-        return db.admin().figures(view.endpoint());
+        try {
+            return Optional.of(db.admin().figures(view.endpoint()))
+                    .filter(figures -> !usesHttp || !figures.metrics().isEmpty());
+        } catch (KvException unavailable) {
+            return Optional.empty();
+        }
+    }
+
+    private String page(String address, String path) throws IOException {
+        return usesHttp ? pages.get(address, path) : "";
     }
 
     private static List<String> unready(String page) {
