@@ -138,6 +138,25 @@ class ImageFilesIT {
                 .contains("Using " + collector);
     }
 
+    /** Between them, the rows have every JVM option that the manual offers for a member. */
+    @ParameterizedTest
+    @CsvSource({
+        "JAVA_TOOL_OPTIONS=-XX:ActiveProcessorCount=4 -Xms128m -XX:MaxDirectMemorySize=512m, Serial",
+        "JAVA_TOOL_OPTIONS=-XX:+UseZGC -XX:StartFlightRecording=settings=none -XX:TieredStopAtLevel=1, The Z",
+        "JAVA_TOOL_OPTIONS=-XX:+UseParallelGC -Xmx2g -XX:MaxNewSize=512m, Parallel",
+        "_JAVA_OPTIONS=-XX:+UseG1GC -XX:MaxNewSize=512m -XX:-UseTransparentHugePages -Dsun.net.inetaddr.ttl=5, G1"
+    })
+    void kvctl_and_hooks_start_with_the_jvm_options_of_a_member_and_kvctl_prints_only_its_result(
+            String variable, String collector) throws Exception {
+        String kvctl = "@" + app.resolve("kvctl");
+        String withoutErrors = "exec \"$@\" 2> /dev/null";
+        assertThat(run(List.of("sh", "-c", withoutErrors, "sh", "env", variable, JAVA, kvctl, "--version")))
+                .hasLineCount(1)
+                .contains(System.getProperty("release.version"));
+        assertThat(run(List.of("env", variable, JAVA, "@" + app.resolve("hook.options"), "-Xlog:gc", "-version")))
+                .contains("Using " + collector);
+    }
+
     @Test
     void members_and_gateways_have_the_shared_options() {
         assertThat(List.of("member.options", "gateway"))
@@ -180,7 +199,18 @@ class ImageFilesIT {
                 .contains("saved");
         assertThat(kvctl("snapshot", "verify", backup)).contains("good: ");
         String data = "--data-dir=" + directory.resolve("restored");
-        assertThat(kvctl("snapshot", "restore", backup, data, "--member=kv-0", "--new-cluster-id=kv-2"))
+        // The container "recovery" has the member's environment, which both of its JVMs inherit.
+        assertThat(run(List.of(
+                        "env",
+                        "JAVA_TOOL_OPTIONS=-XX:+UseZGC -XX:StartFlightRecording=settings=none -Xmx2g",
+                        JAVA,
+                        "@" + app.resolve("kvctl"),
+                        "snapshot",
+                        "restore",
+                        backup,
+                        data,
+                        "--member=kv-0",
+                        "--new-cluster-id=kv-2")))
                 .contains("restored");
         assertTheGatewayServes(port, port + 1);
     }

@@ -54,13 +54,15 @@ public final class ImageRoot {
         kvctl.add(find(release.resolve("lib"), "cli-*.jar"));
         kvctl.addAll(listed("kvctl"));
 
-        // As in server_options of launch.sh. This program runs on the Java of the image.
-        String g1 = Runtime.version().feature() < 26 ? "-XX:+AlwaysActAsServerClassMachine\n" : "";
+        // These set the default collector, as in server_options of launch.sh. This program runs on the image's Java.
+        boolean hasMachineClasses = Runtime.version().feature() < 26;
+        String g1 = hasMachineClasses ? "-XX:+AlwaysActAsServerClassMachine\n" : "";
+        String serial = hasMachineClasses ? "-XX:+NeverActAsServerClassMachine\n" : "";
         write("member.options", g1 + read("lib/member.options"));
-        write("hook.options", read("image/hook.options"));
+        write("hook.options", serial + read("image/hook.options"));
         write("class-path", install(member));
         // An argument file cannot include another one.
-        write("kvctl", read("image/kvctl.options") + install(kvctl) + "io.ratiskv.cli.Kvctl\n");
+        write("kvctl", serial + read("image/kvctl.options") + install(kvctl) + "io.ratiskv.cli.Kvctl\n");
         write(
                 "gateway",
                 g1 + read("lib/gateway.options") + install(listed("gateway")) + "io.ratiskv.gateway.GatewayMain\n");
