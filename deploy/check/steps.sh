@@ -145,6 +145,37 @@ step_install() {
     expect_working_writer
 }
 
+# In a member's pod, the commands that need metrics read all members, although the network policy closes the HTTP ports.
+expect_diagnosis() {
+    await prints '"members":3,"unread":0' doctor
+    await prints '("lag":[0-9]+.*){3}' kvctl kv-0 top --once -o json
+    kvctl kv-0 plan --measure --for 1s --writes 1 --reads 1 > "$work/plan" 2>&1 || fail "plan failed: $(< "$work/plan")"
+    if grep 'no metrics' "$work/plan" >&2; then fail "plan did not measure all members"; fi
+}
+
+# The exit code of doctor also depends on the speed of the nodes' disks.
+doctor() { kvctl kv-0 doctor -o json || (($? == 1)); }
+
+# Every container gets another garbage collector. The members also start a flight recording, about which a JVM logs to
+# standard output. The recoveries of later steps keep these options.
+step_jvm_options() {
+    need_archive
+    local collector='-XX:TieredStopAtLevel=1 -XX:+UseParallelGC' variable
+    variable="[{name: JAVA_TOOL_OPTIONS, value: '$collector'}]"
+    values kv jvm "{extraEnv: [{name: JAVA_TOOL_OPTIONS, value: '$collector -XX:StartFlightRecording=settings=none'}],
+        gateway: {extraEnv: $variable}, tools: {extraEnv: $variable}, backup: {extraEnv: $variable},
+        archive: {extraEnv: $variable}}"
+    deploy kv
+    expect UseParallelGC k logs kv-0 -c kv
+    kvctl kv-0 put collector parallel
+    [[ "$(kvctl kv-0 get collector -o simple)" == parallel ]] || fail "the output of kvctl has more than the value"
+    expect_diagnosis
+    expect 'commits writes' h test kv --logs
+    back_up
+    complete_archive
+    expect_working_writer
+}
+
 back_up() {
     k delete job backup-now --ignore-not-found
     k create job backup-now --from=cronjob/kv-backup
@@ -162,6 +193,7 @@ step_upgrade() {
     all_ready kv || fail "the upgrade returned before the members were ready"
     expect_restarted kv "$before"
     expect "^($image ?)+\$" of_pods kv '.spec.containers[*].image'
+    expect_diagnosis
     # At least one of the two is a follower, and no member's name resolves here.
     if is_secured; then tls=(--certificates "$work/certificates/users/admin"); fi
     for pod in kv-0 kv-1; do
@@ -284,6 +316,7 @@ step_secure() {
         --cert "$admin/tls.crt" --key "$admin/tls.key" --json '{"key": "YQ=="}' "https://$host:$port/v3/kv/range"
     await k exec deployment/kv-archiver -- java @/app/kvctl archive show "$(< "$work/target")" --max-age 45s
     back_up
+    expect_diagnosis
     note=''
     expect_working_writer
 }
@@ -324,7 +357,8 @@ step_grow() {
     expect_working_writer
 }
 
-# Finds the point before a deletion, restores it as a second release, and copies the keys back.
+# Finds the point before a deletion, restores it as a second release, and copies the keys back. It runs before and
+# after the step secure, because the procedures differ.
 step_restore() {
     need_archive
     local index prefix="orders-$RANDOM/"
@@ -336,13 +370,19 @@ step_restore() {
     open_toolbox
     index="$(k exec kv-toolbox -- java @/app/kvctl archive show "$(< "$work/target")" --deletions --min-keys 1 |
         sed -n "s|.*${prefix}7.*--to-index ||p")"
-    k delete pod kv-toolbox
     [[ -n "$index" ]] || fail "the deletion was not found in the archive"
     recovered_release aside restore "toIndex: $index"
     deploy aside
     expect "^${prefix}7\$" kvctl aside-0 range "$prefix" --prefix --keys-only -o simple
     expect '^1$' kvctl aside-0 range "$prefix" --prefix --count-only -o simple
     expect_all_writes aside
+    if ! is_secured; then
+        k exec kv-toolbox -- java @/app/kvctl undo "$prefix" --prefix --endpoints kv:7100 --source aside:7100 --apply \
+            --timeout=60s
+        expect precious kvctl kv-0 get "${prefix}7"
+        kvctl kv-0 del "${prefix}7"
+    fi
+    k delete pod kv-toolbox
     k exec aside-0 -- java @/app/kvctl dump "$prefix" | k exec -i kv-0 -- java @/app/kvctl load - --format dump
     expect precious kvctl kv-0 get "${prefix}7"
     uninstall aside
@@ -440,6 +480,7 @@ step_kustomize() {
     apply_overlay security backup-job
     "$checkout/deploy/roll-out" "$namespace"
     expect hello kvctl kv-0 get greeting
+    expect_diagnosis
     back_up
 
     kubectl delete -k "$work/kustomize/overlays/check"

@@ -184,6 +184,7 @@ issue() {
 recovered_release() {
     small_release "$1"
     values "$1" cluster "clusterId: $1-$RANDOM"
+    [[ ! -e "$work/kv/jvm.yaml" ]] || cp "$work/kv/jvm.yaml" "$work/$1"
     values "$1" recovery "recovery: {mode: $2, source: {target: '$(< "$work/target")', secret: archive}, ${3:-}}"
     if is_secured; then
         issue member "$1" "$namespace"
