@@ -383,7 +383,8 @@ step_restore() {
         kvctl kv-0 del "${prefix}7"
     fi
     k delete pod kv-toolbox
-    k exec aside-0 -- java @/app/kvctl dump "$prefix" | k exec -i kv-0 -- java @/app/kvctl load - --format dump
+    k exec aside-0 -- java @/app/kvctl dump "$prefix" --timeout=60s |
+        k exec -i kv-0 -- java @/app/kvctl load - --format dump --timeout=60s
     expect precious kvctl kv-0 get "${prefix}7"
     uninstall aside
     delete_volumes aside
