@@ -148,10 +148,12 @@ step_install() {
 # In a member's pod, the commands that need metrics read all members, although the network policy closes the HTTP ports.
 expect_diagnosis() {
     await prints '"members":3,"unread":0' doctor
-    await prints '("lag":[0-9]+.*){3}' kvctl kv-0 top --once -o json
+    await prints '("lag":[0-9]+.*){3}' top_in_one_line
     kvctl kv-0 plan --measure --for 1s --writes 1 --reads 1 > "$work/plan" 2>&1 || fail "plan failed: $(< "$work/plan")"
     if grep 'no metrics' "$work/plan" >&2; then fail "plan did not measure all members"; fi
 }
+
+top_in_one_line() { kvctl kv-0 top --once -o json | tr -d '\n'; }
 
 # The exit code of doctor also depends on the speed of the nodes' disks.
 doctor() { kvctl kv-0 doctor -o json || (($? == 1)); }
