@@ -123,7 +123,7 @@ active proctype cluster() {
            d_step {
                if :: a != b && UP(b) && term[b] <= term[a] && (IN(b, CUR(a) | OLD(a)) || (b == NEXT && changes < CHANGES && commit[a] > 0)) ->
                      term[b] = term[a]; follow(b); k = 0;
-                     do :: k < n[a] && et[AT(a, k)] == et[AT(b, k)] -> k++ :: else -> break od;
+                     do :: k < n[a] && et[AT(a, k)] == et[AT(b, k)] -> assert(cur[AT(a, k)] == cur[AT(b, k)]); k++ :: else -> break od;
                      sendable();
                      if :: k < n[a] && ok -> cut(b, k); append(b, et[AT(a, k)], cur[AT(a, k)], old[AT(a, k)]); k++ :: else fi;
                      match[a * N + b] = k; voting = voting | (B(b) & (CUR(b) | OLD(b)));
@@ -145,6 +145,14 @@ active proctype cluster() {
               :: b == a && STAGED -> d_step { x = NEXT; propose(0, B(x)) }
               :: IN(b, REMOVABLE) -> d_step { propose(B(b), 0) }
               :: else fi
+        :: IN(a, leads) && NEXT < N && match[a * N + NEXT] > 0 -> /* the new member keeps the entries that it has */
+           d_step { x = NEXT; match[a * N + x] = 0; printf("%d cancels the addition of %d\n", a, x) }
+#ifdef LATE_CANCEL
+        :: IN(a, leads) && OLD(a) != 0 && commit[a] == n[a] - 1 && commit[a] > 0 ->
+           d_step { k = n[a] - 1; cut(a, k); unsynced = unsynced & ~B(a); printf("%d withdraws its change\n", a);
+                    for (i : 0 .. N - 1) { if :: match[a * N + i] > k -> match[a * N + i] = k :: else fi }
+                    skip }
+#endif
         :: UP(a) && IN(a, used) -> pick(b, 0, IN(a, unsynced));
            d_step { k = n[a] - b; cut(a, k); follow(a); printf("%d restarts with %d entries\n", a, k);
                     voting = (voting & ~B(a)) | (B(a) & CUR(a) & (OLD(a) > 0 -> OLD(a) : 255)) }

@@ -69,6 +69,7 @@ class ModelsIT {
         "members, LEAVES N=2 FOUNDERS=1 CHANGES=2, doneCur",
         "members, EAGER FOUNDERS=15 TERMS=1, electsLeader",
         "members, SELF_REMOVAL FOUNDERS=15 TERMS=1, electsLeader",
+        "members, LATE_CANCEL N=3 FOUNDERS=3 CHANGES=2 TERMS=2 SAFETY_ONLY, cur",
         "members, SAME_ID N=3 FOUNDERS=3 CHANGES=2 TERMS=2 SAFETY_ONLY, led|doneTerm",
         "members, BLIND N=3 FOUNDERS=3 CHANGES=2 TERMS=2 SAFETY_ONLY, led|doneTerm"
     })
