@@ -26,6 +26,7 @@ import io.ratiskv.server.raft.workaround.ElectionFence;
 import io.ratiskv.server.raft.workaround.LeaderContact;
 import io.ratiskv.server.raft.workaround.ReplayStart;
 import io.ratiskv.server.raft.workaround.SnapshotInstall;
+import io.ratiskv.server.raft.workaround.StopGate;
 import io.ratiskv.server.raft.workaround.TermWrites;
 import io.ratiskv.server.runtime.FatalFaultHandler;
 import io.ratiskv.server.storage.StoreClosedException;
@@ -98,6 +99,7 @@ final class KvStateMachine extends BaseStateMachine implements ElectionFence.Own
     private final Set<KvLogAppender> appenders = ConcurrentHashMap.newKeySet();
     private final AtomicLong logBytesSinceSnapshot = new AtomicLong();
     private final AtomicLong transferDueNanos = new AtomicLong(System.nanoTime());
+    private final StopGate stopGate = new StopGate();
     private final SnapshotInstall install = new SnapshotInstall();
     private final ReplayStart replayStart = new ReplayStart();
     private final LogReadAhead readAhead =
@@ -479,6 +481,10 @@ final class KvStateMachine extends BaseStateMachine implements ElectionFence.Own
     /** The terms of the entries that the newest snapshot replaces. */
     TermHistory snapshotTerms() {
         return TermHistory.of(archive.latest());
+    }
+
+    StopGate stopGate() {
+        return stopGate;
     }
 
     CommitGuard commitGuard() {

@@ -390,6 +390,7 @@ public final class RatisMember implements AutoCloseable {
         watchdog.close();
         group.close();
         snapshots.close();
+        machine().stopGate().close();
         CacheEviction.end(division);
         server.close();
         live.closeCurrent();

@@ -35,7 +35,8 @@ public final class RatisTransport implements RpcType {
                 server,
                 division -> machine(division).configurationFile(),
                 division -> machine(division).keptTables(),
-                division -> machine(division).commitGuard());
+                division -> machine(division).commitGuard(),
+                division -> machine(division).stopGate());
         return new PeerRequests(server, guards, new LogDisk(server)).guarded();
     }
 

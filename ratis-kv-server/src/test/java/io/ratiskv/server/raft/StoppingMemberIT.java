@@ -2,8 +2,13 @@ package io.ratiskv.server.raft;
 
 import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.awaitility.Awaitility.await;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.ratiskv.server.membership.GroupMember;
 import io.ratiskv.testing.FreePorts;
 import java.nio.file.Path;
@@ -12,7 +17,9 @@ import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import org.apache.ratis.client.impl.ClientProtoUtils;
 import org.apache.ratis.grpc.server.GrpcServicesImpl;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.raftlog.RaftLogBase;
 import org.apache.ratis.util.AutoCloseableLock;
@@ -94,6 +101,41 @@ class StoppingMemberIT {
         // After a deadlock the group cannot be closed.
         assertThat(close).succeedsWithin(TIMEOUT).isEqualTo(true);
         group.close();
+    }
+
+    @Test
+    void a_member_that_is_stopping_refuses_a_leader_without_logging_an_error() throws Exception {
+        ExitUtils.disableSystemExit();
+        GroupMember self = OneMember.at("refusing", FreePorts.free());
+        OneMember member = new OneMember(root, self, List.of(self), RaftParts.STANDARD);
+        await().until(member::leads);
+        RaftServer.Division division = member.ratis.division();
+        RaftServer port = RatisTransport.guarded(division.getRaftServer());
+        AppendEntriesRequestProto heartbeat = AppendEntriesRequestProto.newBuilder()
+                .setServerRequest(
+                        ClientProtoUtils.toRaftRpcRequestProtoBuilder(division.getMemberId(), division.getId()))
+                .build();
+        port.appendEntriesAsync(heartbeat).get();
+        FutureTask<Void> stop = new FutureTask<>(() -> {
+            member.close();
+            return null;
+        });
+        ListAppender<ILoggingEvent> logged = new ListAppender<>();
+        logged.start();
+        Logger ratis = (Logger) RaftServer.Division.LOG;
+        ratis.addAppender(logged);
+
+        try (AutoCloseableLock held = ((RaftLogBase) division.getRaftLog()).writeLock()) {
+            new Thread(stop).start();
+            await().until(() -> division.getInfo().getLifeCycleState().isClosingOrClosed());
+            assertThatIOException()
+                    .isThrownBy(() -> port.appendEntriesAsync(heartbeat).get());
+        } finally {
+            ratis.detachAppender(logged);
+        }
+
+        assertThat(stop).succeedsWithin(TIMEOUT);
+        assertThat(logged.list).noneMatch(event -> event.getLevel() == Level.ERROR);
     }
 
     private static boolean isALogBeingClosed() {

@@ -27,6 +27,7 @@ public final class RaftGuards implements PeerRequests.Handler {
     private final MemoizedCheckedSupplier<Guards, IOException> guards;
 
     private record Guards(
+            StopGate gate,
             ApplyBacklog backlog,
             CommitGuard commits,
             AppendGuard appends,
@@ -38,7 +39,8 @@ public final class RaftGuards implements PeerRequests.Handler {
             RaftServer server,
             Function<RaftServer.Division, ConfigurationFile> configurationOf,
             Function<RaftServer.Division, KeptTables> keptTablesOf,
-            Function<RaftServer.Division, CommitGuard> commitGuardOf) {
+            Function<RaftServer.Division, CommitGuard> commitGuardOf,
+            Function<RaftServer.Division, StopGate> gateOf) {
         this.guards = MemoizedCheckedSupplier.valueOf(() -> {
             RaftServer.Division division =
                     server.getDivision(server.getGroupIds().iterator().next());
@@ -46,6 +48,7 @@ public final class RaftGuards implements PeerRequests.Handler {
             AppendGuard appends = new AppendGuard(division);
             LeaderContact leader = ((ElectionFence.Owner) division.getStateMachine()).leaderContact();
             return new Guards(
+                    gateOf.apply(division),
                     new ApplyBacklog(division),
                     commits,
                     appends,
@@ -64,9 +67,12 @@ public final class RaftGuards implements PeerRequests.Handler {
     @Override
     public CompletableFuture<AppendEntriesReplyProto> append(AppendEntriesRequestProto request) throws IOException {
         Guards all = guards.get();
-        all.commits().check(request);
-        all.leader().announced(request);
-        return all.leader().handle(request.getLeaderTerm(), () -> all.appends().append(request));
+        return all.gate().pass(() -> {
+            all.commits().check(request);
+            all.leader().announced(request);
+            return all.leader()
+                    .handle(request.getLeaderTerm(), () -> all.appends().append(request));
+        });
     }
 
     @Override
@@ -84,7 +90,8 @@ public final class RaftGuards implements PeerRequests.Handler {
     public InstallSnapshotReplyProto install(InstallSnapshotRequestProto request, Future<?> earlierAppends)
             throws IOException {
         Guards all = guards.get();
-        return all.leader()
-                .handle(request.getLeaderTerm(), () -> all.snapshots().install(request, earlierAppends));
+        return all.gate()
+                .pass(() -> all.leader()
+                        .handle(request.getLeaderTerm(), () -> all.snapshots().install(request, earlierAppends)));
     }
 }
