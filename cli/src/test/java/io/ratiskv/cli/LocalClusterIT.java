@@ -118,6 +118,17 @@ final class LocalClusterIT {
         }
         assertThat(kvctl.here("get", "b").expect(1).err()).contains("no such key: b");
         assertThat(kvctl.here("get", "a", "--rev", "1000000").expect(5).err()).contains("current revision");
+        upWarnsOfARemovedMember();
+    }
+
+    private void upWarnsOfARemovedMember() throws Exception {
+        assertThat(up("3").err()).doesNotContain("removed");
+        await().untilAsserted(() -> kvctl.here("member", "remove", "n3").expect(0));
+        await().untilAsserted(() -> assertThat(up("3").err())
+                .contains(
+                        "starting n3",
+                        "n3 has been removed",
+                        "kvctl member add n3 --raft=127.0.0.1:" + (kvctl.basePort() + 102)));
     }
 
     private void topAndDoctorSeeThree() throws Exception {

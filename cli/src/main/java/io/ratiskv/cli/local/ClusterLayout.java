@@ -41,6 +41,10 @@ public record ClusterLayout(String clusterId, int nodes, int basePort, boolean i
             return HOST + ":" + clientPort;
         }
 
+        public String raftAddress() {
+            return HOST + ":" + raftPort;
+        }
+
         /** Returns the address for probes and, unless the cluster is secured, metrics. */
         String http() {
             return HOST + ":" + httpPort();
@@ -78,7 +82,7 @@ public record ClusterLayout(String clusterId, int nodes, int basePort, boolean i
     String peers() {
         List<String> peers = new ArrayList<>();
         for (Place place : places()) {
-            peers.add(place.id() + "=" + HOST + ":" + place.raftPort() + "/" + place.endpoint());
+            peers.add(place.id() + "=" + place.raftAddress() + "/" + place.endpoint());
         }
         return String.join(",", peers);
     }

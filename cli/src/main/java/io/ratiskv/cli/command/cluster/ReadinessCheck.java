@@ -45,6 +45,7 @@ final class ReadinessCheck {
                 requireAlive();
                 Optional<String> missing = missing(db, endpoints);
                 if (missing.isEmpty()) {
+                    noteRemoved(db, endpoints);
                     return;
                 }
                 long now = System.nanoTime();
@@ -59,6 +60,25 @@ final class ReadinessCheck {
                     noted = now;
                 }
                 Thread.sleep(PAUSE.toMillis());
+            }
+        }
+    }
+
+    /** A removed member is started nevertheless, because it must run in order to be added again. */
+    private void noteRemoved(KvClient db, List<String> endpoints) {
+        Optional<MemberStatus> leader =
+                MemberView.leader(MemberView.ask(db, endpoints)).flatMap(MemberView::status);
+        for (LocalMember member : cluster.members()) {
+            String id = member.id();
+            if (leader.isPresent()
+                    && leader.get().members().stream()
+                            .noneMatch(voter -> voter.id().equals(id))) {
+                session.console()
+                        .note("warning: " + id + " has been removed from the cluster, and only waits to be added"
+                                + " again: run 'kvctl member add " + id + " --raft="
+                                + member.place().raftAddress()
+                                + " --client=" + member.place().endpoint() + "', or stop it with 'kvctl kill " + id
+                                + "'");
             }
         }
     }
