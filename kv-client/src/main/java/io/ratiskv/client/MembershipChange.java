@@ -14,7 +14,7 @@ public record MembershipChange(Kind kind, Member member) {
     public enum Kind {
         /** Adds a member. Its process must be running at the given addresses, with an empty disk. */
         ADD,
-        /** Removes a member, whether or not it is running. It may be the leader. */
+        /** Removes a member, whether or not it is running. It may be the leader. Cancels its pending addition. */
         REMOVE,
         /** Replaces the member of this name with the process at the given addresses, which must have an empty disk. */
         REPLACE,

@@ -32,8 +32,9 @@ public final class MembershipException extends RejectedException {
         /** Another membership change is in progress. */
         IN_PROGRESS,
         /**
-         * The change was started and then aborted, because the new member stopped responding or the leader changed. In
-         * the latter case the next leader may complete it, so the outcome is unknown; repeat the request to find out.
+         * The change was started and then aborted, because the new member stopped responding or made no progress,
+         * another request cancelled it, or the leader changed. In the last case the next leader may complete it, so the
+         * outcome is unknown; repeat the request to find out.
          */
         FAILED,
         /** A reason that this version of the client does not know. */

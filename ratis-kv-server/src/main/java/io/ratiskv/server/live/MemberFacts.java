@@ -224,6 +224,13 @@ public final class MemberFacts implements MemberAdmin {
         member.group().configuration().members().forEach(m -> status.addMembers(m.toMessage()));
         status.addAllAlarms(space.alarms());
         status.addAllAlarms(dataAlarms.get());
+        member.group()
+                .stall()
+                .filter(Group.Stall::isLasting)
+                .ifPresent(stall -> status.addAlarms("the admission of " + stall.member() + " has made no progress for "
+                        + stall.duration().toSeconds()
+                        + " s, and blocks other membership changes: " + stall.cause()
+                        + ". See 'Correct a mistake' in docs/operate/operations.md"));
         status.setHistory(history()).addAllOtherHistories(history.otherHistories());
         status.addAllDifferences(comparison.differences());
         try {

@@ -3,6 +3,9 @@ package io.ratiskv.server.membership;
 import io.ratiskv.protocol.MembershipRequest;
 import io.ratiskv.protocol.platform.Futures;
 import io.ratiskv.server.membership.MembershipRefused.Reason;
+import java.util.Collections;
+import java.util.Set;
+import java.util.WeakHashMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 import java.util.function.LongSupplier;
@@ -12,8 +15,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tracks the single membership change that may be in progress, and keeps its outcome until a request collects it.
- * Thread: any.
+ * Tracks the single membership change that may be in progress, and keeps its failure for the callers that have followed
+ * it. Any other caller starts afresh, so the failure of an interrupted command does not fail its repetition.
+ *
+ * <p>Thread: any.
  */
 final class CurrentChange {
     /** How often a leader tries to transfer leadership before the request fails. Writes proceed in between. */
@@ -24,6 +29,10 @@ final class CurrentChange {
     private final LongSupplier term;
     private final Object lock = new Object();
     private @Nullable Change change;
+    /** The last change of the configuration that has failed. It outlasts the start of the change that corrects it. */
+    private @Nullable Change failed;
+
+    private @Nullable Change obsolete;
     private int failedHandOvers;
 
     /** @param term supplies this member's current term */
@@ -36,6 +45,7 @@ final class CurrentChange {
      *
      * @param awaited the member that must catch up first
      * @param handsOver whether this is an attempt to transfer leadership
+     * @param callers those that wait for its outcome; guarded by the lock
      */
     record Change(
             MembershipRequest asked,
@@ -43,39 +53,83 @@ final class CurrentChange {
             @Nullable GroupMember awaited,
             boolean handsOver,
             long term,
-            CompletableFuture<Void> end) {}
+            CompletableFuture<Void> end,
+            Set<Object> callers) {}
 
     /**
      * Returns the change in progress. A finished change is discarded, and its failure is reported to the request that
      * asked for it, unless an alternative remains to be tried, or a later election may have completed the change.
      */
     @Nullable
-    Change takeEnded(MembershipRequest request) {
+    Change takeEnded(MembershipRequest request, Object caller) {
         long now = term.getAsLong();
-        Change last;
         synchronized (lock) {
-            last = change;
-            if (last == null || !last.end.isDone()) {
-                return last;
+            Change running = running();
+            if (failed != null && failed.asked.equals(request) && failed.term == now && failed.callers.remove(caller)) {
+                throw failure(failed);
+            }
+            Change last = change;
+            if (running != null || last == null) {
+                return running;
             }
             if (request.hasReadmit() && !last.asked.hasReadmit()) {
                 return null; // The outcome is left for the operator.
             }
             change = null;
-            boolean again = last.asked.equals(request)
-                    && last.end.isCompletedExceptionally()
-                    && (last.handsOver || last.term == now);
-            failedHandOvers = again && last.handsOver ? failedHandOvers + 1 : 0;
-            if (!again || (last.handsOver && failedHandOvers < HAND_OVERS_MAX && !hasTimedOut(last.end))) {
-                return null;
+            boolean again = last.asked.equals(request) && last.end.isCompletedExceptionally();
+            failedHandOvers = again ? failedHandOvers + 1 : 0;
+            if (failedHandOvers >= HAND_OVERS_MAX
+                    || (again && last.callers.contains(caller) && hasTimedOut(last.end))) {
+                failedHandOvers = 0;
+                throw failure(last);
             }
+            return null;
+        }
+    }
+
+    /** Returns the change in progress, and sets a change of the configuration aside that has failed. Under the lock. */
+    private @Nullable Change running() {
+        Change last = change;
+        if (last == null || !last.end.isDone()) {
+            return last;
+        }
+        if (!last.handsOver && last.end.isCompletedExceptionally()) {
+            failed = last.equals(obsolete) ? null : last;
+            change = null;
             failedHandOvers = 0;
         }
-        throw new MembershipRefused(
+        return null;
+    }
+
+    private static MembershipRefused failure(Change change) {
+        return new MembershipRefused(
                 Reason.FAILED,
-                last.what + " has failed: " + reasonOf(last.end)
+                change.what + " has failed: " + reasonOf(change.end)
                         + ". Retry: if another leader has completed the change in the meantime, the request"
                         + " succeeds; otherwise the change starts again");
+    }
+
+    /** Notes that the caller waits for the outcome of the current change, if that is the one that it has asked for. */
+    void follow(MembershipRequest request, Object caller) {
+        synchronized (lock) {
+            if (change != null && change.asked.equals(request)) {
+                change.callers.add(caller);
+            }
+        }
+    }
+
+    /**
+     * Runs a cancellation if this change is still in progress, so that it cannot hit the next one.
+     *
+     * @param restarts whether the change's callers start it again, instead of learning that it has failed
+     */
+    void cancel(Change which, boolean restarts, Runnable cancellation) {
+        synchronized (lock) {
+            if (which.equals(running())) {
+                obsolete = restarts ? which : null;
+                cancellation.run();
+            }
+        }
     }
 
     /** The number of consecutive leadership transfers that have failed for the request. */
@@ -108,10 +162,10 @@ final class CurrentChange {
             Supplier<CompletableFuture<Void>> step) {
         long now = term.getAsLong();
         synchronized (lock) {
-            Change running = change;
-            if (running != null && !running.end.isDone()) {
-                if (running.asked.equals(request)) {
-                    // A duplicate of the request overtook this one while the members were polled.
+            Change running = running();
+            if (running != null) {
+                if (running.asked.equals(request) || (running.asked.hasReadmit() && !request.hasReadmit())) {
+                    // A duplicate of the request, or a readmission, overtook this one while the members were polled.
                     return;
                 }
                 throw new MembershipRefused(
@@ -119,7 +173,11 @@ final class CurrentChange {
             }
             LOG.info("Begun: {}.", what);
             CompletableFuture<Void> end = step.get();
-            change = new Change(request, what, awaited, handsOver, now, end);
+            change = new Change(
+                    request, what, awaited, handsOver, now, end, Collections.newSetFromMap(new WeakHashMap<>()));
+            if (failed != null && failed.asked.equals(request)) {
+                failed = null;
+            }
             end.whenComplete((ok, failure) -> {
                 if (failure == null) {
                     LOG.info("Done: {}.", what);

@@ -8,6 +8,7 @@ import io.ratiskv.server.membership.MembershipRefused.Reason;
 import io.ratiskv.server.propose.FormatGate;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -77,6 +78,16 @@ public final class FormatCheckingGroup implements Group {
     @Override
     public CompletableFuture<Void> transferLeadership(MemberId to, Duration atMost) {
         return group.transferLeadership(to, atMost);
+    }
+
+    @Override
+    public void cancelChange(String why) {
+        group.cancelChange(why);
+    }
+
+    @Override
+    public Optional<Stall> stall() {
+        return group.stall();
     }
 
     @Override

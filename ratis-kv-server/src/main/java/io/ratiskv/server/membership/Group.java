@@ -31,6 +31,21 @@ public interface Group {
         }
     }
 
+    /**
+     * The time since a new member last received an entry or a part of a snapshot.
+     *
+     * @param cause the probable one, if this lasts
+     */
+    record Stall(String member, Duration duration, String cause) {
+        /** Longer than the pauses of a member that is catching up, and shorter than the timeout of a silent one. */
+        private static final Duration LASTING = Duration.ofSeconds(10);
+
+        /** Whether an operator should know of it. */
+        public boolean isLasting() {
+            return duration.compareTo(LASTING) >= 0;
+        }
+    }
+
     /** This member's id. */
     MemberId self();
 
@@ -43,6 +58,15 @@ public interface Group {
      * a majority. Completes when the new configuration is committed; otherwise fails with the reason as its message.
      */
     CompletableFuture<Void> change(List<GroupMember> from, List<GroupMember> to);
+
+    /**
+     * Makes the change in progress fail with this reason shortly, provided that its new member is still catching up.
+     * Once its configuration entry has been appended, the change continues.
+     */
+    void cancelChange(String why);
+
+    /** Empty unless this leader has a change in progress that has a new member. */
+    Optional<Stall> stall();
 
     /** Transfers leadership. Fails if the target starts no election within this time and that of its syncs. */
     CompletableFuture<Void> transferLeadership(MemberId to, Duration atMost);

@@ -34,7 +34,8 @@ import java.util.stream.Collectors;
  * request, which also resumes the change after a leader change.
  *
  * <p>A change starts only if the members that currently respond are a majority both before and after it. A new member
- * is added only if its process responds with the expected identity.
+ * is added only if its process responds with the expected identity. While it catches up, its removal cancels the
+ * change, and so do other addresses for it if it makes no progress.
  *
  * <p>Thread: any; never blocks.
  */
@@ -44,6 +45,9 @@ public final class MembershipService {
 
     /** Writes continue while the target of a transfer catches up, but other membership changes are refused. */
     private static final Duration CATCH_UP = Duration.ofMinutes(1);
+
+    /** A change without progress for this long gives way to one with other addresses for the same member. */
+    private static final Duration CORRECTABLE = Duration.ofSeconds(2);
 
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,63}");
     private static final Pattern ADDRESS = Pattern.compile("(\\[[0-9A-Fa-f:.]+]|[^\\s:/,\\[\\]]+):[1-9][0-9]{0,4}");
@@ -69,8 +73,17 @@ public final class MembershipService {
         this.changes = new CurrentChange(() -> group.status().term());
     }
 
-    /** Fails with {@link MembershipRefused}, or {@link NotAppendedException} if this member does not lead. */
+    /** Handles a request of this member itself. */
     public CompletableFuture<MembershipResponse> handle(MembershipRequest request) {
+        return handle(request, this);
+    }
+
+    /**
+     * Fails with {@link MembershipRefused}, or {@link NotAppendedException} if this member does not lead.
+     *
+     * @param caller the connection on which the request is repeated
+     */
+    public CompletableFuture<MembershipResponse> handle(MembershipRequest request, Object caller) {
         try {
             LogStatus status = group.status();
             if (!status.leaderReady()) {
@@ -80,27 +93,63 @@ public final class MembershipService {
                                 : NotAppendedException.Reason.NOT_LEADER,
                         "this member does not lead, or not yet");
             }
-            CurrentChange.Change running = changes.takeEnded(request);
-            return running != null ? progressOf(request, running) : begin(request);
+            CurrentChange.Change running = changes.takeEnded(request, caller);
+            return (running != null ? progressOf(request, running) : begin(request)).thenApply(response -> {
+                changes.follow(request, caller);
+                return response;
+            });
         } catch (MembershipRefused | NotAppendedException refused) {
             return CompletableFuture.failedFuture(refused);
         }
     }
 
     private CompletableFuture<MembershipResponse> progressOf(MembershipRequest request, CurrentChange.Change running) {
-        // No operator has started a readmission, so an operator's request waits for it instead of being refused.
-        boolean waits = running.asked().hasReadmit() && !request.hasReadmit();
-        if (!waits && !running.asked().equals(request)) {
-            throw new MembershipRefused(
-                    Reason.IN_PROGRESS, running.what() + " is in progress; wait until it is done, then retry");
-        }
-        MembershipResponse.Builder answer = answer(false, running.what());
         GroupMember awaited = running.awaited();
+        GroupMember newcomer = running.handsOver() ? null : awaited;
+        Optional<Group.Stall> stall = group.stall();
+        if (newcomer != null && request.getRemove().equals(newcomer.name())) {
+            changes.cancel(running, false, () -> group.cancelChange("'member remove' has cancelled it"));
+            return CompletableFuture.completedFuture(
+                    answer(false, "cancelling: " + running.what()).build());
+        }
+        GroupMember wanted = GroupMember.of(request.hasAdd() ? request.getAdd() : request.getReplace());
+        if (newcomer != null && wanted.name().equals(newcomer.name())) {
+            if (!wanted.isAt(newcomer)
+                    && stall.isPresent()
+                    && stall.get().duration().compareTo(CORRECTABLE) >= 0) {
+                changes.cancel(running, false, () -> group.cancelChange("another command has given other addresses"));
+            }
+        } else if (!running.asked().equals(request)
+                && (request.hasReadmit() || !running.asked().hasReadmit())) {
+            // No operator has started a readmission, so an operator's request waits for that instead.
+            throw new MembershipRefused(
+                    Reason.IN_PROGRESS,
+                    running.what() + " is in progress; wait until it is done"
+                            + (running.asked().hasAdd()
+                                            && newcomer != null
+                                            && group.configuration()
+                                                    .named(newcomer.name())
+                                                    .isEmpty()
+                                    ? ", or cancel it with 'member remove'"
+                                    : "")
+                            + ", then retry");
+        }
+        String obstacle = stall.filter(Group.Stall::isLasting)
+                .map(s -> " (no progress: " + s.cause() + ")")
+                .orElse("");
+        MembershipResponse.Builder answer = answer(false, running.what() + obstacle);
         if (awaited == null) {
             return CompletableFuture.completedFuture(answer.build());
         }
-        return others.identify(awaited.clientAddress())
-                .handle((state, silent) -> (state == null ? answer : progress(answer, state)).build());
+        return others.identify(awaited.clientAddress()).handle((state, silent) -> {
+            if (state == null) {
+                return answer.build();
+            }
+            if (newcomer != null && !GroupMember.of(state.getMember()).id().equals(newcomer.id())) {
+                changes.cancel(running, true, () -> group.cancelChange("another process has taken its address"));
+            }
+            return progress(answer, state).build();
+        });
     }
 
     private MembershipResponse.Builder progress(MembershipResponse.Builder answer, IdentifyResponse state) {

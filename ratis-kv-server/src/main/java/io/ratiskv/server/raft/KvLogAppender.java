@@ -1,5 +1,7 @@
 package io.ratiskv.server.raft;
 
+import io.ratiskv.server.consensus.MemberId;
+import io.ratiskv.server.membership.Group.Stall;
 import io.ratiskv.server.raft.disk.KeptTablesResponse;
 import io.ratiskv.server.raft.disk.SnapshotArchive;
 import io.ratiskv.server.raft.disk.SnapshotVerifier;
@@ -49,11 +51,6 @@ import org.slf4j.LoggerFactory;
 /**
  * Sends the log to one follower as Ratis does, and works around these defects of its appender.
  *
- * <p><b>Unresponsive new members.</b> The leader abandons such a member after the staging timeout, but Ratis 3.3.0
- * checks that timeout only when the new member responds or while nothing is being committed. Under load neither
- * happens: a change whose new member has restarted as another incarnation would stay in progress forever and block all
- * other changes.
- *
  * <p><b>Failures.</b> Ratis 3.3.0 replaces a failed appender only if its follower is already a member. A new member
  * that is catching up would receive nothing more, so the change would either never end or admit a member that receives
  * no entries. Such an appender therefore restarts itself. A purge of the log is not a failure; see
@@ -80,6 +77,8 @@ import org.slf4j.LoggerFactory;
  * asked first which tables it has, and these are omitted; see {@link TableInquiry}.
  */
 class KvLogAppender extends GrpcLogAppender {
+    static final String SILENT = "the new member does not respond at its Raft address; check that address";
+
     private static final Logger LOG = LoggerFactory.getLogger(KvLogAppender.class);
     private static final TimeDuration CHECK_INTERVAL = TimeDuration.ONE_SECOND;
 
@@ -91,7 +90,6 @@ class KvLogAppender extends GrpcLogAppender {
     /** A lack of file descriptors, for example, may pass. */
     private static final int READ_ATTEMPTS = 3;
 
-    private final TimeDuration stagingTimeout;
     private final SnapshotVerifier verifier;
     private final SnapshotConsent consent;
     private final @Nullable TableInquiry inquiry;
@@ -101,6 +99,7 @@ class KvLogAppender extends GrpcLogAppender {
     private final KnownFollower known;
     private final OutgoingFollower outgoing;
     private final CatchUpRetention.Claim claim;
+    private final CatchUpProgress progress = new CatchUpProgress(System::nanoTime);
     private final Wakeups wakeups = new Wakeups(this);
     // Only written by the appender's thread.
     private Timestamp lastCheck = Timestamp.currentTime();
@@ -112,6 +111,7 @@ class KvLogAppender extends GrpcLogAppender {
     /** The follower's tables of the snapshot that the gate prepares, or that is being sent. */
     private volatile CompletableFuture<KeptTablesResponse> kept = new CompletableFuture<>();
 
+    private volatile CompletableFuture<?> preparation = CompletableFuture.completedFuture(null);
     private volatile @Nullable SnapshotInfo sent;
     private volatile boolean asksFirst;
     private volatile @Nullable Object unfinishedRead;
@@ -121,7 +121,6 @@ class KvLogAppender extends GrpcLogAppender {
             RaftServer.Division server, LeaderState leader, FollowerInfo follower, @Nullable TableInquiry inquiry) {
         super(server, leader, follower);
         RaftProperties settings = server.getRaftServer().getProperties();
-        this.stagingTimeout = RaftServerConfigKeys.stagingTimeout(settings);
         this.toSend = new EntriesToSend(
                 server.getRaftLog(),
                 RaftServerConfigKeys.Log.Appender.bufferByteLimit(settings).getSize());
@@ -195,6 +194,24 @@ class KvLogAppender extends GrpcLogAppender {
     /** Whether the follower waits for an entry that could not be read. Thread: any. */
     boolean isAtUnreadableEntry() {
         return unreadableIndex == getFollower().getNextIndex();
+    }
+
+    /** How long a new member has made no progress, and the probable cause. To be called periodically, on any thread. */
+    Stall stall() {
+        Duration stalled = progress.stalled(getFollower().getMatchIndex(), !preparation.isDone());
+        String cause;
+        if (known.silence().toMillis() > getServer().properties().maxRpcTimeoutMs()) {
+            cause = SILENT;
+        } else if (isAtUnreadableEntry()) {
+            cause = "the leader cannot read entry " + unreadableIndex + " of its log";
+        } else if (progress.transfers() > 0) {
+            cause = "the snapshot does not arrive; check the disk and the log of the new member";
+        } else {
+            cause = consent.objection()
+                    .map(why -> "the leader sends no snapshot: " + why)
+                    .orElse("the new member responds, but receives no entries; see the logs of both members");
+        }
+        return new Stall(MemberId.nameOf(getFollowerId().toString()), stalled, cause);
     }
 
     /** How long the connection for entries has been without a response that is due; zero if that is unknown. */
@@ -284,6 +301,7 @@ class KvLogAppender extends GrpcLogAppender {
                 bytesOf(info),
                 bytesOf(snapshot.info()),
                 omitted.cardinality());
+        progress.transferBegins(bytesOf(snapshot.info()) - bytesOf(info));
         sent = info;
         preparations = 0;
         return info;
@@ -332,7 +350,7 @@ class KvLogAppender extends GrpcLogAppender {
         CompletableFuture<KeptTablesResponse> response = new CompletableFuture<>();
         kept = response;
         preparations++;
-        return verifier.verify(snapshot).thenCompose(intact -> {
+        CompletableFuture<Boolean> prepared = verifier.verify(snapshot).thenCompose(intact -> {
             if (intact && inquiry != null) {
                 inquiry.ask(snapshot.manifest(), response);
             } else {
@@ -340,6 +358,8 @@ class KvLogAppender extends GrpcLogAppender {
             }
             return response.thenApply(tables -> intact);
         });
+        preparation = prepared;
+        return prepared;
     }
 
     private void abandonPreparation() {
@@ -375,6 +395,9 @@ class KvLogAppender extends GrpcLogAppender {
                 }
                 InstallSnapshotRequestProto chunk = buffers.copy(remaining.next());
                 lastChunkSent = chunk.getSnapshotChunk().getDone();
+                chunk.getSnapshotChunk()
+                        .getFileChunksList()
+                        .forEach(part -> progress.sent(part.getData().size()));
                 return resumed ? ResumedTransfer.mark(chunk) : chunk;
             }
         };
@@ -464,11 +487,6 @@ class KvLogAppender extends GrpcLogAppender {
     void checkProgress() {
         if (getRaftLog().getNextIndex() - known.lacksFrom() <= RatisSettings.NEWCOMER_LACKS_MAX) {
             claim.end();
-        }
-        if (getLeaderState().isFollowerBootstrapping(getFollower())
-                && getFollower().getLastRpcResponseTime().elapsedTime().compareTo(stagingTimeout) > 0) {
-            // For a new member that is catching up, this only makes the leader check its progress.
-            getLeaderState().onFollowerSuccessAppendEntries(getFollower());
         }
         if (lostReplies.sendAgain(new LostReplyDetector.Progress(
                 getFollower().getMatchIndex(),

@@ -1,18 +1,20 @@
 package io.ratiskv.server.raft;
 
-import io.ratiskv.protocol.platform.Futures;
 import io.ratiskv.protocol.platform.Threads;
 import io.ratiskv.server.consensus.LogStatus;
 import io.ratiskv.server.consensus.MemberId;
 import io.ratiskv.server.membership.Group;
 import io.ratiskv.server.membership.GroupMember;
+import io.ratiskv.server.raft.workaround.PeerAddresses;
+import io.ratiskv.server.runtime.PeriodicTask;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
@@ -23,16 +25,18 @@ import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.SetConfigurationRequest;
-import org.apache.ratis.protocol.exceptions.ReconfigurationTimeoutException;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerRpcWithProxy;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Changes the group's configuration through Ratis. Changes are compare-and-set, so one that is based on an outdated
  * configuration is refused. Ratis' staging lets a new member catch up before it counts towards a majority.
  */
 final class RatisGroup implements Group, AutoCloseable {
+    private static final long STAGING_CHECK_MILLIS = 100;
+
     private final RaftServer server;
     private final RaftServer.Division division;
     private final Supplier<LogStatus> status;
@@ -41,7 +45,9 @@ final class RatisGroup implements Group, AutoCloseable {
     private final LeadershipTransfer handOver;
     private final ClientId clientId = ClientId.randomId();
     private final AtomicLong nextCallId = new AtomicLong(1);
-    private final ExecutorService connecting = Executors.newSingleThreadExecutor(Threads.named("connect"));
+    private final ScheduledExecutorService connecting =
+            Executors.newSingleThreadScheduledExecutor(Threads.named("connect"));
+    private volatile @Nullable Staging staging;
 
     RatisGroup(
             RaftServer.Division division,
@@ -84,23 +90,39 @@ final class RatisGroup implements Group, AutoCloseable {
                 .setServersInCurrentConf(peers(from))
                 .setServersInNewConf(peers(to))
                 .build();
-        // A former member still has its old connection, which may point to its old address; connecting there can delay
-        // the change by 24 s. Ratis would reuse that connection, and nothing monitors it until the peer is a member
-        // again.
-        List<String> back = to.stream()
-                .map(member -> member.id().raftId())
-                .filter(id -> from.stream().noneMatch(m -> m.id().raftId().equals(id)))
+        List<RaftPeer> newcomers = peers(to).stream()
+                .filter(peer -> from.stream()
+                        .noneMatch(m -> m.id().raftId().equals(peer.getId().toString())))
                 .toList();
-        return CompletableFuture.runAsync(() -> back.forEach(this::reconnect), connecting)
+        Staging watched = new Staging(division, newcomers);
+        staging = watched;
+        CompletableFuture<Void> end = CompletableFuture.runAsync(
+                        () -> newcomers.forEach(this::connectAfresh), connecting)
                 .thenCompose(reconnected -> answered(() -> server.setConfigurationAsync(new SetConfigurationRequest(
                         clientId, server.getId(), groupId(), nextCallId.getAndIncrement(), arguments))))
-                .exceptionallyCompose(failure -> CompletableFuture.failedFuture(explained(failure)));
+                .exceptionallyComposeAsync(
+                        failure -> CompletableFuture.failedFuture(watched.failed(failure)), connecting);
+        return PeriodicTask.until(end, connecting, STAGING_CHECK_MILLIS, "check a membership change", watched::check)
+                .whenComplete((done, failure) -> staging = null);
     }
 
-    private static Throwable explained(Throwable failure) {
-        return Futures.cause(failure) instanceof ReconfigurationTimeoutException
-                ? new IOException("the new member does not respond at its Raft address; check that address", failure)
-                : failure;
+    /**
+     * A former member or an earlier attempt has left a connection that nothing monitors. It may be broken, which can
+     * delay the change by 24 s, or lead to another address.
+     */
+    private void connectAfresh(RaftPeer newcomer) {
+        new PeerAddresses(division).update(newcomer);
+        reconnect(newcomer.getId().toString());
+    }
+
+    @Override
+    public void cancelChange(String why) {
+        Optional.ofNullable(staging).ifPresent(current -> current.cancel(why));
+    }
+
+    @Override
+    public Optional<Stall> stall() {
+        return Optional.ofNullable(staging).flatMap(Staging::stall);
     }
 
     /**

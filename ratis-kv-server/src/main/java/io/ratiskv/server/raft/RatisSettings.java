@@ -30,7 +30,18 @@ final class RatisSettings {
      */
     static final int NEWCOMER_LACKS_MAX = 100;
 
+    /** Not a setting of Ratis; see {@link #stallMax}. */
+    static final String STALL_MAX_KEY = "ratiskv.staging.stall-max";
+
     private RatisSettings() {}
+
+    /**
+     * How long a new member that responds may make no progress. That is several times what the acknowledgement of a
+     * chunk may take, and leaves the member time to open the store of a received snapshot.
+     */
+    static Duration stallMax(RaftProperties p) {
+        return Duration.ofMillis(p.getLong(STALL_MAX_KEY, TimeUnit.MINUTES.toMillis(2)));
+    }
 
     static RaftProperties of(RaftMemberConfig config, Path raftDirectory) {
         RaftProperties p = new RaftProperties();

@@ -31,8 +31,13 @@ final class SnapshotConsent {
         this.objection = objection;
     }
 
+    /** Thread: any. */
+    Optional<String> objection() {
+        return objection.apply(follower);
+    }
+
     boolean isGiven() {
-        Optional<String> reason = objection.apply(follower);
+        Optional<String> reason = objection();
         long now = System.nanoTime();
         if (!objected) {
             warningDueNanos = now + FIRST_WARNING.toNanos();

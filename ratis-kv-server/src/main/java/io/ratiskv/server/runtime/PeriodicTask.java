@@ -1,5 +1,7 @@
 package io.ratiskv.server.runtime;
 
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -28,6 +30,13 @@ public final class PeriodicTask {
     /** Runs the task repeatedly, with a fixed delay between runs. */
     public static void every(ScheduledExecutorService timer, long millis, String what, Runnable task) {
         timer.scheduleWithFixedDelay(of(what, task), millis, millis, TimeUnit.MILLISECONDS);
+    }
+
+    /** As {@link #every}, until {@code end} completes. Returns a stage that completes like it. */
+    public static <T> CompletableFuture<T> until(
+            CompletableFuture<T> end, ScheduledExecutorService timer, long millis, String what, Runnable task) {
+        Future<?> runs = timer.scheduleWithFixedDelay(of(what, task), millis, millis, TimeUnit.MILLISECONDS);
+        return end.whenComplete((result, failure) -> runs.cancel(false));
     }
 
     /**

@@ -61,7 +61,11 @@ final class MemberRequests {
             case SNAPSHOT -> answer(services.admin().snapshot(), reply, Response.Builder::setSnapshot);
             case IDENTIFY -> answer(services.admin().identify(reply.owner()), reply, Response.Builder::setIdentify);
             case MEMBERSHIP ->
-                answer(services.membership().handle(request.getMembership()), reply, Response.Builder::setMembership);
+                answer(
+                        services.membership()
+                                .handle(request.getMembership(), reply.owner().connection()),
+                        reply,
+                        Response.Builder::setMembership);
             case BACKUP -> backup(request.getBackup(), deadlineNanos, reply);
             case WATCH_LIST -> {
                 Visibility visible = services.admin().access().permissions().visibility(reply.caller());

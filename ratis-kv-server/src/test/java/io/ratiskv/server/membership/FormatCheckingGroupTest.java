@@ -12,6 +12,7 @@ import io.ratiskv.server.propose.FormatGate;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
@@ -131,6 +132,16 @@ class FormatCheckingGroupTest {
         @Override
         public CompletableFuture<Void> transferLeadership(MemberId to, Duration atMost) {
             throw new AssertionError("not asked for");
+        }
+
+        @Override
+        public void cancelChange(String why) {
+            throw new AssertionError("no change is cancelled here");
+        }
+
+        @Override
+        public Optional<Stall> stall() {
+            return Optional.empty();
         }
 
         @Override

@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -122,6 +123,83 @@ class MembershipServiceTest {
 
         refused(add("n4"), "no progress");
         assertThat(ask(add("n4")).getDone()).isFalse();
+    }
+
+    @Test
+    void the_failure_of_an_interrupted_command_does_not_fail_its_repetition() {
+        processes.put("n4:2", process("n4", "x", Phase.JOINING));
+        ask(add("n4"));
+        group.giveUp("no progress");
+
+        assertThat(service.handle(add("n4"), "another connection").join().getDone())
+                .isFalse();
+        assertThat(group.changes).isEqualTo(2);
+    }
+
+    @Test
+    void a_removal_cancels_the_addition_for_every_caller_that_waits_for_it() {
+        processes.put("n4:2", process("n4", "x", Phase.JOINING));
+        ask(add("n4"));
+        service.handle(add("n4"), "second").join();
+
+        assertThat(service.handle(remove("n4"), "third").join().getWhat()).isEqualTo("cancelling: adding member n4");
+        assertThat(service.handle(remove("n4"), "third").join().getDone()).isTrue();
+
+        refused(add("n4"), "'member remove' has cancelled it");
+        assertThatThrownBy(() -> service.handle(add("n4"), "second").join()).hasMessageContaining("cancelled");
+        assertThat(group.changes).isOne();
+    }
+
+    @Test
+    void a_removal_follows_an_addition_whose_entry_has_been_appended() {
+        processes.put("n4:2", process("n4", "x", Phase.JOINING));
+        ask(add("n4"));
+        group.changing = true;
+        assertThat(ask(remove("n4")).getDone()).isFalse();
+
+        group.changing = false;
+        group.commit();
+
+        assertThat(ask(remove("n4")).getWhat()).isEqualTo("removing member n4");
+    }
+
+    @Test
+    void other_addresses_supersede_an_addition_only_if_it_makes_no_progress() {
+        processes.put("n4:2", process("n4", "x", Phase.JOINING));
+        MembershipRequest mistyped = MembershipRequest.newBuilder()
+                .setAdd(member("n4", "", "n4:9", "n4:2"))
+                .build();
+        ask(mistyped);
+        assertThat(service.handle(add("n4"), "corrected").join().getDone()).isFalse();
+        assertThat(group.end).isNotDone();
+
+        group.stalled = Duration.ofSeconds(2);
+        service.handle(add("n4"), "corrected").join();
+        service.handle(add("n4"), "corrected").join();
+
+        assertThat(group.wanted).extracting(GroupMember::raftAddress).contains("n4:1");
+        refused(mistyped, "another command has given other addresses");
+    }
+
+    @Test
+    void an_addition_starts_again_with_a_process_that_has_another_disk() {
+        processes.put("n4:2", process("n4", "x", Phase.JOINING));
+        ask(add("n4"));
+        processes.put("n4:2", process("n4", "y", Phase.JOINING));
+
+        ask(add("n4"));
+        ask(add("n4"));
+
+        assertThat(group.wanted).extracting(m -> m.id().raftId()).contains("n4~y");
+    }
+
+    @Test
+    void a_change_reports_the_cause_of_a_lasting_stall() {
+        processes.put("n4:2", process("n4", "x", Phase.JOINING));
+        ask(add("n4"));
+        group.stalled = Duration.ofSeconds(10);
+
+        assertThat(ask(add("n4")).getWhat()).isEqualTo("adding member n4 (no progress: it is silent)");
     }
 
     @Test
@@ -297,8 +375,10 @@ class MembershipServiceTest {
         CatchUpWait wait = new CatchUpWait(group::status, () -> CompletableFuture.completedFuture(9L), Duration.ZERO);
         CurrentChange changes = new CurrentChange(() -> 1);
         changes.startHandOver(moveLeader("n3"), "moving", group.members.get(2), wait::reached);
+        changes.follow(moveLeader("n3"), this);
 
-        assertThatThrownBy(() -> changes.takeEnded(moveLeader("n3"))).hasMessageContaining("has not applied entry 10");
+        assertThatThrownBy(() -> changes.takeEnded(moveLeader("n3"), this))
+                .hasMessageContaining("has not applied entry 10");
     }
 
     @Test
@@ -468,6 +548,7 @@ class MembershipServiceTest {
         private volatile MemberId heir = new MemberId("nobody", "");
         private int changes;
         private boolean changing;
+        private Duration stalled = Duration.ZERO;
         private volatile LogStatus status = FakeLog.leader(1);
 
         FakeGroup() {
@@ -518,6 +599,18 @@ class MembershipServiceTest {
         private CompletableFuture<Void> begin() {
             end = new CompletableFuture<>();
             return end.copy();
+        }
+
+        @Override
+        public void cancelChange(String why) {
+            if (!changing) {
+                giveUp(why);
+            }
+        }
+
+        @Override
+        public Optional<Stall> stall() {
+            return Optional.of(new Stall("n4", stalled, "it is silent"));
         }
 
         @Override

@@ -85,6 +85,16 @@ public final class WeakMembership {
         }
 
         @Override
+        public void cancelChange(String why) {
+            group.cancelChange(why);
+        }
+
+        @Override
+        public Optional<Stall> stall() {
+            return group.stall();
+        }
+
+        @Override
         public long snapshotBytes() {
             return group.snapshotBytes();
         }

@@ -19,6 +19,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
@@ -165,6 +167,76 @@ class StagingIT {
         } finally {
             sends.setLevel(null);
             sends.detachAppender(scheduler);
+        }
+    }
+
+    @Test
+    void a_cancelled_change_is_followed_by_one_with_the_right_address_that_sends_a_snapshot() throws Exception {
+        ExitUtils.disableSystemExit();
+        GroupMember first = OneMember.at("n1", FreePorts.free());
+        GroupMember second = OneMember.at("n2", FreePorts.free());
+        try (OneMember founder = new OneMember(root.resolve("n1"), first, List.of(first), RaftParts.STANDARD);
+                OneMember late = new OneMember(root.resolve("n2"), second, List.of(), RaftParts.STANDARD)) {
+            await().until(founder::leads);
+            writeAndTakeSnapshot(founder);
+            Group group = founder.ratis.group();
+
+            CompletableFuture<Void> mistyped =
+                    group.change(List.of(first), List.of(first, OneMember.at("n2", FreePorts.free())));
+            group.cancelChange("cancelled on purpose");
+
+            assertThat(mistyped).failsWithin(TIMEOUT).withThrowableThat().withMessageEndingWith("cancelled on purpose");
+            assertThat(group.stall()).isEmpty();
+            assertThat(group.change(List.of(first), List.of(first, second))).succeedsWithin(TIMEOUT);
+            awaitLoadedSnapshot(late);
+        }
+    }
+
+    @Test
+    void a_change_whose_new_member_responds_but_makes_no_progress_ends_with_its_cause() throws Exception {
+        ExitUtils.disableSystemExit();
+        GroupMember first = OneMember.at("n1", FreePorts.free());
+        GroupMember second = OneMember.at("n2", FreePorts.free());
+        try (OneMember founder = new OneMember(root.resolve("n1"), first, List.of(first), RaftParts.STANDARD);
+                OneMember late = new OneMember(root.resolve("n2"), second, List.of(), RaftParts.STANDARD)) {
+            await().until(founder::leads);
+            writeAndTakeSnapshot(founder);
+            founder.ratis.withholdsSnapshotsIf(follower -> Optional.of("the members differ"));
+            founder.ratis.division().getRaftServer().getProperties().setLong(RatisSettings.STALL_MAX_KEY, 1_000);
+
+            // On a slow machine, the first response can take longer than that.
+            await().pollInSameThread()
+                    .untilAsserted(() -> assertThat(
+                                    founder.ratis.group().change(List.of(first), List.of(first, late.address)))
+                            .failsWithin(TIMEOUT)
+                            .withThrowableThat()
+                            .withMessageEndingWith("it has made no progress for 1 s:"
+                                    + " the leader sends no snapshot: the members differ"));
+        }
+    }
+
+    @Test
+    void a_voter_whose_appender_has_been_replaced_still_receives_entries_after_a_failed_change() throws Exception {
+        try (LocalGroup local = new LocalGroup(root, 2)) {
+            local.electOnlyN1();
+            RatisMember leader = local.start("n1");
+            local.start("n2");
+            local.put("before", 10);
+            Set<KvLogAppender> appenders = ((KvStateMachine) leader.division().getStateMachine()).appenders();
+            KvLogAppender replaced = appenders.iterator().next();
+            replaced.getLeaderState().restart(replaced);
+            await().until(() -> appenders.stream().anyMatch(KvLogAppender::isRunning));
+            List<GroupMember> from = leader.group().configuration().members();
+            List<GroupMember> to = new ArrayList<>(from);
+            to.add(OneMember.at("n3", FreePorts.free()));
+
+            CompletableFuture<Void> change = leader.group().change(from, to);
+            leader.group().cancelChange("cancelled on purpose");
+
+            assertThat(change).failsWithin(TIMEOUT);
+            assertThat(leader.silences())
+                    .containsOnlyKeys(replaced.getFollowerId().toString());
+            local.put("after", 10);
         }
     }
 

@@ -83,7 +83,8 @@ public final class MemberCommand extends CommandGroup {
                 "Adds a member. Start its process first, with an empty data directory,"
                         + " cluster.bootstrap=false and the same cluster.id.",
                 "The member catches up before it votes. kvctl shows the progress; interrupting kvctl does"
-                        + " not cancel the change."
+                        + " not cancel the change, but 'member remove' does. After a wrong address, repeat the"
+                        + " command with the right one."
             },
             footer = {"  kvctl member add n4 --raft=h4:7200 --client=h4:7100"})
     static final class Add extends Change {
@@ -109,7 +110,7 @@ public final class MemberCommand extends CommandGroup {
             name = "remove",
             description = {
                 "Removes a member, whether or not it is running. If it is the leader, leadership is"
-                        + " transferred first.",
+                        + " transferred first. If it is still catching up, its addition is cancelled.",
                 "Its process exits with code 0 and does not rejoin the cluster unless it is added again."
             },
             footer = {"  kvctl member remove n2"})

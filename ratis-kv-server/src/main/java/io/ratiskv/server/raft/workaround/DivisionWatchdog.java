@@ -23,7 +23,8 @@ import org.slf4j.LoggerFactory;
  * <p>Ratis 3.3.0 reports its division as RUNNING even after some of its threads have terminated. A part that
  * {@link RaftThreads} finds missing is restarted in place where that is safe, so that elections continue as soon as the
  * disk accepts votes again. The process exits with a message if that cannot help, if the division has been closed
- * although the server reports RUNNING, or if the server closed itself (after a long process pause).
+ * although the server reports RUNNING, or if the server closed itself (after a long process pause). It
+ * also keeps the {@link PeerAddresses} in line with the configuration.
  *
  * <p>Test: {@code DivisionWatchdogIT}. Can go, with {@link RaftThreads}, {@link LostPart} and {@link RoleReset}, when
  * Ratis restarts its threads or closes the division.
@@ -54,6 +55,7 @@ public final class DivisionWatchdog implements AutoCloseable {
     private final RaftThreads threads;
     private final RoleReset reset;
     private final RemovalInquiry removal;
+    private final PeerAddresses addresses;
     private final ScheduledExecutorService thread =
             Executors.newSingleThreadScheduledExecutor(Threads.named("watchdog"));
     private final ExecutorService resets = Executors.newSingleThreadExecutor(Threads.named("role-reset"));
@@ -89,6 +91,7 @@ public final class DivisionWatchdog implements AutoCloseable {
         this.threads = new RaftThreads(division);
         this.reset = new RoleReset(division);
         this.removal = new RemovalInquiry(division);
+        this.addresses = new PeerAddresses(division);
     }
 
     public void start() {
@@ -104,6 +107,9 @@ public final class DivisionWatchdog implements AutoCloseable {
         try {
             checkLifeCycle();
             checkThreads();
+            if (!addresses.moved().isEmpty()) {
+                runUnlessBusy(() -> addresses.moved().forEach(addresses::update));
+            }
             if (removal.isDue()) {
                 runUnlessBusy(this::closeIfRemoved);
             }

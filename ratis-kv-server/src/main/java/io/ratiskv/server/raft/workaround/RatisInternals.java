@@ -6,19 +6,23 @@ import java.io.IOException;
 import java.lang.reflect.Field;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
+import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerConfigKeys;
+import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.metrics.LeaderElectionMetrics;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.server.storage.RaftStorageMetadataFile;
 import org.apache.ratis.util.LifeCycle;
+import org.apache.ratis.util.PeerProxyMap;
 import org.apache.ratis.util.TimeDuration;
 import org.apache.ratis.util.Timestamp;
 import org.jspecify.annotations.Nullable;
@@ -29,7 +33,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Test: {@code VoteGuardIT}.
  *
- * <p>Thread: any; except for {@link #pauseElections} and {@link #useElectionTimeout}, under the division's lock.
+ * <p>Thread: any; except for {@link #pauseElections}, {@link #useElectionTimeout} and the peers, under the division's
+ * lock.
  */
 final class RatisInternals {
     private static final String REASON = "ratis-kv";
@@ -51,10 +56,16 @@ final class RatisInternals {
     private static final Method PERSIST = method("ServerState", "persistMetadata");
     private static final Method METRICS = method("RaftServerImpl", "getLeaderElectionMetrics");
     private static final Method STAND = method("RaftServerImpl", "changeToCandidate", boolean.class);
-    private static final Field FIRST_ELECTION = field("impl.RaftServerImpl", "firstElectionSinceStartup");
-    private static final Field ROLE_START = field("impl.RoleInfo", "transitionTime");
-    private static final Field TERM_FILE_HOLDER = field("storage.RaftStorageImpl", "metaFile");
-    private static final Field TERM_FILE = field("storage.RaftStorageImpl$MetaFile", "ref");
+    private static final Field FIRST_ELECTION = field("server.impl.RaftServerImpl", "firstElectionSinceStartup");
+    private static final Field ROLE_START = field("server.impl.RoleInfo", "transitionTime");
+    private static final Field TERM_FILE_HOLDER = field("server.storage.RaftStorageImpl", "metaFile");
+    private static final Field TERM_FILE = field("server.storage.RaftStorageImpl$MetaFile", "ref");
+    private static final Field STAGING = field("server.impl.LeaderStateImpl", "stagingState");
+    private static final Method FAIL_STAGING = method(
+            "LeaderStateImpl$ConfigurationStagingState", "fail", type("server.impl.LeaderStateImpl$BootStrapProgress"));
+    private static final Field PEERS = field("util.PeerProxyMap", "peers");
+    private static final Field PEERS_LOCK = field("util.PeerProxyMap", "resetLock");
+    private static final Field PEER = field("util.PeerProxyMap$PeerAndProxy", "peer");
 
     private final RaftServer.Division division;
 
@@ -103,6 +114,28 @@ final class RatisInternals {
         reference(TERM_FILE, read(TERM_FILE_HOLDER, storage)).set(file);
     }
 
+    /** Fails the change whose new members are catching up, if any, as Ratis does when one does not respond. */
+    static void failStaging(LeaderState leader) throws IOException {
+        Object staging = read(STAGING, leader);
+        if (staging != null) {
+            call(FAIL_STAGING, staging, FAIL_STAGING.getParameterTypes()[0].getEnumConstants()[0]);
+        }
+    }
+
+    /** The peer to whose address the connection for this id leads; null if there is none. */
+    static @Nullable RaftPeer peer(PeerProxyMap<?> proxies, RaftPeerId id) {
+        Object entry = ((Map<?, ?>) read(PEERS, proxies)).get(id);
+        return entry == null ? null : (RaftPeer) read(PEER, entry);
+    }
+
+    /** Leaves the former connection open. */
+    static void replacePeer(PeerProxyMap<?> proxies, RaftPeer peer) {
+        synchronized (read(PEERS_LOCK, proxies)) {
+            ((Map<?, ?>) read(PEERS, proxies)).remove(peer.getId());
+            proxies.addRaftPeers(peer);
+        }
+    }
+
     /** The entry by which Ratis compares logs; null if there is none. */
     @Nullable
     TermIndex lastEntry() throws IOException {
@@ -140,9 +173,17 @@ final class RatisInternals {
         }
     }
 
+    private static Class<?> type(String name) {
+        try {
+            return Class.forName("org.apache.ratis." + name);
+        } catch (ClassNotFoundException e) {
+            throw new LinkageError("this version of Ratis lacks " + name, e);
+        }
+    }
+
     private static Field field(String type, String name) {
         try {
-            Field field = Class.forName("org.apache.ratis.server." + type).getDeclaredField(name);
+            Field field = type(type).getDeclaredField(name);
             field.setAccessible(true);
             return field;
         } catch (ReflectiveOperationException e) {
@@ -152,8 +193,7 @@ final class RatisInternals {
 
     private static Method method(String type, String name, Class<?>... parameters) {
         try {
-            Method method =
-                    Class.forName("org.apache.ratis.server.impl." + type).getDeclaredMethod(name, parameters);
+            Method method = type("server.impl." + type).getDeclaredMethod(name, parameters);
             method.setAccessible(true);
             return method;
         } catch (ReflectiveOperationException e) {
