@@ -38,7 +38,8 @@ final class SpringDocuments {
      * Creates an empty set of documents.
      *
      * @param separator separates the parts of a setting's name
-     * @param given the profiles of the command line, which override the file's {@code spring.profiles.active}
+     * @param given the profiles of the command line, or else {@code default} is active. The file's own choice is usually
+     *     that for a developer's machine, so it must not reach a cluster unasked
      */
     SpringDocuments(String separator, Set<String> given) {
         this.separator = separator;
@@ -102,11 +103,13 @@ final class SpringDocuments {
                 pending.addAll(list(List.of(document), INCLUDE).orElse(List.of()));
             }
         }
-        pending.addAll(given.isEmpty() ? list(common, ACTIVE).orElse(List.of()) : given);
+        pending.addAll(given.isEmpty() ? Set.of("default") : given);
         pending.removeIf(String::isBlank);
-        if (pending.isEmpty()) {
-            pending.addAll(list(common, DEFAULT).orElse(List.of("default")));
-        }
+        common.stream()
+                .flatMap(List::stream)
+                .filter(setting -> given.isEmpty() && Set.of(ACTIVE, DEFAULT).contains(canonical(setting)))
+                .forEach(setting -> notes.add(
+                        "warning: " + setting.name() + " selects no documents here; use --profile " + setting.value()));
         Set<String> active = new LinkedHashSet<>();
         while (!pending.isEmpty()) {
             String profile = pending.remove().strip();
@@ -138,12 +141,9 @@ final class SpringDocuments {
                 throw new BadRowException("the condition " + setting.name() + " cannot be evaluated outside the"
                         + " application: replace it with spring.config.activate.on-profile, or remove its document");
             }
-            boolean selects = name.equals(INCLUDE)
-                    || name.startsWith(GROUP)
-                    || (given.isEmpty() && (name.equals(ACTIVE) || name.equals(DEFAULT)));
-            if (isConditional && selects) {
+            if (isConditional && (name.equals(INCLUDE) || name.startsWith(GROUP))) {
                 throw new BadRowException(setting.name() + " is in a document for a profile, which Spring Boot"
-                        + " rejects: move it to a document without a condition, or use --profile");
+                        + " rejects: move it to a document without a condition");
             }
         }
     }
@@ -173,8 +173,8 @@ final class SpringDocuments {
         for (String element : found.orElse(List.of())) {
             // Maven replaces @name@.
             if (element.contains("${") || element.matches("@.+@")) {
-                throw new BadRowException("the profile '" + element + "' has a variable, which kvctl does not expand: "
-                        + (name.equals(ACTIVE) ? "name the active profiles with --profile" : "write its value"));
+                throw new BadRowException(
+                        "the profile '" + element + "' has a variable, which kvctl does not expand: write its value");
             }
         }
         return found;

@@ -249,14 +249,14 @@ final class RowsTest {
     }
 
     @Test
-    void a_variable_in_the_active_profiles_needs_the_profile_option_only_if_there_is_a_condition() throws IOException {
-        String common = "spring.profiles.active: ${STAGE:dev}\n---\n";
-        String file = common + "spring.config.activate.on-profile: dev\na: 1\n";
+    void the_profile_that_a_file_activates_for_developers_is_loaded_only_on_request() throws IOException {
+        for (String choice : List.of("active=dev", "active=${STAGE:dev}", "default=dev")) {
+            String setting = "spring.profiles." + choice;
+            String file = setting + "\n#---\nspring.config.activate.on-profile=dev\na=1\n";
 
-        assertThatThrownBy(() -> profiled(SourceFormat.YAML, file)).hasMessageContaining("with --profile");
-        assertThat(profiled(SourceFormat.YAML, file, "dev"))
-                .containsExactly("spring.profiles.active=${STAGE:dev}", "a=1");
-        assertThat(profiled(SourceFormat.YAML, common + "a: 1\n")).hasSize(2);
+            assertThat(profiled(SourceFormat.PROPERTIES, file)).containsExactly(setting);
+            assertThat(profiled(SourceFormat.PROPERTIES, file, "dev")).containsExactly(setting, "a=1");
+        }
     }
 
     private static List<String> profiled(SourceFormat format, String text, String... profiles) throws IOException {

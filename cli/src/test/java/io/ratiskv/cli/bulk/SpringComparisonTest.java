@@ -224,9 +224,7 @@ final class SpringComparisonTest {
         Map<String, Object> commandLine = new LinkedHashMap<>();
         commandLine.put("spring.config.location", file.toUri().toString());
         commandLine.put("spring.main.cloud-platform", platform);
-        if (!profiles.isEmpty()) {
-            commandLine.put("spring.profiles.active", String.join(",", profiles));
-        }
+        commandLine.put("spring.profiles.active", profiles.isEmpty() ? "default" : String.join(",", profiles));
         ConfigurableEnvironment environment = environment(commandLine);
         ConfigDataEnvironmentPostProcessor.applyTo(environment);
         return settingsOf(environment);

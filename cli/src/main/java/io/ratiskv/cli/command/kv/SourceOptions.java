@@ -70,8 +70,7 @@ final class SourceOptions {
             names = "--profile",
             split = ",",
             paramLabel = "NAME",
-            description = "Include the settings for this profile of a Spring application. May be repeated. Default:"
-                    + " the file's spring.profiles.active.")
+            description = "Include the settings for this profile of a Spring application. May be repeated.")
     private Set<String> profiles = Set.of();
 
     @Mixin
