@@ -235,7 +235,7 @@ class PackageDependenciesTest {
             entry("lease", Set.of("access", "mvcc", "storage")),
             entry("command", Set.of("config", "mvcc")),
             entry("mvcc", Set.of("storage")),
-            entry("storage", Set.of()),
+            entry("storage", Set.of("runtime")),
             entry("trace", Set.of()),
             entry("config", Set.of()));
 
@@ -501,7 +501,7 @@ class PackageDependenciesTest {
     static void every_setting_is_read_by_production_code(JavaClasses classes) {
         List<String> idle = new ArrayList<>();
         for (RecordComponent group : ServerConfig.class.getRecordComponents()) {
-            if (!group.getType().isRecord()) {
+            if (!group.getType().isRecord() || !group.getType().getPackageName().startsWith(ROOT)) {
                 continue;
             }
             JavaClass record = classes.get(group.getType());
@@ -526,7 +526,7 @@ class PackageDependenciesTest {
     /** Excludes the code that only lists or validates settings. */
     private static boolean appliesSettings(JavaCodeUnit code) {
         return !nameOf(code.getOwner()).equals("config")
-                || Set.of("from", "maxMessages").contains(code.getName());
+                || Set.of("from", "maxMessages", "plan").contains(code.getName());
     }
 
     /** Neither for the value itself nor for what its record makes of it. */

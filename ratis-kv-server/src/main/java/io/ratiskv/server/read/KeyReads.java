@@ -1,5 +1,6 @@
 package io.ratiskv.server.read;
 
+import io.ratiskv.server.runtime.DiskSpeed;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.Semaphore;
 
@@ -8,18 +9,12 @@ import java.util.concurrent.Semaphore;
  * thread for each key costs as much as reading it from the page cache. Thread-safe.
  */
 public final class KeyReads {
-    /** More than a read from the page cache takes, and less than one from a local SSD. */
-    private static final long DISK_NANOS_MIN = 90_000;
-
-    /** With these, one pause of a thread does not make the mean look like that of a disk. */
-    private static final long SAMPLE_NANOS_MAX = 600_000;
-
-    private static final int SAMPLES = 64;
+    private static final long SLOW_NANOS = 70_000;
 
     private final FairReads few;
     private final FairReads many;
     private final Semaphore prefetches;
-    private volatile long meanNanos;
+    final DiskSpeed speed = new DiskSpeed(SLOW_NANOS, false);
 
     public KeyReads(FairReads few, FairReads many, int prefetchesMax) {
         this.few = few;
@@ -28,15 +23,7 @@ public final class KeyReads {
     }
 
     FairReads threads() {
-        return meanNanos < DISK_NANOS_MIN ? few : many;
-    }
-
-    /** Records a read, and returns whether it has waited for the disk. A concurrent sample may be lost. */
-    boolean record(long nanos, int bytes) {
-        long waited = Math.max(0, Math.min(nanos - 2L * bytes, SAMPLE_NANOS_MAX)); // Copying is not waiting.
-        long mean = meanNanos;
-        meanNanos = mean + (waited - mean) / SAMPLES;
-        return Math.min(waited, mean) >= DISK_NANOS_MIN;
+        return speed.isSlow() ? many : few;
     }
 
     /** Starts a read that only fills the caches, or returns false if too many are running. */

@@ -306,7 +306,7 @@ final class RangeTask implements Runnable {
         RangeResponse page = from.next();
         // Afterwards, the prefetches wait for the disk instead, and are measured.
         if (!waitedForDisk && isKey(range)) {
-            waitedForDisk = reads.keys.record(reads.nanoTime() - begunNanos, page.getSerializedSize());
+            waitedForDisk = reads.keys.speed.record(reads.nanoTime() - begunNanos, page.getSerializedSize());
         }
         return page;
     }
@@ -332,7 +332,7 @@ final class RangeTask implements Runnable {
         long begunNanos = reads.nanoTime();
         try (StateReader.View own = reads.open(request)) {
             int bytes = own.range(key, pageBytes).next().getSerializedSize();
-            reads.keys.record(reads.nanoTime() - begunNanos, bytes);
+            reads.keys.speed.record(reads.nanoTime() - begunNanos, bytes);
         } catch (RuntimeException e) {
             LOG.debug("A prefetch failed; the read of the key reports the cause", e);
         }

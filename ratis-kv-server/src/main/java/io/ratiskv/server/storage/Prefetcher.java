@@ -1,5 +1,6 @@
 package io.ratiskv.server.storage;
 
+import io.ratiskv.server.runtime.DiskSpeed;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
@@ -15,7 +16,7 @@ import org.slf4j.LoggerFactory;
  * Runs reads in parallel, so that a thread which needs their rows one after another finds them in a cache. No result
  * depends on it: any read may be omitted, and a failed one fails again for the thread that needs it.
  *
- * <p>It measures how many reads wait for the disk. While few do, more threads than processors would only delay other
+ * <p>While few reads wait for the disk ({@link DiskSpeed}), more threads than processors would only delay other
  * work, and so would reading a row twice.
  *
  * <p>Thread: any.
@@ -29,12 +30,9 @@ public final class Prefetcher {
     private static final Logger LOG = LoggerFactory.getLogger(Prefetcher.class);
     private static final int READS_MAX = 32_768;
     private static final long AWAIT_SECONDS_MAX = 5;
-    /** A read that takes longer has waited for the disk. */
-    private static final long SLOW_NANOS = 200_000;
-    /** The number of recent reads over which the share of slow ones is averaged. */
-    private static final int AVERAGED_READS = 64;
+    /** A thread serves many reads of a batch, so it is worth waking for a short mean wait. */
+    private static final long SLOW_NANOS = 20_000;
 
-    private static final double SLOW_SHARE_MIN = 0.1;
     /** So many fast reads are worth waking a thread. */
     private static final int FAST_READS_PER_THREAD = 64;
     /** While reads are fast, one in this many optional ones runs, to notice when they become slow. */
@@ -46,8 +44,9 @@ public final class Prefetcher {
     private final int processors = Runtime.getRuntime().availableProcessors();
     private final AtomicInteger optionalReads = new AtomicInteger();
     // Separate, because the many fast reads of new keys would hide the few samples of the optional ones.
-    private final Speed required = new Speed();
-    private final Speed optional = new Speed();
+    // The caches are cold at first.
+    private final DiskSpeed required = new DiskSpeed(SLOW_NANOS, true);
+    private final DiskSpeed optional = new DiskSpeed(SLOW_NANOS, true);
 
     /** @param threads may discard tasks */
     public Prefetcher(Executor threads, LongSupplier nanoTime, long bytesMax) {
@@ -56,20 +55,7 @@ public final class Prefetcher {
         this.bytesMax = bytesMax;
     }
 
-    private static final class Speed {
-        /** The caches are cold at first. */
-        private double slowShare = 1;
-
-        synchronized boolean isSlow() {
-            return slowShare >= SLOW_SHARE_MIN;
-        }
-
-        synchronized void measured(boolean slow) {
-            slowShare += ((slow ? 1 : 0) - slowShare) / AVERAGED_READS;
-        }
-    }
-
-    private record Read(LongSupplier action, Speed speed) {}
+    private record Read(LongSupplier action, DiskSpeed speed) {}
 
     /** Reads that are needed together. Each returns the bytes that it has read. Add them all before starting it. */
     public final class Batch {
@@ -87,7 +73,7 @@ public final class Prefetcher {
             add(read, required);
         }
 
-        private void add(LongSupplier read, Speed speed) {
+        private void add(LongSupplier read, DiskSpeed speed) {
             if (!isFull()) {
                 reads.add(new Read(read, speed));
                 if (speed.isSlow()) {
@@ -148,12 +134,13 @@ public final class Prefetcher {
         private void run(Read read) {
             long begun = nanoTime.getAsLong();
             try {
-                bytes.addAndGet(read.action().getAsLong());
+                long size = read.action().getAsLong();
+                read.speed().record(nanoTime.getAsLong() - begun, size);
+                bytes.addAndGet(size);
             } catch (StoreException | StoreClosedException e) {
                 bytes.set(bytesMax);
                 LOG.debug("A prefetch has ended early: {}", e.toString());
             }
-            read.speed().measured(nanoTime.getAsLong() - begun > SLOW_NANOS);
             if (!isSlow && read.speed().isSlow()) {
                 isSlow = true;
                 start();
