@@ -24,7 +24,7 @@ image:
   # Provides the shell and the file tools of the toolbox and of recovery.mode=upload.
   shell: busybox:1.37
 
-# The request and the limit of a member, at least 896Mi. Half of it is heap.
+# The request and the limit of a member, at least 1536Mi. Half of it is heap, and more memory caches more keys.
 memory: 2Gi
 # A request only, because a throttled leader loses its leadership.
 cpu: "1"

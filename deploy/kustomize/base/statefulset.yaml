@@ -127,7 +127,7 @@ spec:
             preStop:
               sleep:
                 seconds: 5
-          # Half of the memory is heap; deploy/src/image/app/member.options accounts for the rest. There is no CPU
+          # Half of the memory is heap; docs/reference/sizing.md accounts for the rest. There is no CPU
           # limit, because a throttled leader loses its leadership.
           resources:
             requests:

@@ -30,7 +30,8 @@ RUN mkdir -p /added/etc /added/data /added/opt/java \
 FROM base
 COPY --from=files /added /
 COPY --from=files /app /app
-ENV LANG=C.UTF-8 LC_ALL=C.UTF-8 KVCTL_ENDPOINTS=127.0.0.1:7100
+# One malloc arena per thread would use more memory than the store.
+ENV LANG=C.UTF-8 LC_ALL=C.UTF-8 KVCTL_ENDPOINTS=127.0.0.1:7100 MALLOC_ARENA_MAX=2
 USER 10001:10001
 WORKDIR /tmp
 VOLUME /data

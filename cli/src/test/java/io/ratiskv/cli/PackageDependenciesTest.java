@@ -97,13 +97,18 @@ final class PackageDependenciesTest {
     }
 
     @Test
-    void the_plan_package_depends_only_on_the_jdk() {
+    void the_plan_package_depends_only_on_the_jdk_and_the_memory_plan() {
         noClasses()
                 .that()
                 .resideInAPackage("io.ratiskv.cli.plan..")
                 .should()
                 .dependOnClassesThat()
-                .resideOutsideOfPackages("io.ratiskv.cli.plan..", "java.lang..", "java.util..", "org.jspecify..")
+                .resideOutsideOfPackages(
+                        "io.ratiskv.cli.plan..",
+                        "io.ratiskv.protocol.memory..",
+                        "java.lang..",
+                        "java.util..",
+                        "org.jspecify..")
                 .check(CLASSES);
     }
 

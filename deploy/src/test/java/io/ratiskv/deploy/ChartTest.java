@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ratiskv.client.internal.defaults.Defaults;
+import io.ratiskv.protocol.memory.MemoryPlan;
 import io.ratiskv.server.config.ServerConfig;
 import io.ratiskv.server.config.StorageConfig;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -138,6 +140,15 @@ class ChartTest {
                                         "Deployment/kv-worker-orders/spec/template/spec/containers/worker/env/KVCTL_DEFAULTS/value="
                                                 + release,
                                         "Pod/kv-toolbox/spec/containers/kvctl/env/KVCTL_DEFAULTS/value=" + release));
+    }
+
+    @Test
+    void the_notes_warn_of_a_memory_limit_into_which_the_plan_does_not_fit() throws Exception {
+        long smallest = MemoryPlan.SMALLEST_BYTES >> 20;
+
+        assertThat(renderer.notes("memory: " + (smallest - 1) + "Mi")).contains("less than " + smallest + "Mi");
+        assertThat(new Renderer(Files.createDirectory(directory.resolve("second"))).notes("memory: " + smallest + "Mi"))
+                .doesNotContain("memory limit");
     }
 
     @Test

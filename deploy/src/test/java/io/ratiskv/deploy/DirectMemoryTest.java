@@ -2,6 +2,8 @@ package io.ratiskv.deploy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ratiskv.protocol.memory.MemoryPlan;
+import io.ratiskv.server.config.ServerConfig;
 import io.ratiskv.server.transport.FrontEndLimits;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -23,7 +25,8 @@ class DirectMemoryTest {
         // The buffer that the log is written through, an entry that arrives, and what is sent to each other member.
         long raft = 2 * ENTRY_BYTES + OTHER_MEMBERS * (ENTRY_BYTES + PIECES_ON_THEIR_WAY * SNAPSHOT_PIECE_BYTES);
 
-        assertThat(FrontEndLimits.buffersOf(given, FrontEndLimits.defaults().connectionsMax()) + raft)
+        assertThat(MemoryPlan.USUAL.limits().directBytes()).isEqualTo(given);
+        assertThat(FrontEndLimits.of(ServerConfig.DEFAULTS, MemoryPlan.USUAL).directBytesMax() + raft)
                 .isLessThan(given);
     }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fabric8.kubernetes.api.model.Quantity;
+import io.ratiskv.protocol.memory.MemoryPlan;
 import io.ratiskv.server.config.ServerConfig;
 import io.ratiskv.server.config.StorageConfig;
 import io.ratiskv.testing.Checkout;
@@ -299,18 +300,15 @@ class ManifestRulesTest {
     }
 
     @Test
-    void jvm_and_store_memory_fit_into_the_container_limit() throws IOException {
+    void a_pod_has_the_limits_of_the_usual_memory_plan() throws IOException {
         String options = Files.readString(OPTIONS);
         long limit = Quantity.getAmountInBytes(
                         new Quantity(container().at("/resources/limits/memory").asText()))
                 .longValueExact();
         long heap = limit * number(options, "-XX:MaxRAMPercentage=(\\d+)") / 100;
-        long beside = megabytes(options, "MaxDirectMemorySize")
-                + megabytes(options, "MaxMetaspaceSize")
-                + megabytes(options, "ReservedCodeCacheSize");
-        ServerConfig config = defaultConfig();
-        long store = config.get(StorageConfig.BLOCK_CACHE_BYTES) + config.get(StorageConfig.WRITE_BUFFER_BYTES);
-        assertThat(heap + beside + store).isLessThan(limit - (256L << 20));
+
+        assertThat(new MemoryPlan.Limits(limit, true, heap, megabytes(options, "MaxDirectMemorySize")))
+                .isEqualTo(MemoryPlan.USUAL.limits());
     }
 
     @Test

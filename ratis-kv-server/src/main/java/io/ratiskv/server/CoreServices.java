@@ -51,7 +51,7 @@ record CoreServices(
                         preGroup.join().group(),
                         security == null ? null : security.tls()),
                 preGroup.directory(),
-                StateLimits.of(config.settings()).reading(parts.formats()),
+                StateLimits.of(config.settings(), config.memory()).reading(parts.formats()),
                 applied,
                 parts.raft(),
                 faults,

@@ -1,11 +1,13 @@
 package io.ratiskv.server;
 
+import io.ratiskv.protocol.memory.MemoryPlan;
 import io.ratiskv.protocol.platform.Platform;
 import io.ratiskv.protocol.settings.ConfigProblems;
 import io.ratiskv.protocol.tls.BadCertificatesException;
 import io.ratiskv.server.config.GrpcNames;
 import io.ratiskv.server.config.JavaNames;
 import io.ratiskv.server.config.LogConfig;
+import io.ratiskv.server.config.MemoryConfig;
 import io.ratiskv.server.config.ReceivedObjects;
 import io.ratiskv.server.config.ServerConfig;
 import io.ratiskv.server.config.Startup;
@@ -81,11 +83,7 @@ public final class KvServerMain {
         JavaNames.lookUpOften();
         Startup startup;
         try {
-            startup = Startup.read(
-                    args,
-                    System.getenv(),
-                    Version.current(),
-                    Runtime.getRuntime().maxMemory());
+            startup = Startup.read(args, System.getenv(), Version.current(), MemoryConfig.limitsOfThisJvm());
         } catch (ConfigProblems e) {
             System.err.println(e.getMessage());
             System.exit(BAD_CONFIGURATION);
@@ -110,6 +108,9 @@ public final class KvServerMain {
                                 + " Run production clusters on Linux.",
                         System.getProperty("os.name"));
             }
+            MemoryPlan memory = startup.config().get().memory();
+            LOG.info("{}", MemoryConfig.describe(memory));
+            MemoryConfig.warning(memory).ifPresent(warning -> LOG.warn("{}", warning));
             String nativeCode = System.getProperty(NATIVE_CODE);
             if (nativeCode != null) {
                 NativeCode.load(Path.of(nativeCode));

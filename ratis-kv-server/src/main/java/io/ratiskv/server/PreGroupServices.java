@@ -147,8 +147,7 @@ record PreGroupServices(
             MemberMonitoring monitoring,
             @Nullable ChannelTls tls)
             throws IOException {
-        FrontEndLimits limits =
-                FrontEndLimits.of(config.settings(), Runtime.getRuntime().maxMemory());
+        FrontEndLimits limits = FrontEndLimits.of(config.settings(), config.memory());
         PreGroupEndpoint preGroupEndpoint =
                 new PreGroupEndpoint(config.cluster().id(), directory.memberId(), limits, join::identity);
         InetSocketAddress listen = new InetSocketAddress(

@@ -72,7 +72,7 @@ record ReadServices(
 
     /** @param applied receives applied entries, and forwards them to these services from now on */
     static ReadServices open(CoreServices on, AppliedRelay applied) {
-        ReadLimits limits = ReadLimits.of(on.config().settings());
+        ReadLimits limits = ReadLimits.of(on.config().settings(), on.config().memory());
         FairReads pool = pool(on, limits.threads(), limits);
         boolean keysApart = on.config().settings().isDefault(ReadConfig.THREADS);
         FairReads warm = keysApart ? pool(on, limits.threads(), limits) : pool;

@@ -3,12 +3,14 @@ package io.ratiskv.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ratiskv.protocol.memory.MemoryPlan;
 import io.ratiskv.protocol.settings.ConfigProblems;
 import io.ratiskv.protocol.settings.Settings;
 import io.ratiskv.server.apply.StateLimits;
 import io.ratiskv.server.audit.AuditLevel;
 import io.ratiskv.server.command.CommandLimits;
 import io.ratiskv.server.config.LimitsConfig;
+import io.ratiskv.server.config.MemoryConfig;
 import io.ratiskv.server.config.ServerConfig;
 import io.ratiskv.server.consensus.MemberId;
 import io.ratiskv.server.propose.BatchLimits;
@@ -51,9 +53,13 @@ class ConfiguredLimitsTest {
 
     @Test
     void the_budget_for_partial_frames_depends_on_the_heap_size() {
-        assertThat(FrontEndLimits.of(config().settings(), 512 << 20).memory().partialFrameBytesMax())
+        assertThat(FrontEndLimits.of(config().settings(), MemoryPlan.ofContainer(2L * 512 << 20))
+                        .memory()
+                        .partialFrameBytesMax())
                 .isEqualTo(128 << 20);
-        assertThat(FrontEndLimits.of(config().settings(), 416 << 20).memory().partialFrameBytesMax())
+        assertThat(FrontEndLimits.of(config().settings(), MemoryPlan.ofContainer(2L * 416 << 20))
+                        .memory()
+                        .partialFrameBytesMax())
                 .isBetween(416L << 16, 64L << 20);
     }
 
@@ -72,22 +78,25 @@ class ConfiguredLimitsTest {
                         .bootstrap())
                 .isFalse();
         assertThat(BatchLimits.of(config.settings()).batch().bytesMax()).isEqualTo(1 << 20);
-        assertThat(FrontEndLimits.of(config.settings(), 1 << 30).request().keyBytesMax())
+        assertThat(FrontEndLimits.of(config.settings(), config.memory())
+                        .request()
+                        .keyBytesMax())
                 .isEqualTo(16_384);
-        assertThat(ReadLimits.of(config.settings())).isNotNull();
-        assertThat(StateLimits.of(config.settings())).isNotNull();
+        assertThat(ReadLimits.of(config.settings(), config.memory())).isNotNull();
+        assertThat(StateLimits.of(config.settings(), config.memory())).isNotNull();
     }
 
     @Test
     void the_defaults_that_tests_use_are_those_of_a_member() {
         Settings member = config().settings();
 
-        assertThat(StateLimits.defaults()).isEqualTo(StateLimits.of(member));
+        MemoryPlan small = MemoryConfig.plan(member, new MemoryPlan.Limits(Long.MAX_VALUE, 512L << 20, 256L << 20));
+
+        assertThat(StateLimits.defaults()).isEqualTo(StateLimits.of(member, small));
         assertThat(CommandLimits.defaults()).isEqualTo(CommandLimits.of(member));
         assertThat(BatchLimits.defaults()).isEqualTo(BatchLimits.of(member));
-        assertThat(ReadLimits.defaults()).isEqualTo(ReadLimits.of(member));
+        assertThat(ReadLimits.defaults()).isEqualTo(ReadLimits.of(member, config().memory()));
         assertThat(WatchLimits.defaults()).isEqualTo(WatchLimits.of(member));
-        assertThat(FrontEndLimits.defaults())
-                .isEqualTo(FrontEndLimits.of(member, Runtime.getRuntime().maxMemory()));
+        assertThat(FrontEndLimits.defaults()).isEqualTo(FrontEndLimits.of(member, config().memory()));
     }
 }

@@ -3,6 +3,7 @@ package io.ratiskv.release;
 import io.ratiskv.cli.Kvctl;
 import io.ratiskv.deploy.PodMain;
 import io.ratiskv.gateway.GatewayMain;
+import io.ratiskv.protocol.memory.MemoryPlan;
 import io.ratiskv.server.config.Startup;
 import java.io.File;
 import java.io.IOException;
@@ -126,8 +127,8 @@ public final class ReleaseRoot {
     }
 
     private void configuration() throws IOException {
-        String example =
-                Startup.read(new String[] {"--example-config"}, Map.of(), "", 0).text();
+        String example = Startup.read(new String[] {"--example-config"}, Map.of(), "", MemoryPlan.USUAL.limits())
+                .text();
         write("etc/ratis-kv.properties", example);
         write(
                 "etc/ratis-kv-gateway.properties",

@@ -5,6 +5,7 @@ import io.ratiskv.protocol.History;
 import io.ratiskv.protocol.ResolveRequest;
 import io.ratiskv.protocol.ResolveResponse;
 import io.ratiskv.protocol.SessionListResponse;
+import io.ratiskv.protocol.WriteId;
 import io.ratiskv.server.command.Command;
 import io.ratiskv.server.command.CommandBatch;
 import io.ratiskv.server.command.LogFormat;
@@ -67,6 +68,7 @@ public final class ReplicatedState implements AutoCloseable {
     private volatile long nextCleanupMillis;
     private volatile int queuedMessages;
     private volatile int knownMessageIds;
+    private volatile long logBytes;
     // As of the last applied entry, and without the store's size, which changes independently.
     private volatile StateStatistics figures;
     private volatile Applied applied;
@@ -78,10 +80,11 @@ public final class ReplicatedState implements AutoCloseable {
         this.applied = row == null ? Applied.NOTHING : Applied.decode(row);
         this.format = new StateFormat(store);
         this.numbers = new FreshNumbers(store);
-        this.mvcc = MvccStore.load(store, limits.sortBytesMax(), limits.newestBytesMax());
+        this.mvcc = MvccStore.load(store, limits.sortBytesMax(), limits.newestBytesMin(), limits.newestBytesMax());
         this.space = new StateSpace(store.space(), mvcc);
         this.retention = new Retention(mvcc, writer, this::summary);
         this.tables = Tables.load(store, applied.sessionsOpened());
+        mvcc.leaveRoomFor(tables.heapBytes() + logBytes);
         this.histories = tables.histories();
         this.applier = new CommandApplier(tables, format::newest);
         this.leaseAnswers = new LeaseQueries(tables, mvcc, writer, this::logTimeMillis);
@@ -178,6 +181,8 @@ public final class ReplicatedState implements AutoCloseable {
             for (int i = done; i < batch.getCommandsCount(); i++) {
                 hash.add(now);
                 answers.add(applier.apply(batch.getCommands(i), txn, events, now));
+                // One command's growth fits into the heap's reserve, but that of a whole entry may not.
+                mvcc.leaveRoomFor(tables.heapBytes() + logBytes);
                 if (txn.revision() > revisionMax) {
                     throw new RevisionLimitException(OptionalInt.of(i));
                 }
@@ -390,6 +395,16 @@ public final class ReplicatedState implements AutoCloseable {
         return knownMessageIds;
     }
 
+    /** Makes the cache of keys leave this much heap to the log, from the next entry on. Never waits. */
+    public void leaveRoomForLog(long bytes) {
+        logBytes = bytes;
+    }
+
+    /** The heap that the cache of keys has allocated. Does not wait for an entry that is being applied. */
+    public long keyCacheBytes() {
+        return mvcc.cacheBytes();
+    }
+
     /** The statistics of the underlying store. Does not wait for an entry that is being applied. */
     public StoreStatistics storeFigures() {
         return store.space().figures();
@@ -415,6 +430,16 @@ public final class ReplicatedState implements AutoCloseable {
         writer.lock();
         try {
             return tables.sessions().resolve(request);
+        } finally {
+            writer.unlock();
+        }
+    }
+
+    /** Whether the response to a write is stored. Waits while an entry is being applied, but never for the disk. */
+    public boolean isAnswered(WriteId write) {
+        writer.lock();
+        try {
+            return tables.sessions().isAnswered(write);
         } finally {
             writer.unlock();
         }
@@ -528,6 +553,8 @@ public final class ReplicatedState implements AutoCloseable {
     public void close() {
         writer.lock();
         try {
+            // The state that replaces this one is loaded while readers still refer to this one.
+            mvcc.leaveRoomFor(limits.newestBytesMax());
             store.close();
         } finally {
             writer.unlock();
@@ -554,6 +581,7 @@ public final class ReplicatedState implements AutoCloseable {
         tables.save(batch, store);
         batch.put(Family.META, Applied.ROW, next.encode());
         mvcc.write(txn);
+        mvcc.leaveRoomFor(tables.heapBytes() + logBytes);
         applied = next;
         summary = summarize();
         markIfComplete();

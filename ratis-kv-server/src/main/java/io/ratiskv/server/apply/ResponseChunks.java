@@ -79,6 +79,6 @@ final class ResponseChunks {
     }
 
     private static long size(StoredResponse answer) {
-        return (long) answer.bytes().length + OVERHEAD_BYTES;
+        return (long) answer.length() + OVERHEAD_BYTES;
     }
 }

@@ -123,7 +123,7 @@ final class Session {
         long before = answerBytes;
         while (!answers.isEmpty() && answers.firstKey() < below) {
             StoredResponse dropped = answers.pollFirstEntry().getValue();
-            answerBytes -= dropped.bytes().length;
+            answerBytes -= dropped.length();
             chunks.dropped(dropped);
         }
         confirmedBelow = Math.max(confirmedBelow, below);
@@ -132,7 +132,7 @@ final class Session {
 
     void keep(StoredResponse answer) {
         answers.put(answer.sequence(), answer);
-        answerBytes += answer.bytes().length;
+        answerBytes += answer.length();
         highestSequence = Math.max(highestSequence, answer.sequence());
         chunks.kept(answer);
     }

@@ -48,6 +48,23 @@ final class SessionRows {
         return sessions;
     }
 
+    /** Returns a response of the session, from the heap or else from its chunk. */
+    static byte[] response(StoreReader store, Session session, StoredResponse answer) {
+        return answer.bytes(() -> {
+            byte[] row = store.get(Family.SESSIONS, KeyLayout.row(CHUNK, session.id, answer.chunk()));
+            try {
+                return AnswerChunk.parseFrom(row == null ? new byte[0] : row).getAnswersList().stream()
+                        .filter(stored -> stored.getSequence() == answer.sequence())
+                        .findFirst()
+                        .orElseThrow(() -> unreadable("a response of session " + session.id + " is missing", null))
+                        .getAnswer()
+                        .toByteArray();
+            } catch (InvalidProtocolBufferException e) {
+                throw unreadable("a session's row cannot be read", e);
+            }
+        });
+    }
+
     /** Puts what has changed of a session into the batch. */
     static void save(StoreBatch batch, Session session) {
         if (session.chunks.isRowFull()) {
@@ -187,7 +204,9 @@ final class SessionRows {
         return StoredAnswer.newBuilder()
                 .setSequence(answer.sequence())
                 .setIncarnation(answer.incarnation())
-                .setAnswer(UnsafeByteOperations.unsafeWrap(answer.bytes()))
+                .setAnswer(UnsafeByteOperations.unsafeWrap(answer.bytes(() -> {
+                    throw new IllegalStateException("the response is not in its session's row");
+                })))
                 .build();
     }
 

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Makes writes idempotent by recording which have been executed, and their responses. It is replicated, and all its
- * limits are the same on every member. It is kept in memory and written to the store with each entry's batch, one row
+ * limits are the same on every member. It is kept in memory, except for large responses, and written to the store with each entry's batch, one row
  * for each session that the entry touched.
  *
  * <p>Thread: the writer, or a holder of its lock.
@@ -53,6 +53,9 @@ final class SessionTable {
     /** The approximate memory overhead of a stored response. */
     private static final long ANSWER_OVERHEAD_BYTES = 128;
 
+    private static final long SESSION_BYTES = 330;
+
+    private final RocksStore store;
     private final NavigableMap<Long, Session> sessions;
     private final Map<Identity, Session> byIdentity = new LinkedHashMap<>();
     private final Deadlines deadlines = new Deadlines();
@@ -64,8 +67,9 @@ final class SessionTable {
     private long retainedBytes;
     private long unsavedBytes;
 
-    private SessionTable(NavigableMap<Long, Session> sessions, long opened) {
-        this.sessions = sessions;
+    private SessionTable(RocksStore store, long opened) {
+        this.store = store;
+        this.sessions = SessionRows.load(store);
         this.opened = opened;
         for (Session session : sessions.values()) {
             byIdentity.put(Identity.of(session), session);
@@ -77,7 +81,7 @@ final class SessionTable {
 
     /** @param opened sessions ever opened */
     static SessionTable load(RocksStore store, long opened) {
-        return new SessionTable(SessionRows.load(store), opened);
+        return new SessionTable(store, opened);
     }
 
     /** Opens a session, or takes one over; the same instance always gets the same incarnation. */
@@ -255,11 +259,17 @@ final class SessionTable {
         ResolveResponse.Builder response = ResolveResponse.newBuilder();
         StoredResponse kept = session.answerTo(request.getSequence());
         if (kept != null) {
-            response.setState(ResolveResponse.State.ANSWERED).setAnswer(UnsafeByteOperations.unsafeWrap(kept.bytes()));
+            response.setState(ResolveResponse.State.ANSWERED)
+                    .setAnswer(UnsafeByteOperations.unsafeWrap(SessionRows.response(store, session, kept)));
         } else if (session.classify(session.incarnation, request.getSequence()) == Session.Verdict.DISCARDED) {
             response.setState(ResolveResponse.State.CONFIRMED);
         }
         return Optional.of(response.build());
+    }
+
+    boolean isAnswered(WriteId write) {
+        Session session = sessions.get(write.getSessionId());
+        return session != null && session.answerTo(write.getSequence()) != null;
     }
 
     /** Lists the sessions that retain the most, and among equals the oldest. */
@@ -280,6 +290,14 @@ final class SessionTable {
 
     int size() {
         return sessions.size();
+    }
+
+    /**
+     * Large responses count too, because they are on the heap until their clients have read them. The collector can
+     * round their size up to twice as much.
+     */
+    long heapBytes() {
+        return 2 * retainedBytes + sessions.size() * SESSION_BYTES;
     }
 
     long retainedBytes() {
@@ -378,12 +396,12 @@ final class SessionTable {
                 : windowFull("all sessions together", RETAINED_BYTES_MAX);
     }
 
-    private static byte[] knownAnswer(Session session, long sequence) {
+    private byte[] knownAnswer(Session session, long sequence) {
         StoredResponse kept = session.answerTo(sequence);
         if (kept == null) {
             throw new IllegalStateException("no answer kept for " + sequence);
         }
-        return kept.bytes();
+        return SessionRows.response(store, session, kept);
     }
 
     private static byte[] windowFull(String whose, long limit) {

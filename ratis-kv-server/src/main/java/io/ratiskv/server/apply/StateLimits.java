@@ -1,10 +1,10 @@
 package io.ratiskv.server.apply;
 
+import io.ratiskv.protocol.memory.MemoryPlan;
 import io.ratiskv.protocol.settings.Settings;
 import io.ratiskv.server.command.LogFormats;
 import io.ratiskv.server.config.LimitsConfig;
 import io.ratiskv.server.config.ServerConfig;
-import io.ratiskv.server.config.StorageConfig;
 import io.ratiskv.server.storage.StoreConfig;
 
 /**
@@ -12,32 +12,43 @@ import io.ratiskv.server.storage.StoreConfig;
  *
  * @param store the limits of the underlying store
  * @param sortBytesMax memory for one range read that is not in ascending key order
- * @param newestBytesMax memory for the newest states of recently written keys
+ * @param newestBytesMin the size down to which the cache of keys shrinks as the other tables grow
+ * @param newestBytesMax the size of that cache while they are small
  * @param batchBytesMax the size above which the changes of one Raft entry are written in several steps
  * @param formats the formats of entries that this build reads
  */
 public record StateLimits(
-        StoreConfig store, long sortBytesMax, long newestBytesMax, long batchBytesMax, LogFormats formats) {
+        StoreConfig store,
+        long sortBytesMax,
+        long newestBytesMin,
+        long newestBytesMax,
+        long batchBytesMax,
+        LogFormats formats) {
     private static final long MIB = 1024 * 1024;
 
-    /** With the formats of this build. */
+    /** With a cache of a fixed size, and the formats of this build. */
     public StateLimits(StoreConfig store, long sortBytesMax, long newestBytesMax, long batchBytesMax) {
-        this(store, sortBytesMax, newestBytesMax, batchBytesMax, LogFormats.OURS);
+        this(store, sortBytesMax, newestBytesMax, newestBytesMax, batchBytesMax, LogFormats.OURS);
     }
 
     /** Returns the limits of a member with these settings. */
-    public static StateLimits of(Settings settings) {
-        StoreConfig store = StoreConfig.of(
-                settings.get(StorageConfig.BLOCK_CACHE_BYTES), settings.get(StorageConfig.WRITE_BUFFER_BYTES));
+    public static StateLimits of(Settings settings, MemoryPlan plan) {
         return new StateLimits(
-                store, settings.get(LimitsConfig.MAX_SORT_BYTES), settings.get(StorageConfig.NEWEST_BYTES), 32 * MIB);
+                StoreConfig.of(plan.blockCacheBytes(), plan.writeBufferBytes()),
+                settings.get(LimitsConfig.MAX_SORT_BYTES),
+                plan.keyCacheBytesMin(),
+                plan.keyCacheBytes(),
+                32 * MIB,
+                LogFormats.OURS);
     }
 
+    /** Returns the default limits for a process that has other work too, so that the cache of keys does not grow. */
     public static StateLimits defaults() {
-        return of(ServerConfig.DEFAULTS);
+        MemoryPlan.Limits shared = new MemoryPlan.Limits(Long.MAX_VALUE, 512 * MIB, 256 * MIB);
+        return of(ServerConfig.DEFAULTS, new MemoryPlan(shared, MemoryPlan.Demands.DEFAULTS));
     }
 
     public StateLimits reading(LogFormats known) {
-        return new StateLimits(store, sortBytesMax, newestBytesMax, batchBytesMax, known);
+        return new StateLimits(store, sortBytesMax, newestBytesMin, newestBytesMax, batchBytesMax, known);
     }
 }

@@ -34,6 +34,11 @@ record Tables(
                 ByteCounters.load(store, access.permissions().quotas()));
     }
 
+    /** Returns the approximate heap that the tables take which can grow large. Takes constant time. */
+    long heapBytes() {
+        return sessions.heapBytes() + leases.heapBytes() + queues.view().heapBytes();
+    }
+
     /** Puts everything that changed since the last call into the batch. */
     void save(StoreBatch batch, RocksStore store) {
         histories.save(batch);

@@ -1,5 +1,6 @@
 package io.ratiskv.server.config;
 
+import io.ratiskv.protocol.memory.MemoryPlan;
 import io.ratiskv.protocol.settings.Problems;
 import io.ratiskv.protocol.settings.Setting;
 import io.ratiskv.protocol.settings.Settings;
@@ -12,7 +13,7 @@ import java.util.stream.Stream;
  * The complete, immutable configuration of a member. The settings are validated individually and against each other.
  * Those that are passed around together have a record here, unless their package has its own record of limits.
  *
- * @param settings the values of all settings, and their sources
+ * @param settings the values of all settings, and their sources; {@code memory} has the sizes of caches and buffers
  */
 public record ServerConfig(
         MemberConfig member,
@@ -22,10 +23,12 @@ public record ServerConfig(
         CompactionConfig compaction,
         CompareConfig compare,
         JwtConfig jwt,
+        MemoryPlan memory,
         Settings settings) {
     /** Every setting, in the order in which it is shown. */
     static final List<Setting<?>> SETTINGS = Stream.of(
                     MemberConfig.SETTINGS,
+                    MemoryConfig.SETTINGS,
                     ClusterConfig.SETTINGS,
                     NetworkConfig.SETTINGS,
                     HttpConfig.SETTINGS,
@@ -55,6 +58,11 @@ public record ServerConfig(
      * @throws ConfigProblems with all problems that were found
      */
     public static ServerConfig parse(String[] args, Map<String, String> env) {
+        return parse(args, env, MemoryConfig.limitsOfThisJvm());
+    }
+
+    /** As above, for a process with these limits. */
+    public static ServerConfig parse(String[] args, Map<String, String> env, MemoryPlan.Limits limits) {
         Problems problems = new Problems();
         SettingsParser parser = new SettingsParser(SettingsParser.Program.MEMBER, SETTINGS, problems);
         Settings settings = StorageConfig.withDefaultsForQuota(parser.parse(List.of(args), env));
@@ -75,7 +83,13 @@ public record ServerConfig(
                 CompactionConfig.from(settings),
                 CompareConfig.from(settings),
                 JwtConfig.from(settings),
+                MemoryConfig.plan(settings, limits),
                 settings);
+    }
+
+    /** Returns the plan of a member with the default settings in this JVM. */
+    public static MemoryPlan defaultMemory() {
+        return MemoryConfig.plan(DEFAULTS, MemoryConfig.limitsOfThisJvm());
     }
 
     public <T> T get(Setting<T> setting) {

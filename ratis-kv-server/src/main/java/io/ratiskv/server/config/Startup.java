@@ -1,5 +1,6 @@
 package io.ratiskv.server.config;
 
+import io.ratiskv.protocol.memory.MemoryPlan;
 import io.ratiskv.protocol.settings.ConfigProblems;
 import java.util.Arrays;
 import java.util.List;
@@ -24,11 +25,11 @@ public record Startup(Optional<ServerConfig> config, String text) {
      * Parses the command line and the environment.
      *
      * @param version the version that {@code --version} prints
-     * @param heapBytes the maximum heap size of this process
+     * @param limits the memory limits of this process
      * @throws ConfigProblems with all problems that were found; the caller prints its message to standard error and
      *     exits with code 2
      */
-    public static Startup read(String[] args, Map<String, String> env, String version, long heapBytes) {
+    public static Startup read(String[] args, Map<String, String> env, String version, MemoryPlan.Limits limits) {
         List<String> words = Arrays.asList(args);
         if (words.stream().anyMatch(HELP::contains)) {
             return new Startup(Optional.empty(), ConfigReference.help(version));
@@ -40,12 +41,14 @@ public record Startup(Optional<ServerConfig> config, String text) {
             return new Startup(Optional.empty(), ConfigReference.example(ServerConfig.SETTINGS));
         }
         String[] rest = words.stream().filter(word -> !word.equals(CHECK)).toArray(String[]::new);
-        ServerConfig config = ServerConfig.parse(rest, env);
-        Optional<String> heap = HeapBounds.problem(config.settings(), heapBytes);
-        String table = ConfigReference.table(ServerConfig.SETTINGS, config.settings());
+        ServerConfig config = ServerConfig.parse(rest, env, limits);
+        Optional<String> heap = MemoryConfig.problem(config.memory());
+        String table =
+                ConfigReference.table(ServerConfig.SETTINGS, MemoryConfig.planned(config.settings(), config.memory()));
         if (words.contains(CHECK)) {
             String unless = heap.map(
                             problem -> "With the heap of this JVM, the member would not start: " + problem + ".\n")
+                    .or(() -> MemoryConfig.warning(config.memory()).map(warning -> warning + "\n"))
                     .orElse("");
             String warnings = config.settings().warnings().stream()
                     .map(warning -> "Warning: " + warning + ".\n")

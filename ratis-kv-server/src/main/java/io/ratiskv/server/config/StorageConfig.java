@@ -11,7 +11,8 @@ public final class StorageConfig {
             "storage.block-cache-bytes",
             ValueType.bytes("1MiB", "1TiB"),
             "128MiB",
-            "Size of the store's block cache, outside the Java heap.");
+            "Size of the store's block cache, outside the Java heap. The default is that for 2 GiB of memory,"
+                    + " and follows member.memory-bytes.");
 
     public static final Setting<Long> WRITE_BUFFER_BYTES = Setting.of(
             "storage.write-buffer-bytes",
@@ -19,7 +20,7 @@ public final class StorageConfig {
             "64MiB",
             "Memory for applied data that is not yet in a file, across all column families, outside"
                     + " the Java heap. A table is a quarter of this size. The default is multiplied by 2, 3 or 4 if"
-                    + " storage.quota-bytes exceeds 64, 128 or 192 GiB.");
+                    + " storage.quota-bytes exceeds 64, 128 or 192 GiB, and otherwise halved if memory is short.");
 
     public static final Setting<Long> NEWEST_BYTES = Setting.of(
             "storage.newest-bytes",
@@ -27,7 +28,8 @@ public final class StorageConfig {
             "64MiB",
             "Size of the cache on the Java heap for the latest states of recently written or read"
                     + " keys. Writes and reads of cached keys do not access the store. New keys share a"
-                    + " sixteenth of the cache until they are used again.");
+                    + " sixteenth of the cache until they are used again. The default is the minimum: unless this is"
+                    + " set, the cache takes the heap that requests and the replicated state do not need.");
 
     public static final Setting<Long> QUOTA_BYTES = Setting.of(
             "storage.quota-bytes",

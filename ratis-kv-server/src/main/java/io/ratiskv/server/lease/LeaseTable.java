@@ -62,6 +62,9 @@ public final class LeaseTable {
     /** The maximum bytes that one entry deletes by expiry, unless a single lease has more. */
     public static final long BYTES_ENDED_PER_ENTRY_MAX = BYTES_PER_LEASE_MAX;
 
+    private static final long KEY_HEAP_BYTES = 150;
+    private static final long LEASE_HEAP_BYTES = 250;
+
     /** The first id that the cluster assigns, far above those that clients typically choose. */
     public static final long GIVEN_IDS_FROM = 1L << 32;
 
@@ -354,6 +357,11 @@ public final class LeaseTable {
 
     public long keyBytes() {
         return keyBytes;
+    }
+
+    /** Returns the approximate heap of the leases and their keys. */
+    public long heapBytes() {
+        return keyBytes + keys() * KEY_HEAP_BYTES + size() * LEASE_HEAP_BYTES;
     }
 
     /** The number of keys of a lease, but at least 1. Thread: any. */

@@ -1,7 +1,5 @@
 package io.ratiskv.server.live;
 
-import io.ratiskv.protocol.ResolveRequest;
-import io.ratiskv.protocol.ResolveResponse;
 import io.ratiskv.protocol.SendRequest;
 import io.ratiskv.protocol.WriteId;
 import io.ratiskv.server.access.ActiveQuota;
@@ -62,15 +60,7 @@ public final class LiveQuotaFacts implements QuotaFacts {
 
     @Override
     public boolean isApplied(WriteId id) {
-        ResolveRequest request = ResolveRequest.newBuilder()
-                .setSessionId(id.getSessionId())
-                .setSequence(id.getSequence())
-                .build();
-        return ask(
-                state -> state.resolve(request)
-                        .filter(found -> found.getState() == ResolveResponse.State.ANSWERED)
-                        .isPresent(),
-                false);
+        return ask(state -> state.isAnswered(id), false);
     }
 
     private <T> T ask(Function<ReplicatedState, T> question, T whileInstalling) {

@@ -53,6 +53,14 @@ public final class MemberMetrics {
                 unused -> System.currentTimeMillis() / 1000.0,
                 "Unix time according to this machine's clock. Correctness does not depend on it; 'kvctl"
                         + " doctor' compares it across members.");
+        sources.config.gauge(
+                "ratiskv_member_memory_bytes",
+                config -> config.memory().memoryBytes(),
+                "The memory for which this member has planned its caches and buffers.");
+        sources.config.gauge(
+                "ratiskv_member_missing_memory_bytes",
+                config -> config.memory().missingBytes(),
+                "By how much the heap, buffers and caches can exceed that memory; 0 if the plan fits.");
         slowRequests = meters.count(
                 "ratiskv_member_slow_requests_total", "Requests that took longer than log.slow-operation.");
     }

@@ -63,6 +63,14 @@ final class StorageMetrics {
                 "ratiskv_storage_reclaimed_bytes_total",
                 monitor -> monitor.reclaimer().givenBackBytes(),
                 "Space reclaimed by rewriting tables.");
+        sources.member.gauge(
+                "ratiskv_storage_key_cache_bytes",
+                member -> member.state().get().keyCacheBytes(),
+                "Heap used by the cache of keys.");
+        sources.config.gauge(
+                "ratiskv_storage_key_cache_limit_bytes",
+                config -> config.memory().keyCacheBytes(),
+                "The size to which the cache of keys can grow while the replicated state is small.");
         store.gauge(
                 "ratiskv_storage_block_cache_bytes",
                 StoreStatistics::blockCacheBytes,

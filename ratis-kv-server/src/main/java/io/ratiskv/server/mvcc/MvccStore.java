@@ -42,16 +42,17 @@ public final class MvccStore {
     private final EmptyRangeFinder finder;
     private volatile Counters counters;
 
-    private MvccStore(RocksStore store, long sortBytesMax, long newestBytesMax, Counters counters) {
+    private MvccStore(
+            RocksStore store, long sortBytesMax, long newestBytesMin, long newestBytesMax, Counters counters) {
         this.store = store;
         this.sortBytesMax = sortBytesMax;
         this.counters = counters;
         this.rewriter = new KeyRewriter(store, this::revision);
         this.compactor = new Compactor(store, rewriter);
         this.times = HistoryTimes.load(store);
-        this.newest = new NewestStates(newestBytesMax, key -> store.getWritten(Family.LATEST, key));
+        this.newest = new NewestStates(newestBytesMin, newestBytesMax, key -> store.getWritten(Family.LATEST, key));
         this.recent = new RecentChanges(counters.revision());
-        this.empty = new EmptyRanges(Math.min(EMPTY_RANGES_BYTES_MAX, Math.max(1 << 20, newestBytesMax / 4)));
+        this.empty = new EmptyRanges(Math.min(EMPTY_RANGES_BYTES_MAX, Math.max(1 << 20, newestBytesMin / 4)));
         this.changes = new ChangeReader(this);
         this.finder = new EmptyRangeFinder(this);
         store.writeWith(newest);
@@ -62,7 +63,22 @@ public final class MvccStore {
      * @param newestBytesMax memory for the newest states of the keys that were written last
      */
     public static MvccStore load(RocksStore store, long sortBytesMax, long newestBytesMax) {
-        return new MvccStore(store, sortBytesMax, newestBytesMax, counters(store));
+        return load(store, sortBytesMax, newestBytesMax, newestBytesMax);
+    }
+
+    /** As above, with a cache that {@link #leaveRoomFor} can shrink to {@code newestBytesMin}. */
+    public static MvccStore load(RocksStore store, long sortBytesMax, long newestBytesMin, long newestBytesMax) {
+        return new MvccStore(store, sortBytesMax, newestBytesMin, newestBytesMax, counters(store));
+    }
+
+    /** Keeps the cache this far below its maximum size, because others need that heap. Thread: the writer. */
+    public void leaveRoomFor(long bytes) {
+        newest.leaveRoomFor(bytes);
+    }
+
+    /** The heap that the cache has allocated. */
+    public long cacheBytes() {
+        return newest.allocatedBytes();
     }
 
     public long revision() {

@@ -44,23 +44,44 @@ final class NewestStates implements DeferredRows {
     private static final int SHARDS_MAX = 16;
     private static final long SHARD_BYTES_MIN = 4 << 20;
 
+    /** A page of each shard. */
+    private static final long ROOM_STEP_BYTES = 4 << 20;
+
     private final Function<byte[], byte @Nullable []> store;
     private final Shard[] shards;
 
     private final List<Entry> waiting = new ArrayList<>();
     private long waitingBytes;
+    private long roomSteps;
     /** What is being written. */
     private final List<Entry> added = new ArrayList<>();
 
     /**
+     * @param bytesMin the memory that the cache never gives up
      * @param bytesMax memory for keys and rows; 0 keeps nothing but what waits
      * @param store reads a row that has been written
      */
-    NewestStates(long bytesMax, Function<byte[], byte @Nullable []> store) {
+    NewestStates(long bytesMin, long bytesMax, Function<byte[], byte @Nullable []> store) {
         this.store = store;
         this.shards =
-                new Shard[(int) Math.min(SHARDS_MAX, Long.highestOneBit(Math.max(1, bytesMax / SHARD_BYTES_MIN)))];
-        Arrays.setAll(shards, any -> new Shard(bytesMax / shards.length));
+                new Shard[(int) Math.min(SHARDS_MAX, Long.highestOneBit(Math.max(1, bytesMin / SHARD_BYTES_MIN)))];
+        Arrays.setAll(shards, any -> new Shard(bytesMin / shards.length, bytesMax / shards.length));
+    }
+
+    /** Evicts rows until the cache is this far below its maximum size, and keeps it there. Thread: the writer. */
+    void leaveRoomFor(long bytes) {
+        long steps = bytes / ROOM_STEP_BYTES;
+        if (steps != roomSteps) {
+            roomSteps = steps;
+            for (Shard shard : shards) {
+                shard.leaveRoomFor(steps * ROOM_STEP_BYTES / shards.length);
+            }
+        }
+    }
+
+    /** The memory of the rows that the store has too. */
+    long allocatedBytes() {
+        return Arrays.stream(shards).mapToLong(Shard::allocatedBytes).sum();
     }
 
     /** The key's row; null if it is not cached. Do not modify it. */
@@ -153,9 +174,18 @@ final class NewestStates implements DeferredRows {
         private final RowRing main;
         private final RowRing probation;
 
-        Shard(long bytesMax) {
-            this.main = new RowRing(bytesMax - bytesMax / PROBATION_PART);
-            this.probation = new RowRing(bytesMax / PROBATION_PART);
+        Shard(long bytesMin, long bytesMax) {
+            this.main = new RowRing(bytesMin - bytesMin / PROBATION_PART, bytesMax - bytesMax / PROBATION_PART);
+            this.probation = new RowRing(bytesMin / PROBATION_PART, bytesMax / PROBATION_PART);
+        }
+
+        synchronized long allocatedBytes() {
+            return main.allocatedBytes() + probation.allocatedBytes();
+        }
+
+        synchronized void leaveRoomFor(long bytes) {
+            main.leaveRoomFor(bytes - bytes / PROBATION_PART);
+            probation.leaveRoomFor(bytes / PROBATION_PART);
         }
 
         synchronized byte @Nullable [] find(Entry wanted, boolean reserve) {

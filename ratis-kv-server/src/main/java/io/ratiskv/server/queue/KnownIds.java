@@ -66,6 +66,10 @@ final class KnownIds {
         this.inMemoryMax = coldRows.hasStore() ? IN_MEMORY_MAX : Integer.MAX_VALUE;
     }
 
+    int inMemory() {
+        return byKey.size();
+    }
+
     Key digested(long queue, String messageId) {
         return Key.ofDigest(queue, ByteBuffer.wrap(sha256.digest(messageId.getBytes(StandardCharsets.UTF_8))));
     }

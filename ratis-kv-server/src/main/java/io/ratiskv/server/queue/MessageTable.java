@@ -22,6 +22,9 @@ final class MessageTable {
     /** The approximate size of a message's rows, without its headers and body. */
     private static final int ROW_BYTES = 128;
 
+    /** The approximate heap of a message or a message id that is in memory. */
+    private static final long RECORD_HEAP_BYTES = 280;
+
     private final QueueDirectory queues;
     private final QueueRows rows;
     private final LastNumbers last;
@@ -73,6 +76,10 @@ final class MessageTable {
     /** Of all queues: the messages that are neither cold nor held by a consumer. */
     int waitingInMemory() {
         return size - tiers.coldMessages() - out.size();
+    }
+
+    long heapBytes() {
+        return RECORD_HEAP_BYTES * (size - tiers.coldMessages() + known.inMemory());
     }
 
     /** Counts the cold messages, once their queues are loaded. */

@@ -15,6 +15,8 @@ import org.jspecify.annotations.Nullable;
 
 /** A read-only view of the queues. The returned values never change. Thread: the writer, or a holder of its lock. */
 public final class QueueView {
+    private static final long DEFINITION_BYTES = 1_024;
+
     private final QueueDirectory queues;
     private final TopicTable topics;
     private final ConsumerTable consumers;
@@ -35,6 +37,11 @@ public final class QueueView {
         this.topics = topics;
         this.consumers = consumers;
         this.messages = messages;
+    }
+
+    /** Returns the approximate heap of the queues, with their consumers, patterns, messages and message ids. */
+    public long heapBytes() {
+        return DEFINITION_BYTES * (queueCount() + consumerCount() + patternCount()) + messages.heapBytes();
     }
 
     /** A topic, and the patterns of each of its queues with their owners, ascending by queue and pattern. */

@@ -1,7 +1,7 @@
 package io.ratiskv.server.raft;
 
+import io.ratiskv.protocol.memory.MemoryPlan;
 import io.ratiskv.server.apply.StateLimits;
-import io.ratiskv.server.config.HeapBounds;
 import io.ratiskv.server.consensus.Leadership;
 import io.ratiskv.server.consensus.MemberId;
 import io.ratiskv.server.consensus.ReplicatedLog;
@@ -406,7 +406,7 @@ public final class RatisMember implements AutoCloseable {
     }
 
     private static LogTail logTail(RaftMemberConfig config, SnapshotArchive archive, LogSize size) {
-        long retainedMax = HeapBounds.retainedEntriesMax(Runtime.getRuntime().maxMemory());
+        long retainedMax = MemoryPlan.retainedEntriesMax(Runtime.getRuntime().maxMemory());
         long betweenSnapshots = config.snapshots().entries();
         CatchUpRetention.Bounds bounds = new CatchUpRetention.Bounds(
                 betweenSnapshots + Math.max(betweenSnapshots, retainedMax),

@@ -1,5 +1,6 @@
 package io.ratiskv.server.raft;
 
+import io.ratiskv.protocol.memory.MemoryPlan;
 import io.ratiskv.protocol.platform.Threads;
 import io.ratiskv.server.apply.ReplicatedState;
 import io.ratiskv.server.command.LogPosition;
@@ -316,6 +317,11 @@ public final class SnapshotTaker implements AutoCloseable {
                 machine.getLastAppliedTermIndex().getIndex(),
                 new AbsentVoters.Position(
                         log.start(), last().index(), archive.latestBytes(), log.commitsOfOtherVoters()));
+        ReplicatedState state = live.orNull();
+        if (state != null) {
+            long retained = replacedIndex - Math.max(droppable, log.start());
+            state.leaveRoomForLog(Math.max(0, retained) * MemoryPlan.ENTRY_BYTES);
+        }
         if (droppable != droppedIndex) {
             log.purge(droppable);
             droppedIndex = droppable;

@@ -1,5 +1,6 @@
 package io.ratiskv.server.read;
 
+import io.ratiskv.protocol.memory.MemoryPlan;
 import io.ratiskv.protocol.settings.Settings;
 import io.ratiskv.server.config.LimitsConfig;
 import io.ratiskv.server.config.ReadConfig;
@@ -31,7 +32,7 @@ public record ReadLimits(
         Duration retryAfter) {
 
     /** Returns the limits of a member with these settings. */
-    public static ReadLimits of(Settings settings) {
+    public static ReadLimits of(Settings settings, MemoryPlan memory) {
         int pageBytes = settings.get(LimitsConfig.RANGE_PAGE_BYTES).intValue();
         return new ReadLimits(
                 settings.get(ReadConfig.THREADS),
@@ -40,12 +41,12 @@ public record ReadLimits(
                 settings.get(ReadConfig.CONFIRM_TIMEOUT),
                 pageBytes,
                 pageBytes,
-                Runtime.getRuntime().maxMemory() / 32,
+                memory.rangeBytes(),
                 settings.get(LimitsConfig.MAX_SORT_BYTES),
                 Duration.ofMillis(50));
     }
 
     public static ReadLimits defaults() {
-        return of(ServerConfig.DEFAULTS);
+        return of(ServerConfig.DEFAULTS, ServerConfig.defaultMemory());
     }
 }

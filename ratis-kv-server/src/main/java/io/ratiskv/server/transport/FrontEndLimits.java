@@ -1,10 +1,8 @@
 package io.ratiskv.server.transport;
 
-import io.netty.util.internal.PlatformDependent;
+import io.ratiskv.protocol.memory.MemoryPlan;
 import io.ratiskv.protocol.settings.Settings;
-import io.ratiskv.server.config.HeapBounds;
 import io.ratiskv.server.config.LimitsConfig;
-import io.ratiskv.server.config.ProposerConfig;
 import io.ratiskv.server.config.ServerConfig;
 import java.time.Duration;
 
@@ -77,34 +75,13 @@ public record FrontEndLimits(
     /** The allowance for the request id, the deadline and the write id around the body of a request. */
     public static final int ENVELOPE_BYTES = 4 * 1024;
 
-    /**
-     * Connections may use the heap size divided by this, and the direct memory divided by
-     * {@link #PART_OF_DIRECT_MEMORY}. The rest of the heap is for the store and Raft. In direct memory, Ratis needs the
-     * log's write buffer and, for each other member, an entry and chunks of a snapshot.
-     */
-    private static final int PART_OF_HEAP = 16;
-
-    private static final int PART_OF_DIRECT_MEMORY = 4;
-
-    /**
-     * Returns the most direct memory that this many connections use, out of a total of {@code directBytes}. A tunnel
-     * counts as two connections.
-     */
-    public static long buffersOf(long directBytes, int connections) {
-        return directBytes / PART_OF_DIRECT_MEMORY + (long) connections * ConnectionMemory.SLICE_BYTES;
+    /** Returns the most direct memory that the connections use. A tunnel counts as two connections. */
+    public long directBytesMax() {
+        return memory.bufferBytesMax() + (long) connectionsMax * ConnectionMemory.SLICE_BYTES;
     }
 
-    /** The value of {@link Memory#partialFrameBytesMax} if the heap is large enough. */
-    private static final long FRAME_BYTES_OF_ALL = 128L * 1024 * 1024;
-
-    /** Returns the budget for large frames in a heap of which {@code spareBytes} are otherwise unused. */
-    public static long partialFrameBytes(long heapBytes, long spareBytes) {
-        long pendingReplies = heapBytes / PART_OF_HEAP;
-        return Math.min(FRAME_BYTES_OF_ALL, Math.max(heapBytes / PART_OF_HEAP, spareBytes - pendingReplies));
-    }
-
-    /** Returns the limits of a member with these settings and this maximum heap size. */
-    public static FrontEndLimits of(Settings settings, long heapBytes) {
+    /** Returns the limits of a member with these settings. */
+    public static FrontEndLimits of(Settings settings, MemoryPlan plan) {
         return new FrontEndLimits(
                 new Request(
                         settings.get(LimitsConfig.MAX_REQUEST_BYTES).intValue() + ENVELOPE_BYTES,
@@ -112,11 +89,7 @@ public record FrontEndLimits(
                         settings.get(LimitsConfig.MAX_TXN_OPERATIONS)),
                 settings.get(LimitsConfig.MAX_IN_FLIGHT),
                 settings.get(LimitsConfig.MAX_CONNECTIONS),
-                new Memory(
-                        partialFrameBytes(heapBytes, HeapBounds.spareBytes(settings, heapBytes)),
-                        Math.max(heapBytes / PART_OF_HEAP, settings.get(ProposerConfig.MAX_PENDING_BYTES) / 4 * 5),
-                        heapBytes / PART_OF_HEAP,
-                        PlatformDependent.maxDirectMemory() / PART_OF_DIRECT_MEMORY),
+                new Memory(plan.frameBytes(), plan.requestBytes(), plan.responseBytes(), plan.socketBytes()),
                 new Reply(1024 * 1024, 512 * 1024, 64L * 1024 * 1024, Duration.ofSeconds(4)),
                 new Deadline(settings.get(LimitsConfig.DEFAULT_DEADLINE), settings.get(LimitsConfig.MAX_DEADLINE)),
                 new Timeouts(Duration.ofSeconds(10), Duration.ofHours(1), Duration.ofSeconds(30)),
@@ -124,6 +97,6 @@ public record FrontEndLimits(
     }
 
     public static FrontEndLimits defaults() {
-        return of(ServerConfig.DEFAULTS, Runtime.getRuntime().maxMemory());
+        return of(ServerConfig.DEFAULTS, ServerConfig.defaultMemory());
     }
 }

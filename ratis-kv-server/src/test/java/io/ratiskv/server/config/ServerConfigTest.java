@@ -63,8 +63,8 @@ class ServerConfigTest {
                 .containsEntry("storage.write-buffer-bytes", "256MiB")
                 .containsEntry("storage.min-free-bytes", "2GiB")
                 .containsEntry("storage.critical-free-bytes", "512MiB");
-        assertThat(HeapBounds.spareBytes(large.settings(), 1L << 30))
-                .isEqualTo(HeapBounds.spareBytes(parse().settings(), 1L << 30));
+        assertThat(large.memory().requiredHeapBytes())
+                .isEqualTo(parse().memory().requiredHeapBytes());
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.ratiskv.server.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ratiskv.protocol.memory.MemoryPlan;
 import io.ratiskv.protocol.settings.ConfigProblems;
 import io.ratiskv.server.apply.StateLimits;
 import io.ratiskv.server.storage.StoreConfig;
@@ -19,7 +20,7 @@ class StartupTest {
     }
 
     private static Startup read(long heapBytes, String... args) {
-        return Startup.read(args, Map.of(), "1.2.3", heapBytes);
+        return Startup.read(args, Map.of(), "1.2.3", new MemoryPlan.Limits(Long.MAX_VALUE, heapBytes, 256L << 20));
     }
 
     @Test
@@ -77,9 +78,9 @@ class StartupTest {
     @Test
     void the_heap_bounds_match_the_size_of_the_write_backlog_of_the_store() {
         StoreConfig store = StateLimits.defaults().store();
-        assertThat(store.backlogBytes()).isEqualTo(HeapBounds.BACKLOG_BYTES_MAX);
+        assertThat(store.backlogBytes()).isEqualTo(MemoryConfig.BACKLOG_BYTES_MAX);
         StoreConfig small = new StoreConfig(1 << 20, 1 << 20, 64, 1, store.closeWait());
-        assertThat(small.backlogBytes()).isEqualTo(small.writeBufferBytes() / HeapBounds.BACKLOG_PART);
+        assertThat(small.backlogBytes()).isEqualTo(small.writeBufferBytes() / MemoryConfig.BACKLOG_PART);
     }
 
     @Test
@@ -94,6 +95,17 @@ class StartupTest {
         assertThat(read(64L << 20, check).text())
                 .contains(
                         "The configuration is valid.\nWith the heap of this JVM, the member would not start: the Java heap is 64 MiB");
+    }
+
+    @Test
+    void a_member_starts_in_a_container_that_is_too_small_and_a_check_warns_of_it() {
+        String[] check = {ENOUGH[0], ENOUGH[1], ENOUGH[2], ENOUGH[3], "--check-config"};
+        MemoryPlan.Limits small = MemoryPlan.Limits.ofImage(896L << 20);
+
+        assertThat(Startup.read(ENOUGH, Map.of(), "", small).config()).isPresent();
+        assertThat(Startup.read(check, Map.of(), "", small).text())
+                .containsPattern("storage.block-cache-bytes +16MiB +memory plan")
+                .contains("The configuration is valid.\nThis member has 896 MiB of memory, but");
     }
 
     @Test

@@ -34,7 +34,7 @@ class NewestStatesTest {
     @TempDir
     Path directory;
 
-    private NewestStates newest = new NewestStates(BYTES_MAX, this::read);
+    private NewestStates newest = new NewestStates(BYTES_MAX, BYTES_MAX, this::read);
     private RocksStore store;
     private Runnable afterRead = () -> {};
     private int reads;
@@ -102,7 +102,7 @@ class NewestStatesTest {
 
     @Test
     void a_cache_of_the_default_size_holds_a_value_of_a_megabyte() {
-        newest = new NewestStates(64 << 20, this::read);
+        newest = new NewestStates(64 << 20, 64 << 20, this::read);
         KeyVersion large = RowCodec.alive(key("a"), 1, 2, 2, 0, null, ByteBuffer.allocate(1 << 20));
         newest.put(large);
         writeToStore();
@@ -124,7 +124,7 @@ class NewestStatesTest {
 
     @Test
     void a_state_cached_during_a_store_write_goes_into_the_next_write() {
-        newest = new NewestStates(0, this::read);
+        newest = new NewestStates(0, 0, this::read);
         newest.put(updated("a", 2));
         newest.addTo(store.newBatch());
         newest.put(updated("a", 3));

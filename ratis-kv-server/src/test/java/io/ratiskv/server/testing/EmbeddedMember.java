@@ -97,6 +97,8 @@ public final class EmbeddedMember implements AutoCloseable {
             throw new IllegalStateException(id() + " is already running");
         }
         Map<String, String> all = new LinkedHashMap<>(settings);
+        // The plan would give each member most of the heap that they share.
+        all.putIfAbsent("--storage.newest-bytes", "64MiB");
         put(all, additional);
         String[] flags = all.entrySet().stream()
                 .map(flag -> flag.getKey() + "=" + flag.getValue())

@@ -1,6 +1,7 @@
 package io.ratiskv.cli.health;
 
 import io.ratiskv.cli.health.Finding.Severity;
+import io.ratiskv.protocol.memory.MemoryPlan;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -228,6 +229,11 @@ public final class Doctor {
                     String.format(
                             Locale.ROOT, "can open only %.0f files: too few for many clients and a large store", files),
                     "raise the open file limit of its process (ulimit -n, LimitNOFILE) to 65536");
+        }
+        double missing = metrics.value("ratiskv_member_missing_memory_bytes").orElse(0);
+        if (missing > 0) {
+            long memory = (long) metrics.value("ratiskv_member_memory_bytes").orElse(0);
+            found(Severity.WARNING, report.member(), MemoryPlan.warning(memory, (long) missing), MemoryPlan.remedy());
         }
         double refused = metrics.value("ratiskv_transport_refused_requests_total", "code", "OVERLOADED")
                 .orElse(0);

@@ -1,5 +1,7 @@
 package io.ratiskv.cli.plan;
 
+import io.ratiskv.protocol.memory.MemoryPlan;
+
 /**
  * The settings and transfer times of a store that needs more than the default quota. These are calculations; see
  * docs/reference/sizing.md.
@@ -19,8 +21,8 @@ public record LargeStore(long quotaBytes, long blockCacheBytes, double fillSecon
     /** The largest store that has been run; docs/reference/sizing.md has the results. */
     public static final long MEASURED_BYTES_MAX = 20 * GIB;
 
-    private static final long DEFAULT_CACHE_BYTES = 128 * MIB;
-    private static final long DEFAULT_BUFFER_BYTES = 64 * MIB;
+    private static final long DEFAULT_CACHE_BYTES = MemoryPlan.USUAL.blockCacheBytes();
+    private static final long DEFAULT_BUFFER_BYTES = MemoryPlan.USUAL.writeBufferBytes();
     private static final long QUOTA_BYTES_PER_BUFFER = 64 * GIB;
     private static final int BUFFER_GROWTH_MAX = 4;
     private static final double FILTER_BYTES_PER_KEY = 1.25;
@@ -42,10 +44,10 @@ public record LargeStore(long quotaBytes, long blockCacheBytes, double fillSecon
                 storeBytes / BACKUP_BYTES_PER_SECOND);
     }
 
-    /** The native memory beyond that of the default settings. The default write buffer grows with the quota. */
-    long additionalMemoryBytes() {
+    /** Returns what the recommended settings ask for. The default write buffer grows with the quota. */
+    MemoryPlan.Demands demands() {
         long buffers = Math.min(BUFFER_GROWTH_MAX, (quotaBytes - 1) / QUOTA_BYTES_PER_BUFFER + 1);
-        return blockCacheBytes - DEFAULT_CACHE_BYTES + (buffers - 1) * DEFAULT_BUFFER_BYTES;
+        return MemoryPlan.Demands.DEFAULTS.withStore(blockCacheBytes, buffers * DEFAULT_BUFFER_BYTES);
     }
 
     private static long roundedUp(double bytes, long unit) {

@@ -1,5 +1,7 @@
 package io.ratiskv.cli.plan;
 
+import io.ratiskv.protocol.memory.MemoryPlan;
+
 /**
  * The load that clients generate.
  *
@@ -19,22 +21,16 @@ public record Load(
      * @param keys the number of keys, which are accessed uniformly
      */
     public record Data(long keys, int keyBytes, int valueBytes) {
-        /** {@code storage.newest-bytes}, and about what a key takes there besides its own bytes. */
-        private static final long NEWEST_BYTES = 64L << 20;
-
+        /** About what a key takes in the cache besides its own bytes. */
         private static final long OVERHEAD_BYTES = 64;
 
-        private long inMemoryBytes() {
+        long cachedBytes() {
             return keys * (bytes() + OVERHEAD_BYTES);
         }
 
-        long missingBytes() {
-            return Math.max(0, inMemoryBytes() - NEWEST_BYTES);
-        }
-
-        /** Returns the fraction of keys that are not in memory and must be read from tables. */
+        /** Returns the fraction of keys that a member with the usual memory must read from tables. */
         double missing() {
-            return missingBytes() == 0 ? 0 : (double) missingBytes() / inMemoryBytes();
+            return Math.max(0, 1 - (double) MemoryPlan.USUAL.keyCacheBytes() / cachedBytes());
         }
 
         int bytes() {

@@ -1,13 +1,15 @@
 package io.ratiskv.cli.plan;
 
+import io.ratiskv.protocol.memory.MemoryPlan;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
- * The memory and disk space that a member needs, according to docs/reference/sizing.md.
+ * The memory and disk space that a member needs, according to {@link MemoryPlan} and docs/reference/sizing.md.
  *
  * @param heapBytes JVM heap
  * @param memoryBytes container memory, including the heap
- * @param missingBytes how much larger storage.newest-bytes must be to hold all keys
+ * @param allKeysBytes the container memory with which the key cache holds all keys; 0 for a large store
  * @param liveBytes size of the current keys
  * @param historyBytes size of the history that an hour of writes creates
  * @param diskBytes size of the data directory
@@ -16,7 +18,7 @@ import java.util.Optional;
 public record Space(
         long heapBytes,
         long memoryBytes,
-        long missingBytes,
+        long allKeysBytes,
         long liveBytes,
         long historyBytes,
         long diskBytes,
@@ -45,7 +47,6 @@ public record Space(
     static Space of(Cluster cluster, Load load) {
         Load.Data data = load.data();
         long watchers = Math.max(0, load.watchers() / cluster.members() - WATCHERS_INCLUDED);
-        long heap = GIB + watchers * WATCHER_HEAP_BYTES;
         long live = data.keys() * (data.bytes() + KEY_OVERHEAD_BYTES);
         long change = data.bytes() + data.keyBytes() + CHANGE_OVERHEAD_BYTES;
         boolean isLarge = live > QUOTA_BYTES / 4 * 3;
@@ -54,17 +55,26 @@ public record Space(
         long history = Math.min(historyMax, (long) (load.writesPerSecond() * HISTORY_SECONDS * change));
         long store = live + history;
         Optional<LargeStore> large = isLarge ? Optional.of(LargeStore.of(data, (double) store)) : Optional.empty();
+        MemoryPlan.Demands demands = large.map(LargeStore::demands).orElse(MemoryPlan.Demands.DEFAULTS);
+        long memory = smallestMemory(demands, plan -> plan.missingBytes() == 0);
         // The disk holds the store, the files that snapshots retain, a snapshot from the leader, and the log.
         return new Space(
-                heap,
-                heap
-                        + GIB
-                        + watchers * WATCHER_BYTES
-                        + large.map(LargeStore::additionalMemoryBytes).orElse(0L),
-                data.missingBytes(),
+                memory / 2 + watchers * WATCHER_HEAP_BYTES,
+                memory + watchers * (WATCHER_HEAP_BYTES + WATCHER_BYTES),
+                isLarge ? 0 : smallestMemory(demands, plan -> plan.keyCacheBytes() >= data.cachedBytes()),
                 live,
                 history,
                 Math.min(large.map(LargeStore::quotaBytes).orElse(store) / 2, (Long.MAX_VALUE - GIB) / 5) * 5 + GIB,
                 large);
+    }
+
+    /** Returns the smallest container that is enough, from the usual size on, in steps of 512 MiB or an eighth. */
+    private static long smallestMemory(MemoryPlan.Demands demands, Predicate<MemoryPlan> isEnough) {
+        long bytes = MemoryPlan.USUAL.memoryBytes();
+        while (bytes < Long.MAX_VALUE / 2
+                && !isEnough.test(new MemoryPlan(MemoryPlan.Limits.ofImage(bytes), demands))) {
+            bytes += Math.max(GIB / 2, Long.highestOneBit(bytes) / 8);
+        }
+        return bytes;
     }
 }

@@ -259,6 +259,18 @@ class DoctorTest {
     }
 
     @Test
+    void a_member_whose_memory_plan_does_not_fit_is_reported() {
+        String metrics = HEALTHY + "ratiskv_member_memory_bytes %d\nratiskv_member_missing_memory_bytes %d\n";
+
+        assertThat(sentences(Doctor.diagnose(List.of(
+                        exam("n1", true, THREE, metrics.formatted(GIB, GIB / 4), List.of(), 0, 0),
+                        exam("n2", false, THREE, metrics.formatted(GIB, 0), List.of(), 0, 0),
+                        member("n3", false)))))
+                .containsExactly("WARNING n1: has 1024 MiB of memory, but its heap, buffers and caches can take 1280"
+                        + " MiB, so the kernel may kill it under a heavy load");
+    }
+
+    @Test
     void a_low_open_file_limit_and_an_even_member_count_are_reported() {
         assertThat(findingsWith("process_files_max_files 1024.0"))
                 .containsExactly("WARNING n1: can open only 1024 files: too few for many clients and a large store");

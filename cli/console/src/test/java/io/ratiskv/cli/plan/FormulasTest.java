@@ -151,7 +151,7 @@ class FormulasTest {
         assertThat(space.historyBytes()).isEqualTo(3_600_000L * 348);
         assertThat(large.quotaBytes()).isEqualTo(363L << 30);
         assertThat(large.blockCacheBytes()).isEqualTo(2_176L << 20);
-        assertThat(space.memoryBytes()).isEqualTo((2_048L + 2_048 + 192) << 20);
+        assertThat(space.memoryBytes()).isEqualTo(6_656L << 20);
         assertThat(large.fillSeconds()).isBetween(2_330.0, 2_340.0);
         assertThat(new Plan(Situation.USUAL).space().large()).isEmpty();
     }
@@ -163,7 +163,12 @@ class FormulasTest {
         assertThat(space.liveBytes()).isEqualTo(291_000_000);
         assertThat(space.historyBytes()).isEqualTo(360_000L * 348);
         assertThat(space.diskBytes()).isEqualTo((291_000_000 + 360_000L * 348) / 2 * 5 + (1L << 30));
-        assertThat(space.missingBytes()).isEqualTo(336_000_000 - (64L << 20));
+        assertThat(space.allKeysBytes()).isEqualTo(space.memoryBytes());
+        Load larger = new Load(100, 0, 0, 0, new Load.Data(3_000_000, 16, 256));
+        assertThat(new Plan(new Situation(Situation.USUAL.cluster(), larger, Costs.REFERENCE))
+                        .space()
+                        .allKeysBytes())
+                .isEqualTo(4L << 30);
 
         Load most = new Load(1e9, 0, 0, 0, new Load.Data(1_000_000_000_000L, 16_384, 3 << 20));
         assertThat(new Plan(new Situation(Situation.USUAL.cluster(), most, Costs.REFERENCE))

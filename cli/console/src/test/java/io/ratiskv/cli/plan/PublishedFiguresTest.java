@@ -141,9 +141,10 @@ class PublishedFiguresTest {
         assertThat(1_000 * row.expected().cpuMillis()).isCloseTo(row.cpuMicros(), Percentage.withPercentage(30));
     }
 
-    /** Results of {@code bin/peers values} and {@code keys}, with members that had run for less than a minute. */
+    /** Results of {@code bin/peers values} and {@code keys}, with members that had run for less than a minute. The
+     * last was measured with a fifth of these keys and a fifth of the key cache, so the same share was uncached. */
     @ParameterizedTest
-    @CsvSource({"64, 65536, 16, 291, 12036", "64, 1048576, 16, 24, 1017", "1000000, 256, 256, 15496, 56803"})
+    @CsvSource({"64, 65536, 16, 291, 12036", "64, 1048576, 16, 24, 1017", "5000000, 256, 256, 15496, 56803"})
     void predicted_throughput_for_large_values_and_uncached_keys_is_within_33_percent_of_the_measurement(
             long keys, int valueBytes, int callers, double puts, double gets) {
         Plan plan = plan(3, LogNormal.of(0.35, 1), 0, keys, valueBytes);

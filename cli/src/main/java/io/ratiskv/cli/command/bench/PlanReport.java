@@ -97,10 +97,9 @@ final class PlanReport {
                 Units.bytes(space.heapBytes()) + " of it heap"
                         + (space.large().isPresent()
                                 ? "; most keys are read from tables"
-                                : space.missingBytes() == 0
+                                : space.allKeysBytes() <= space.memoryBytes()
                                         ? "; all keys are in memory"
-                                        : "; add " + Units.bytes(space.missingBytes())
-                                                + " to storage.newest-bytes to keep all keys in memory"));
+                                        : "; " + Units.bytes(space.allKeysBytes()) + " would keep all keys in memory"));
         row(
                 "disk of a member",
                 Units.bytes(space.diskBytes()),
