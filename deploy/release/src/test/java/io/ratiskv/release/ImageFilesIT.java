@@ -19,7 +19,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -33,11 +32,10 @@ import org.junit.jupiter.params.provider.CsvSource;
  * container. Their native libraries are outside the jars.
  */
 class ImageFilesIT {
-    private static final boolean ON_ARM = System.getProperty("os.arch").equals("aarch64");
-
     @TempDir
     static Path directory;
 
+    private static ImageFiles image;
     private static Path release;
     private static Path app;
 
@@ -45,29 +43,15 @@ class ImageFilesIT {
 
     @BeforeAll
     static void lay_out() throws Exception {
-        release = Files.createDirectory(directory.resolve("release"));
-        run(List.of("tar", "-xzf", System.getProperty("release"), "--strip-components=1", "-C", release.toString()));
-        for (String architecture : List.of("amd64", "arm64")) {
-            String to = directory.resolve(architecture).toString();
-            run(List.of(
-                    JAVA,
-                    "-cp",
-                    release + "/image/*",
-                    ImageRoot.class.getName(),
-                    release.toString(),
-                    to,
-                    architecture));
-        }
-        app = directory.resolve(ON_ARM ? "arm64" : "amd64");
-        for (String file : List.of("kvctl", "gateway", "class-path")) {
-            Files.writeString(
-                    app.resolve(file), Files.readString(app.resolve(file)).replace("/app/", app + "/"));
-        }
+        image = ImageFiles.layOut(directory);
+        release = image.release();
+        app = image.app();
     }
 
     @ParameterizedTest
     @CsvSource({"amd64, 62", "arm64, 183"})
-    void each_architecture_has_only_its_own_native_libraries(String architecture, int elfMachine) throws IOException {
+    void each_architecture_has_only_its_own_native_libraries(String architecture, int elfMachine) throws Exception {
+        image.layOut(architecture, directory.resolve(architecture));
         try (Stream<Path> libraries = Files.list(directory.resolve(architecture + "/native"))) {
             assertThat(libraries)
                     .allSatisfy(file -> assertThat(Files.readAllBytes(file)[18]).isEqualTo((byte) elfMachine))
@@ -82,6 +66,7 @@ class ImageFilesIT {
     void the_entry_point_of_the_dockerfile_starts_the_server() throws Exception {
         String dockerfile = Files.readString(release.resolve("Dockerfile"));
         assertThat(dockerfile).contains(ImageRoot.class.getName(), "USER 10001:10001");
+        assertThat(image.environment()).containsEntry("MALLOC_ARENA_MAX", "2");
         List<String> line = new ArrayList<>(List.of(
                 "env",
                 "POD_NAME=kv-0",
@@ -89,13 +74,8 @@ class ImageFilesIT {
                 "HEADLESS_SERVICE=b",
                 "CLUSTER_ID=c",
                 "FIRST_MEMBERS=1",
-                "DATA_DIRECTORY=" + cluster,
-                JAVA));
-        Pattern.compile("\"([^\"]+)\"")
-                .matcher(dockerfile.substring(dockerfile.indexOf("ENTRYPOINT [\"java\"")))
-                .results()
-                .skip(1)
-                .forEach(word -> line.add(word.group(1).replace("/app/", app + "/")));
+                "DATA_DIRECTORY=" + cluster));
+        line.addAll(image.entryPoint());
         line.add("--version");
 
         assertThat(run(line)).contains("ratis-kv-server " + System.getProperty("release.version"));
