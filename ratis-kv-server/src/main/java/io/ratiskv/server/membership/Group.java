@@ -36,9 +36,16 @@ public interface Group {
      *
      * @param cause the probable one, if this lasts
      */
-    record Stall(String member, Duration duration, String cause) {
+    record Stall(String member, Duration duration, boolean isSilent, String cause) {
         /** Longer than the pauses of a member that is catching up, and shorter than the timeout of a silent one. */
         private static final Duration LASTING = Duration.ofSeconds(10);
+
+        private static final Duration SILENT = Duration.ofSeconds(2);
+
+        /** Whether the member's address may be wrong, so that the change gives way to one with another address. */
+        boolean isCorrectable() {
+            return isLasting() || (isSilent && duration.compareTo(SILENT) >= 0);
+        }
 
         /** Whether an operator should know of it. */
         public boolean isLasting() {

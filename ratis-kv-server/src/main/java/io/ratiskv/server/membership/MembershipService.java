@@ -46,9 +46,6 @@ public final class MembershipService {
     /** Writes continue while the target of a transfer catches up, but other membership changes are refused. */
     private static final Duration CATCH_UP = Duration.ofMinutes(1);
 
-    /** A change without progress for this long gives way to one with other addresses for the same member. */
-    private static final Duration CORRECTABLE = Duration.ofSeconds(2);
-
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,63}");
     private static final Pattern ADDRESS = Pattern.compile("(\\[[0-9A-Fa-f:.]+]|[^\\s:/,\\[\\]]+):[1-9][0-9]{0,4}");
 
@@ -112,11 +109,10 @@ public final class MembershipService {
             return CompletableFuture.completedFuture(
                     answer(false, "cancelling: " + running.what()).build());
         }
-        GroupMember wanted = GroupMember.of(request.hasAdd() ? request.getAdd() : request.getReplace());
-        if (newcomer != null && wanted.name().equals(newcomer.name())) {
-            if (!wanted.isAt(newcomer)
-                    && stall.isPresent()
-                    && stall.get().duration().compareTo(CORRECTABLE) >= 0) {
+        Member wanted = request.hasAdd() ? request.getAdd() : request.getReplace();
+        if (newcomer != null && GroupMember.of(wanted).name().equals(newcomer.name())) {
+            if (!wellFormed(wanted).isAt(newcomer)
+                    && stall.filter(Group.Stall::isCorrectable).isPresent()) {
                 changes.cancel(running, false, () -> group.cancelChange("another command has given other addresses"));
             }
         } else if (!running.asked().equals(request)

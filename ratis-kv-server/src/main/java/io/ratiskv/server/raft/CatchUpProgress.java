@@ -12,6 +12,9 @@ final class CatchUpProgress {
     /** The bytes of further transfers count only beyond the earlier ones, or failing transfers could go on forever. */
     static final int FRESH_TRANSFERS_MAX = 3;
 
+    /** A follower that has received a snapshot reads all of it before it applies entries. This allows 10 MB/s. */
+    private static final long VERIFICATION_NANOS_PER_BYTE = 100;
+
     private final LongSupplier nanoTime;
     private long sampledNanos;
     private long stalledNanos;
@@ -19,6 +22,8 @@ final class CatchUpProgress {
     private int transfers;
     private long bytes;
     private long furthestBytes;
+    private long keptBytesMax;
+    private long verificationNanos;
 
     CatchUpProgress(LongSupplier nanoTime) {
         this.nanoTime = nanoTime;
@@ -28,6 +33,10 @@ final class CatchUpProgress {
     /** @param keptBytes the part of the snapshot that the follower already has */
     synchronized void transferBegins(long keptBytes) {
         bytes = keptBytes;
+        if (keptBytes > keptBytesMax) {
+            keptBytesMax = keptBytes;
+            transfers = 0;
+        }
         if (++transfers <= FRESH_TRANSFERS_MAX) {
             furthestBytes = 0;
         }
@@ -41,7 +50,14 @@ final class CatchUpProgress {
         }
     }
 
-    /** The transfers that have begun since the follower last acknowledged an entry or a snapshot. */
+    /** Notes that the last chunk of a snapshot is being sent. */
+    synchronized void transferEnds() {
+        if (transfers <= FRESH_TRANSFERS_MAX) {
+            verificationNanos = bytes * VERIFICATION_NANOS_PER_BYTE;
+        }
+    }
+
+    /** The transfers that have begun since the follower last acknowledged an entry or a snapshot, or kept more. */
     synchronized int transfers() {
         return transfers;
     }
@@ -49,11 +65,13 @@ final class CatchUpProgress {
     /**
      * Returns the time without progress. To be called periodically.
      *
-     * @param verifying whether a snapshot is being verified, which takes minutes for a large store and is not counted
+     * @param verifying whether the leader is verifying a snapshot, which takes minutes for a large store and is not counted
      */
     synchronized Duration stalled(long acknowledgedIndex, boolean verifying) {
         long now = nanoTime.getAsLong();
-        stalledNanos += verifying ? 0 : now - sampledNanos;
+        long excused = Math.min(verificationNanos, now - sampledNanos);
+        verificationNanos -= excused;
+        stalledNanos += verifying ? 0 : now - sampledNanos - excused;
         sampledNanos = now;
         if (acknowledgedIndex > matchIndex) {
             matchIndex = acknowledgedIndex;

@@ -200,7 +200,8 @@ class KvLogAppender extends GrpcLogAppender {
     Stall stall() {
         Duration stalled = progress.stalled(getFollower().getMatchIndex(), !preparation.isDone());
         String cause;
-        if (known.silence().toMillis() > getServer().properties().maxRpcTimeoutMs()) {
+        boolean isSilent = known.silence().toMillis() > getServer().properties().maxRpcTimeoutMs();
+        if (isSilent) {
             cause = SILENT;
         } else if (isAtUnreadableEntry()) {
             cause = "the leader cannot read entry " + unreadableIndex + " of its log";
@@ -211,7 +212,7 @@ class KvLogAppender extends GrpcLogAppender {
                     .map(why -> "the leader sends no snapshot: " + why)
                     .orElse("the new member responds, but receives no entries; see the logs of both members");
         }
-        return new Stall(MemberId.nameOf(getFollowerId().toString()), stalled, cause);
+        return new Stall(MemberId.parse(getFollowerId().toString()).name(), stalled, isSilent, cause);
     }
 
     /** How long the connection for entries has been without a response that is due; zero if that is unknown. */
@@ -398,6 +399,9 @@ class KvLogAppender extends GrpcLogAppender {
                 chunk.getSnapshotChunk()
                         .getFileChunksList()
                         .forEach(part -> progress.sent(part.getData().size()));
+                if (lastChunkSent) {
+                    progress.transferEnds();
+                }
                 return resumed ? ResumedTransfer.mark(chunk) : chunk;
             }
         };

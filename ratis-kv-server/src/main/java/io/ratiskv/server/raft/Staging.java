@@ -63,6 +63,11 @@ final class Staging {
     }
 
     private void check(KvLogAppender toNewcomer) {
+        if (!toNewcomer.getLeaderState().isFollowerBootstrapping(toNewcomer.getFollower())) {
+            // The entry has been appended. Further events would keep Ratis from checking its leadership.
+            stall = null;
+            return;
+        }
         Stall now = toNewcomer.stall();
         stall = now;
         if (now.duration().compareTo(stallMax) >= 0) {

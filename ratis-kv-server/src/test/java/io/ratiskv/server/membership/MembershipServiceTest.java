@@ -182,6 +182,25 @@ class MembershipServiceTest {
     }
 
     @Test
+    void neither_a_malformed_address_nor_one_given_during_a_short_pause_supersedes_an_addition() {
+        processes.put("n4:2", process("n4", "x", Phase.JOINING));
+        ask(add("n4"));
+        group.stalled = Duration.ofSeconds(5);
+
+        refused(
+                MembershipRequest.newBuilder()
+                        .setAdd(member("n4", "", "n4", "n4:2"))
+                        .build(),
+                "n4");
+        group.isSilent = false;
+        ask(MembershipRequest.newBuilder()
+                .setAdd(member("n4", "", "n4:9", "n4:2"))
+                .build());
+
+        assertThat(group.end).isNotDone();
+    }
+
+    @Test
     void an_addition_starts_again_with_a_process_that_has_another_disk() {
         processes.put("n4:2", process("n4", "x", Phase.JOINING));
         ask(add("n4"));
@@ -549,6 +568,7 @@ class MembershipServiceTest {
         private int changes;
         private boolean changing;
         private Duration stalled = Duration.ZERO;
+        private boolean isSilent = true;
         private volatile LogStatus status = FakeLog.leader(1);
 
         FakeGroup() {
@@ -610,7 +630,7 @@ class MembershipServiceTest {
 
         @Override
         public Optional<Stall> stall() {
-            return Optional.of(new Stall("n4", stalled, "it is silent"));
+            return Optional.of(new Stall("n4", stalled, isSilent, "it is silent"));
         }
 
         @Override

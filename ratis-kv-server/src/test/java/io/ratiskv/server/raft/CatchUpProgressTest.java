@@ -51,6 +51,30 @@ class CatchUpProgressTest {
         assertThat(aMinuteLater(-1, true)).isEqualTo(MINUTE);
     }
 
+    @Test
+    void transfers_after_which_the_follower_keeps_more_tables_are_always_progress() {
+        for (int transfer = 0; transfer < 3 * CatchUpProgress.FRESH_TRANSFERS_MAX; transfer++) {
+            aMinuteLater(-1, false);
+            progress.transferBegins(transfer);
+            progress.sent(1);
+
+            assertThat(progress.stalled(-1, false)).isZero();
+            progress.sent(100);
+        }
+    }
+
+    @Test
+    void the_follower_gets_time_to_verify_a_large_snapshot_also_if_it_accepts_some_entries() {
+        progress.transferBegins(0);
+        progress.sent(3_000_000_000L);
+        progress.transferEnds();
+
+        for (int minute = 0; minute < 5; minute++) {
+            assertThat(aMinuteLater(7, false)).isZero();
+        }
+        assertThat(aMinuteLater(7, false)).isEqualTo(MINUTE);
+    }
+
     private Duration aMinuteLater(long acknowledgedIndex, boolean verifying) {
         nanos += MINUTE.toNanos();
         return progress.stalled(acknowledgedIndex, verifying);

@@ -23,14 +23,19 @@ public final class StopGate {
     private volatile boolean closed;
 
     <T> T pass(CheckedSupplier<T, IOException> request) throws IOException {
+        requireOpen(); // The lock would make the request wait for those that have passed.
         passing.readLock().lock();
         try {
-            if (closed) {
-                throw new ServerNotReadyException("this member is stopping");
-            }
+            requireOpen();
             return request.get();
         } finally {
             passing.readLock().unlock();
+        }
+    }
+
+    private void requireOpen() throws ServerNotReadyException {
+        if (closed) {
+            throw new ServerNotReadyException("this member is stopping");
         }
     }
 
