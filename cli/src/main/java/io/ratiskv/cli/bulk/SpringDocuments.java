@@ -113,7 +113,9 @@ final class SpringDocuments {
         Set<String> active = new LinkedHashSet<>();
         while (!pending.isEmpty()) {
             String profile = pending.remove().strip();
-            if (active.add(profile)) {
+            if (hasVariable(profile)) {
+                notes.add("warning: kvctl does not expand the profile " + profile + "; name it with --profile");
+            } else if (active.add(profile)) {
                 pending.addAll(list(common, GROUP + profile).orElse(List.of()));
             }
         }
@@ -128,6 +130,12 @@ final class SpringDocuments {
         List<String> expressions =
                 new ArrayList<>(list(List.of(document), ON_PROFILE).orElse(List.of()));
         expressions.addAll(list(List.of(document), PROFILES).orElse(List.of()));
+        for (String expression : expressions) {
+            if (hasVariable(expression)) {
+                throw new BadRowException("the profile '" + expression
+                        + "' has a variable, which kvctl does not expand: write its value");
+            }
+        }
         return expressions;
     }
 
@@ -149,7 +157,7 @@ final class SpringDocuments {
     }
 
     /** Reads a list, which is a value with commas or has numbered elements, from the last document that has it. */
-    private Optional<List<String>> list(List<List<Setting>> candidates, String name) throws BadRowException {
+    private Optional<List<String>> list(List<List<Setting>> candidates, String name) {
         Optional<List<String>> found = Optional.empty();
         for (List<Setting> document : candidates) {
             // The last of two lines with the same name wins.
@@ -170,14 +178,12 @@ final class SpringDocuments {
                 found = Optional.of(List.copyOf(byIndex.values()));
             }
         }
-        for (String element : found.orElse(List.of())) {
-            // Maven replaces @name@.
-            if (element.contains("${") || element.matches("@.+@")) {
-                throw new BadRowException(
-                        "the profile '" + element + "' has a variable, which kvctl does not expand: write its value");
-            }
-        }
         return found;
+    }
+
+    /** Maven replaces {@code @name@}. */
+    private static boolean hasVariable(String profile) {
+        return profile.contains("${") || profile.matches("@.+@");
     }
 
     /** A later document replaces a list as a whole, as in Spring Boot. */

@@ -250,7 +250,7 @@ final class RowsTest {
 
     @Test
     void the_profile_that_a_file_activates_for_developers_is_loaded_only_on_request() throws IOException {
-        for (String choice : List.of("active=dev", "active=${STAGE:dev}", "default=dev")) {
+        for (String choice : List.of("active=dev", "active=${STAGE:dev}", "default=dev", "include=${EXTRA:}")) {
             String setting = "spring.profiles." + choice;
             String file = setting + "\n#---\nspring.config.activate.on-profile=dev\na=1\n";
 

@@ -3,7 +3,6 @@ package io.ratiskv.cli.bulk;
 import static java.util.stream.Collectors.joining;
 import static net.jqwik.api.Arbitraries.frequencyOf;
 import static net.jqwik.api.Arbitraries.just;
-import static net.jqwik.api.Arbitraries.of;
 import static net.jqwik.api.Combinators.combine;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -20,6 +19,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
+import net.jqwik.api.Arbitraries;
 import net.jqwik.api.Arbitrary;
 import net.jqwik.api.EdgeCasesMode;
 import net.jqwik.api.ForAll;
@@ -43,7 +43,7 @@ import org.springframework.core.env.MapPropertySource;
 @Tag("extended")
 final class SpringComparisonTest {
     private static final int DOCUMENTS_MAX = 5;
-    private static final Arbitrary<String> PROFILE = of("dev", "prod", "eu-West", "default");
+    private static final Arbitrary<String> PROFILE = Arbitraries.of("dev", "prod", "eu-West", "default");
 
     /** A setting with one value, or a list with numbered elements. */
     record Entry(String name, List<String> values, boolean isList) {
@@ -120,7 +120,7 @@ final class SpringComparisonTest {
 
     @Provide
     Arbitrary<SourceFormat> formats() {
-        return of(SourceFormat.YAML, SourceFormat.PROPERTIES);
+        return Arbitraries.of(SourceFormat.YAML, SourceFormat.PROPERTIES);
     }
 
     @Provide
@@ -132,7 +132,7 @@ final class SpringComparisonTest {
     @Provide
     Arbitrary<List<Document>> files() {
         Arbitrary<Entry> selection = entries(
-                of(
+                Arbitraries.of(
                         "spring.profiles.active",
                         "spring.profiles.default",
                         "spring.profiles.include",
@@ -141,19 +141,20 @@ final class SpringComparisonTest {
                         "spring.profiles.group.default"),
                 PROFILE);
         Arbitrary<Entry> onProfile = entries(
-                of("on-profile", "onProfile", "on_profile").map(name -> "spring.config.activate." + name),
+                Arbitraries.of("on-profile", "onProfile", "on_profile").map(name -> "spring.config.activate." + name),
                 expressions(2));
-        Arbitrary<Entry> onPlatform = of("on-cloud-platform", "onCloudPlatform")
+        Arbitrary<Entry> onPlatform = Arbitraries.of("on-cloud-platform", "onCloudPlatform")
                 .map(name -> new Entry("spring.config.activate." + name, List.of("kubernetes"), false));
         Arbitrary<List<Entry>> conditions = frequencyOf(
                 Tuple.of(16, onProfile.map(List::of)),
                 Tuple.of(3, just(List.<Entry>of())),
                 Tuple.of(1, onPlatform.map(List::of)),
                 Tuple.of(1, combine(onProfile, onPlatform).as(List::of)));
-        Arbitrary<String> separators = of("#---\n", "!---\n", "#--- \r\n", "# above\n\n#---\n\n", "! above\n#---\n");
+        Arbitrary<String> separators =
+                Arbitraries.of("#---\n", "!---\n", "#--- \r\n", "# above\n\n#---\n\n", "! above\n#---\n");
         // These join two documents, so they precede only one without a condition.
-        Arbitrary<String> noSeparators =
-                of("# above\n#---\n", "#---\n# below\n", "#---\n\n! below\n", " #---\n", "#----\n", "long=a\\\n#---\n");
+        Arbitrary<String> noSeparators = Arbitraries.of(
+                "# above\n#---\n", "#---\n# below\n", "#---\n\n! below\n", " #---\n", "#----\n", "long=a\\\n#---\n");
         Arbitrary<List<Document>> common = documents(
                         selection.list().ofMaxSize(3).uniqueElements(Entry::name), separators, values())
                 .list()
@@ -170,15 +171,15 @@ final class SpringComparisonTest {
 
     private static Arbitrary<Document> documents(
             Arbitrary<List<Entry>> heads, Arbitrary<String> separators, Arbitrary<List<Entry>> values) {
-        return combine(heads, values, separators, of(true, false))
+        return combine(heads, values, separators, Arbitraries.of(true, false))
                 .as((head, rest, separator, isNested) -> new Document(concat(head, rest), separator, isNested));
     }
 
     private static Arbitrary<List<Entry>> values() {
-        Arbitrary<String> value = of("a", "b c", "#alerts", "${HOME}", "${port:1}", "x=y", "010", "");
-        Arbitrary<Entry> single =
-                combine(of("port", "db.url"), value).as((name, text) -> new Entry(name, List.of(text), false));
-        return frequencyOf(Tuple.of(1, single), Tuple.of(1, entries(just("hosts"), of("a", "b", "${c}"))))
+        Arbitrary<String> value = Arbitraries.of("a", "b c", "#alerts", "${HOME}", "${port:1}", "x=y", "010", "");
+        Arbitrary<Entry> single = combine(Arbitraries.of("port", "db.url"), value)
+                .as((name, text) -> new Entry(name, List.of(text), false));
+        return frequencyOf(Tuple.of(1, single), Tuple.of(1, entries(just("hosts"), Arbitraries.of("a", "b", "${c}"))))
                 .list()
                 .ofMaxSize(3)
                 .uniqueElements(Entry::name);
@@ -186,7 +187,7 @@ final class SpringComparisonTest {
 
     /** Lists in both of Spring's forms: with numbered elements, or as one value with commas. */
     private static Arbitrary<Entry> entries(Arbitrary<String> names, Arbitrary<String> elements) {
-        return combine(names, elements.list().ofMaxSize(3), of(",", ", ", ""))
+        return combine(names, elements.list().ofMaxSize(3), Arbitraries.of(",", ", ", ""))
                 .as((name, list, comma) -> comma.isEmpty()
                         ? new Entry(name, list, true)
                         : new Entry(name, List.of(String.join(comma, list)), false));
@@ -198,12 +199,12 @@ final class SpringComparisonTest {
                 : frequencyOf(
                         Tuple.of(3, PROFILE), Tuple.of(1, expressions(depth - 1).map(inner -> "(" + inner + ")")));
         return combine(
-                        combine(of("", "", "!", "! "), operand)
+                        combine(Arbitraries.of("", "", "!", "! "), operand)
                                 .as(String::concat)
                                 .list()
                                 .ofMinSize(1)
                                 .ofMaxSize(3),
-                        of(" & ", "&", " && ", " | ", "|", " || "))
+                        Arbitraries.of(" & ", "&", " && ", " | ", "|", " || "))
                 .as((operands, operator) -> String.join(operator, operands));
     }
 
