@@ -138,9 +138,11 @@ final class Pod implements AutoCloseable {
     }
 
     /** Returns the sum of a metric's series. */
-    long metric(String metric) throws IOException, InterruptedException {
-        return (long) get(address(2), "/metrics")
-                .body()
+    long metric(String metric) {
+        // The member closes a connection that is idle or slow.
+        HttpResponse<String> page = await().ignoreExceptionsInstanceOf(IOException.class)
+                .until(() -> get(address(2), "/metrics"), response -> response.statusCode() == 200);
+        return (long) page.body()
                 .lines()
                 .filter(line -> line.startsWith(metric + " ") || line.startsWith(metric + "{"))
                 .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' ') + 1)))
