@@ -50,8 +50,9 @@ class MemoryChurnIT {
         ImageFiles image = ImageFiles.layOut(directory);
         long limit = MemoryPlan.USUAL.memoryBytes();
         Map<String, String> settings = Map.of("RATISKV_COMPACTION_RETAIN_TIME", "1m");
-        Duration period =
-                Duration.ofMinutes(Integer.getInteger("churn.minutes", 30)).dividedBy(PERIODS);
+        // Counted, because a slow machine would otherwise still be filling its caches in the middle third.
+        long rounds =
+                Duration.ofMinutes(Integer.getInteger("churn.minutes", 30)).dividedBy(ROUND) / PERIODS;
         try (Pod leader = new Pod(image, directory, limit, null, settings);
                 Pod follower = new Pod(image, directory, limit, leader, settings);
                 KvClient client = leader.client()) {
@@ -63,7 +64,7 @@ class MemoryChurnIT {
                     List.of(leader.member, follower.member, leader.startGateway(residentHeap(Pod.GATEWAY_BYTES)));
             long[][] means = new long[containers.size()][PERIODS];
             for (int i = 0; i < PERIODS; i++) {
-                for (long end = System.nanoTime() + period.toNanos(); System.nanoTime() < end; ) {
+                for (long done = 0; done < rounds; done++) {
                     long next = System.nanoTime() + ROUND.toNanos();
                     round(leader, client);
                     TimeUnit.NANOSECONDS.sleep(next - System.nanoTime()); // Limits the rate of writes to the disk.
