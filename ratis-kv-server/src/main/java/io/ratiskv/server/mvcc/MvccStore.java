@@ -41,6 +41,7 @@ public final class MvccStore {
     private final ChangeReader changes;
     private final EmptyRangeFinder finder;
     private volatile Counters counters;
+    private long roomBytes;
 
     private MvccStore(
             RocksStore store, long sortBytesMax, long newestBytesMin, long newestBytesMax, Counters counters) {
@@ -73,7 +74,13 @@ public final class MvccStore {
 
     /** Keeps the cache this far below its maximum size, because others need that heap. Thread: the writer. */
     public void leaveRoomFor(long bytes) {
+        roomBytes = bytes;
         newest.leaveRoomFor(bytes);
+    }
+
+    /** Frees this much more for the entry that is being applied, before its batch is built. Thread: the writer. */
+    void leaveRoomForEntry(long bytes) {
+        newest.leaveRoomFor(roomBytes + bytes);
     }
 
     /** The heap that the cache has allocated. */

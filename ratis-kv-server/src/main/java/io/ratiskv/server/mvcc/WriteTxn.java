@@ -39,6 +39,15 @@ public final class WriteTxn {
      */
     public static final long READ_BYTES_MAX = 64 * 1024 * 1024;
 
+    /** Changed keys and rows are here, in this entry's batch while that grows, and in the store's backlog. */
+    private static final int COPIES = 5;
+
+    /** The heap's reserve has room for the copies of this much. */
+    private static final long CHANGED_BYTES_RESERVED = 8 * 1024 * 1024;
+
+    /** The objects for each changed key, divided by {@link #COPIES}. */
+    private static final int CHANGE_BYTES = 100;
+
     private static final long NEWEST = VersionScanner.NEWEST;
 
     private final MvccStore mvcc;
@@ -55,6 +64,7 @@ public final class WriteTxn {
     private long commands;
     private long movedBytes;
     private long rowBytes;
+    private long changedBytes;
 
     WriteTxn(MvccStore mvcc, Counters counters, HistoryLayout layout, ReadBound readBound) {
         this.mvcc = mvcc;
@@ -393,6 +403,10 @@ public final class WriteTxn {
         touched.add(pending);
         // Tombstones do not count: members free them at different times, and must agree on what is too much.
         movedBytes += previous == null || previous.isTombstone() ? 0 : previous.row().length;
+        changedBytes += CHANGE_BYTES + pending.key().length + (previous == null ? 0 : previous.row().length);
+        if (changedBytes > CHANGED_BYTES_RESERVED && readBound != ReadBound.PROBED) {
+            mvcc.leaveRoomForEntry(COPIES * (changedBytes - CHANGED_BYTES_RESERVED));
+        }
         if (touched.size() > EVENTS_MAX) {
             throw new RangeTooLargeException("keys changed", EVENTS_MAX);
         }

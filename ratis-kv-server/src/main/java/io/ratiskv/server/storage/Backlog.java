@@ -90,9 +90,13 @@ final class Backlog {
     void add(StoreBatch batch, Runnable change) {
         lock.lock();
         try {
-            waiting.append(batch);
             added.incrementAndGet();
             change.run();
+            if (batch.sizeBytes() > bytesMax) {
+                // Growing in steps would need the heap for two such buffers.
+                waiting.ensure(Math.toIntExact(batch.sizeBytes() + deferred.sizeBytes()));
+            }
+            waiting.append(batch);
             if (waiting.sizeBytes() + deferred.sizeBytes() >= bytesMax) {
                 Write full = handOver();
                 writer.execute(() -> attempt(full));

@@ -173,7 +173,8 @@ public final class StoreBatch {
         bytes[size++] = (byte) rest;
     }
 
-    private void ensure(int more) {
+    /** Makes room for this many more bytes. */
+    void ensure(int more) {
         int needed = Math.addExact(size, more);
         if (needed > bytes.length) {
             // A large buffer grows only a little, so that recurring batches nearly fill it; see encoded().

@@ -7,6 +7,7 @@ import static io.ratiskv.server.apply.Requests.open;
 import static io.ratiskv.server.apply.Requests.put;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ratiskv.protocol.DeleteRangeRequest;
 import io.ratiskv.protocol.Operation;
 import io.ratiskv.protocol.RangeRequest;
 import io.ratiskv.protocol.Response;
@@ -75,6 +76,19 @@ class KeyCacheRoomTest {
         member.apply(entry());
 
         assertThat(member.state.keyCacheBytes()).isBetween(CACHE_BYTES / 4, CACHE_BYTES / 2);
+    }
+
+    @Test
+    void it_shrinks_for_a_large_delete() {
+        fillCache();
+        DeleteRangeRequest.Builder all =
+                DeleteRangeRequest.newBuilder().setKey(bytes("key ")).setRangeEnd(bytes("key!"));
+
+        List<Response> responses =
+                member.apply(entry(Command.newBuilder().setDeleteRange(all).build()));
+
+        assertThat(responses).noneMatch(Response::hasError);
+        assertThat(member.state.keyCacheBytes()).isLessThan(2 * MIB);
     }
 
     @Test

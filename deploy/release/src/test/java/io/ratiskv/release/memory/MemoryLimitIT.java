@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
+import io.ratiskv.client.Delete;
 import io.ratiskv.client.KvClient;
 import io.ratiskv.protocol.OpenSessionRequest;
 import io.ratiskv.protocol.OpenSessionResponse;
@@ -47,6 +48,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("shortened")
 class MemoryLimitIT {
     private static final int CALLERS = 1_000;
+    private static final int CACHED_VALUE_BYTES = 16 * 1024;
     private static final int LARGE_KEYS = 64;
     private static final long STORED_BYTES = 256 * MIB;
 
@@ -89,6 +91,7 @@ class MemoryLimitIT {
 
             step("a full cache", () -> fillCache(leader, client, plan));
             step("large values beside it", () -> writeAndReadLargeValues(client));
+            step("a large delete beside it", () -> deleteLongKeys(client, plan));
             step("stored responses", () -> storeResponses(leader, client));
             assertThat(leader.metric("ratiskv_storage_key_cache_bytes"))
                     .isLessThanOrEqualTo(
@@ -145,9 +148,8 @@ class MemoryLimitIT {
 
     /** A key enters the main part of the cache when it is read. */
     private void fillCache(Pod leader, KvClient client, MemoryPlan plan) throws Exception {
-        int valueBytes = 16 * 1024;
-        int keys = (int) (plan.keyCacheBytes() / valueBytes);
-        Callers.run(keys, 128, i -> client.async().put(key("key/", i), randomBytes(valueBytes)));
+        int keys = (int) (plan.keyCacheBytes() / CACHED_VALUE_BYTES);
+        Callers.run(keys, 128, i -> client.async().put(key("key/", i), randomBytes(CACHED_VALUE_BYTES)));
         Callers.run(keys, 128, i -> client.async().get(key("key/", i)));
         assertThat(leader.metric("ratiskv_storage_key_cache_bytes"))
                 .isBetween(plan.keyCacheBytes() * 7 / 8, plan.keyCacheBytes());
@@ -156,6 +158,18 @@ class MemoryLimitIT {
     private void writeAndReadLargeValues(KvClient client) throws InterruptedException {
         Callers.run(2 * LARGE_KEYS, LARGE_KEYS, i -> client.async().put(key("large/", i % LARGE_KEYS), large));
         Callers.run(4 * LARGE_KEYS, LARGE_KEYS, i -> client.async().get(key("large/", i % LARGE_KEYS)));
+    }
+
+    /** Keys are copied more often than values. Reading the other keys again refills the cache. */
+    private void deleteLongKeys(KvClient client, MemoryPlan plan) throws InterruptedException {
+        int keys = 4_000;
+        String padding = "k".repeat(14_000);
+        Callers.run(keys, 128, i -> client.async().put("long/" + i + padding, ""));
+        assertThat(client.delete(Delete.prefix("long/")).deleted()).isEqualTo(keys);
+        Callers.run(
+                (int) (plan.keyCacheBytes() / CACHED_VALUE_BYTES),
+                128,
+                i -> client.async().get(key("key/", i)));
     }
 
     /** The transactions are sent together, so that few entries contain all of them. */
