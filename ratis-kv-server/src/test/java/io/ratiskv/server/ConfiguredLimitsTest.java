@@ -53,11 +53,11 @@ class ConfiguredLimitsTest {
 
     @Test
     void the_budget_for_partial_frames_depends_on_the_heap_size() {
-        assertThat(FrontEndLimits.of(config().settings(), MemoryPlan.ofContainer(2L * 512 << 20))
+        assertThat(FrontEndLimits.of(config().settings(), MemoryPlan.ofContainer(1024L << 20))
                         .memory()
                         .partialFrameBytesMax())
                 .isEqualTo(128 << 20);
-        assertThat(FrontEndLimits.of(config().settings(), MemoryPlan.ofContainer(2L * 416 << 20))
+        assertThat(FrontEndLimits.of(config().settings(), MemoryPlan.ofContainer(832L << 20))
                         .memory()
                         .partialFrameBytesMax())
                 .isBetween(416L << 16, 64L << 20);

@@ -160,10 +160,10 @@ public record MemoryPlan(Limits limits, Demands demands) {
     /**
      * Returns the size of the key cache while the replicated state is small. It has the heap that all budgets together
      * leave. In a large heap it also leaves room for the retained log and the garbage collector. If the plan does
-     * not fit, the heap must stay as empty as possible.
+     * not fit, it gives up several times what is missing, because the heap must stay partly unused.
      */
     public long keyCacheBytes() {
-        long heap = missingBytes() > 0 ? 0 : limits.heapBytes;
+        long heap = limits.heapBytes - 4 * missingBytes();
         long free = heap - baseHeapBytes() - demands.clientBytes - Math.max(budgetBytes(), heap / 8 * 3);
         return demands.keyCacheBytes.orElse(Math.max(KEY_CACHE_BYTES_MIN, free / MIB * MIB));
     }
@@ -219,9 +219,10 @@ public record MemoryPlan(Limits limits, Demands demands) {
     }
 
     /** Returns the remedy for a plan that does not fit. */
-    public static String remedy() {
-        return "give it more memory (at least " + SMALLEST_BYTES / MIB + " MiB), or lower a heap above half of that"
-                + " memory, storage.block-cache-bytes or storage.write-buffer-bytes";
+    public static String remedy(long missingBytes) {
+        return "give it " + (missingBytes + MIB - 1) / MIB + " MiB more memory besides the heap, or lower -Xmx,"
+                + " storage.block-cache-bytes or storage.write-buffer-bytes; the default settings fit "
+                + SMALLEST_BYTES / MIB + " MiB or more if half of that is heap";
     }
 
     /** Pending writes count twice: as commands, and in the entries that hold them. */

@@ -3,6 +3,7 @@ package io.ratiskv.server.config;
 import com.sun.management.HotSpotDiagnosticMXBean;
 import com.sun.management.OperatingSystemMXBean;
 import io.ratiskv.protocol.memory.MemoryPlan;
+import io.ratiskv.protocol.settings.Problems;
 import io.ratiskv.protocol.settings.Setting;
 import io.ratiskv.protocol.settings.Settings;
 import io.ratiskv.protocol.settings.ValueType;
@@ -43,6 +44,15 @@ public final class MemoryConfig {
     private static final long FLAG_STEP = 32L << 20;
 
     private MemoryConfig() {}
+
+    static void check(Settings settings, Problems problems) {
+        if (settings.have(MEMORY_BYTES)) {
+            long bytes = settings.get(MEMORY_BYTES);
+            problems.check(
+                    bytes == 0 || bytes > MemoryPlan.PROCESS_BYTES,
+                    MEMORY_BYTES + " is only " + bytes + " bytes; write a size such as 2GiB");
+        }
+    }
 
     public static MemoryPlan.Limits limitsOfThisJvm() {
         long container = ManagementFactory.getOperatingSystemMXBean() instanceof OperatingSystemMXBean system
@@ -143,7 +153,8 @@ public final class MemoryConfig {
 
     /** Returns the warning about a plan that does not fit. */
     public static Optional<String> warning(MemoryPlan plan) {
-        return plan.warning().map(warning -> "This member " + warning + ": " + MemoryPlan.remedy() + ".");
+        return plan.warning()
+                .map(warning -> "This member " + warning + ": " + MemoryPlan.remedy(plan.missingBytes()) + ".");
     }
 
     /** Returns why a member cannot start with this heap, and the remedy; empty if the heap is large enough. */

@@ -67,6 +67,7 @@ public record ServerConfig(
         SettingsParser parser = new SettingsParser(SettingsParser.Program.MEMBER, SETTINGS, problems);
         Settings settings = StorageConfig.withDefaultsForQuota(parser.parse(List.of(args), env));
         MemberConfig.check(settings, problems);
+        MemoryConfig.check(settings, problems);
         ClusterConfig.check(settings, problems);
         NetworkConfig.check(settings, problems);
         RaftConfig.check(settings, problems);

@@ -1,6 +1,7 @@
 package io.ratiskv.server.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ratiskv.protocol.memory.MemoryPlan;
 import io.ratiskv.protocol.memory.MemoryPlan.Limits;
@@ -80,6 +81,20 @@ class MemoryConfigTest {
 
         assertThat(plan.keyCacheBytes()).isEqualTo(64 * MIB);
         assertThat(plan.warning()).isPresent();
+    }
+
+    @Test
+    void a_small_shortfall_costs_little_of_the_key_cache_and_the_warning_names_it() {
+        MemoryPlan plan = plan(Limits.ofImage(2 * GIB), "--storage.block-cache-bytes=264MiB");
+
+        assertThat(plan.keyCacheBytes()).isEqualTo(MemoryPlan.USUAL.keyCacheBytes() - 32 * MIB);
+        assertThat(MemoryConfig.warning(plan).orElseThrow()).contains("give it 8 MiB more");
+    }
+
+    @Test
+    void a_memory_size_without_its_unit_is_refused() {
+        assertThatThrownBy(() -> plan(Limits.ofImage(2 * GIB), "--member.memory-bytes=1536"))
+                .hasMessageContaining("is only 1536 bytes");
     }
 
     @Test
