@@ -79,7 +79,7 @@ final class SpringDocuments {
         }
         if (!leftOut.isEmpty()) {
             notes.add("skipped the settings for these profiles: " + String.join(", ", leftOut)
-                    + "; --profile NAME includes them");
+                    + "; --profile selects others");
         }
         return settings;
     }
@@ -109,7 +109,7 @@ final class SpringDocuments {
                 .flatMap(List::stream)
                 .filter(setting -> given.isEmpty() && Set.of(ACTIVE, DEFAULT).contains(canonical(setting)))
                 .forEach(setting -> notes.add(
-                        "warning: " + setting.name() + " selects no documents here; use --profile " + setting.value()));
+                        "warning: " + setting.name() + " selects no documents here; name the profiles with --profile"));
         Set<String> active = new LinkedHashSet<>();
         while (!pending.isEmpty()) {
             String profile = pending.remove().strip();

@@ -96,7 +96,7 @@ final class BatchCommand extends SessionCommand {
         }
         Path path = session.resolve(file);
         if (!Files.isRegularFile(path)) {
-            throw new UsageException("there is no file " + path);
+            throw UsageException.notAFile(path);
         }
         return Files.newInputStream(path);
     }

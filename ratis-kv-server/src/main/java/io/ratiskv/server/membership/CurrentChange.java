@@ -33,6 +33,7 @@ final class CurrentChange {
     private @Nullable Change failed;
 
     private @Nullable Change obsolete;
+    private @Nullable Change cancelled;
     private int failedHandOvers;
 
     /** @param term supplies this member's current term */
@@ -66,7 +67,9 @@ final class CurrentChange {
         synchronized (lock) {
             Change running = running();
             if (failed != null && failed.asked.equals(request) && failed.term == now && failed.callers.remove(caller)) {
-                throw failure(failed);
+                throw failed.equals(cancelled)
+                        ? new MembershipRefused(Reason.FAILED, failed.what + " has failed: " + reasonOf(failed.end))
+                        : failure(failed);
             }
             Change last = change;
             if (running != null || last == null) {
@@ -127,6 +130,7 @@ final class CurrentChange {
         synchronized (lock) {
             if (which.equals(running())) {
                 obsolete = restarts ? which : null;
+                cancelled = which;
                 cancellation.run();
             }
         }

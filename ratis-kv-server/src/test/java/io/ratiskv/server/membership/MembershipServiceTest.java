@@ -146,7 +146,9 @@ class MembershipServiceTest {
         assertThat(service.handle(remove("n4"), "third").join().getDone()).isTrue();
 
         refused(add("n4"), "'member remove' has cancelled it");
-        assertThatThrownBy(() -> service.handle(add("n4"), "second").join()).hasMessageContaining("cancelled");
+        assertThatThrownBy(() -> service.handle(add("n4"), "second").join())
+                .hasMessageContaining("cancelled")
+                .hasMessageNotContaining("Retry");
         assertThat(group.changes).isOne();
     }
 

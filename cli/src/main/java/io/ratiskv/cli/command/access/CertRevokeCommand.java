@@ -59,7 +59,7 @@ final class CertRevokeCommand extends SessionCommand {
     static X509Certificate read(Session session, Path file) throws IOException {
         Path from = session.resolve(file);
         if (!Files.isRegularFile(from)) {
-            throw new UsageException("there is no file " + from);
+            throw UsageException.notAFile(from);
         }
         return CertificateStore.read(from);
     }

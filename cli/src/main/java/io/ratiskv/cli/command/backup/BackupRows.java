@@ -17,7 +17,7 @@ final class BackupRows {
     static Path existing(Session session, Path file) {
         Path path = session.resolve(file);
         if (!Files.isRegularFile(path)) {
-            throw new UsageException("there is no file " + path);
+            throw UsageException.notAFile(path);
         }
         return path;
     }

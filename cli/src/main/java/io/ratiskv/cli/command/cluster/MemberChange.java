@@ -127,7 +127,7 @@ final class MemberChange {
 
     private void show(MembershipProgress progress) {
         if (!progress.done()) {
-            show(line(progress));
+            display.update(progress.what(), line(progress));
         }
     }
 

@@ -104,7 +104,7 @@ public final class LoadCommand extends SessionCommand {
     @Override
     public Integer call() throws IOException, InterruptedException {
         if (!file.equals("-") && !Files.isRegularFile(session.resolve(Path.of(file)))) {
-            throw new UsageException("there is no file " + session.resolve(Path.of(file)));
+            throw UsageException.notAFile(session.resolve(Path.of(file)));
         }
         SourceFile source = file.equals("-")
                 ? SourceFile.open(Path.of(file), Optional.of(session.console().in()))

@@ -125,7 +125,7 @@ public final class PutCommand extends SessionCommand {
         } else {
             Path path = session.resolve(Path.of(name));
             if (!Files.isRegularFile(path)) {
-                throw new UsageException("there is no file " + path);
+                throw UsageException.notAFile(path);
             }
             content =
                     Files.size(path) > VALUE_BYTES_MAX ? new byte[(int) VALUE_BYTES_MAX + 1] : Files.readAllBytes(path);

@@ -152,7 +152,7 @@ final class QueueSendCommand extends SessionCommand {
         }
         Path path = session.resolve(Path.of(from));
         if (!Files.isRegularFile(path)) {
-            throw new UsageException("there is no file " + path);
+            throw UsageException.notAFile(path);
         }
         return Files.newInputStream(path);
     }
