@@ -111,14 +111,19 @@ final class Container implements AutoCloseable {
                 .join();
     }
 
-    /** Fails if a process was killed, ran out of memory, or needed a full collection. */
-    void assertWithinLimit() throws IOException {
+    /** Fails if a process was killed or ran out of memory. */
+    void assertSurvived() throws IOException {
         assertThat(figure(IS_VERSION_1 ? "memory.oom_control" : "memory.events", "oom_kill"))
                 .as("processes of %s that the kernel has killed", directory.getFileName())
                 .isZero();
         assertThat(log().lines())
                 .filteredOn(line -> line.contains("MemoryError"))
                 .isEmpty();
+    }
+
+    /** Also fails if a process needed a full collection. */
+    void assertWithinLimit() throws IOException {
+        assertSurvived();
         try (Stream<Path> files = Files.list(directory)) {
             List<Path> logs = files.filter(file -> file.getFileName().toString().startsWith("gc-"))
                     .toList();

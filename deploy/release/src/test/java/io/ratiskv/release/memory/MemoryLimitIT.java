@@ -10,6 +10,7 @@ import static org.awaitility.Awaitility.await;
 import com.google.protobuf.ByteString;
 import io.ratiskv.client.Delete;
 import io.ratiskv.client.KvClient;
+import io.ratiskv.client.Range;
 import io.ratiskv.protocol.OpenSessionRequest;
 import io.ratiskv.protocol.OpenSessionResponse;
 import io.ratiskv.protocol.Operation;
@@ -91,7 +92,6 @@ class MemoryLimitIT {
 
             step("a full cache", () -> fillCache(leader, client, plan));
             step("large values beside it", () -> writeAndReadLargeValues(client));
-            step("a large delete beside it", () -> deleteLongKeys(client, plan));
             step("stored responses", () -> storeResponses(leader, client));
             assertThat(leader.metric("ratiskv_storage_key_cache_bytes"))
                     .isLessThanOrEqualTo(
@@ -120,6 +120,29 @@ class MemoryLimitIT {
                 client.put("after", "the replay");
                 assertThat(leader.metric("ratiskv_apply_kept_answer_bytes")).isGreaterThan(STORED_BYTES * 3 / 4);
             });
+        }
+    }
+
+    /**
+     * Keys are copied more often than values. The batch is one array, for which the collector may have to compact the
+     * pages that the cache has just freed.
+     */
+    @ParameterizedTest(name = "{0} MiB")
+    @MethodSource("limits")
+    void a_member_with_a_full_cache_survives_a_delete_of_many_long_keys(long mebibytes) throws Exception {
+        int keys = 4_000;
+        String padding = "k".repeat(14_000);
+        try (Pod leader = new Pod(image, directory, mebibytes * MIB, null, Map.of());
+                KvClient client = leader.client()) {
+            leader.start("");
+            leader.awaitReady();
+            Callers.run(keys, 128, i -> client.async().put("long/" + i + padding, ""));
+            fillCache(leader, client, MemoryPlan.ofContainer(mebibytes * MIB));
+
+            assertThat(client.delete(Delete.prefix("long/")).deleted()).isEqualTo(keys);
+
+            assertThat(client.range(Range.prefix("long/")).entries()).isEmpty();
+            leader.member.assertSurvived();
         }
     }
 
@@ -158,18 +181,6 @@ class MemoryLimitIT {
     private void writeAndReadLargeValues(KvClient client) throws InterruptedException {
         Callers.run(2 * LARGE_KEYS, LARGE_KEYS, i -> client.async().put(key("large/", i % LARGE_KEYS), large));
         Callers.run(4 * LARGE_KEYS, LARGE_KEYS, i -> client.async().get(key("large/", i % LARGE_KEYS)));
-    }
-
-    /** Keys are copied more often than values. Reading the other keys again refills the cache. */
-    private void deleteLongKeys(KvClient client, MemoryPlan plan) throws InterruptedException {
-        int keys = 4_000;
-        String padding = "k".repeat(14_000);
-        Callers.run(keys, 128, i -> client.async().put("long/" + i + padding, ""));
-        assertThat(client.delete(Delete.prefix("long/")).deleted()).isEqualTo(keys);
-        Callers.run(
-                (int) (plan.keyCacheBytes() / CACHED_VALUE_BYTES),
-                128,
-                i -> client.async().get(key("key/", i)));
     }
 
     /** The transactions are sent together, so that few entries contain all of them. */
