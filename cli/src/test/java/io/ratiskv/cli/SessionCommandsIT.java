@@ -103,7 +103,11 @@ final class SessionCommandsIT {
     }
 
     private static List<String> audited(String request) throws IOException {
-        return Files.readAllLines(member.dataDirectory().resolve("audit/audit.jsonl")).stream()
+        Path log = member.dataDirectory().resolve("audit/audit.jsonl");
+        if (Files.notExists(log)) {
+            return List.of(); // The member's audit thread has not written its first line yet.
+        }
+        return Files.readAllLines(log).stream()
                 .filter(line -> line.contains(request))
                 .toList();
     }
