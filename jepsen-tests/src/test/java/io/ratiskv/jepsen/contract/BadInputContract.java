@@ -261,29 +261,28 @@ interface BadInputContract extends ContractFixture {
     @Test
     default void writes_that_overload_the_members_are_rejected_with_a_retry_delay() {
         byte[] value = new byte[1 << 20];
-        db().put(numbered(999), value);
         int refused = 0;
-        // Allow more time on a machine that is too busy to respond in time.
-        for (int tries = 1; refused == 0 && tries <= 5; tries++) {
-            Duration deadline = Duration.ofMillis(400).multipliedBy(tries);
-            // Keys of its own: what became of the others may still be open.
-            int first = 100 * tries;
-            List<CompletableFuture<PutResult>> flood = IntStream.range(first, first + 48)
-                    .mapToObj(i -> db().async()
-                            .withDeadline(deadline)
-                            .put(Bytes.of(numbered(i)).toArray(), value))
-                    .toList();
-            refused = refusedAndAbsent(flood, first, true);
+        // A client throttles its calls at random for a moment after a refusal, so other tests must not share this one.
+        try (KvClient flooding = client().build()) {
+            flooding.put(numbered(999), value);
+            // Allow more time on a machine that is too busy to respond in time.
+            for (int tries = 1; refused == 0 && tries <= 5; tries++) {
+                Duration deadline = Duration.ofMillis(400).multipliedBy(tries);
+                // Keys of its own: what became of the others may still be open.
+                int first = 100 * tries;
+                List<CompletableFuture<PutResult>> flood = IntStream.range(first, first + 48)
+                        .mapToObj(i -> flooding.async()
+                                .withDeadline(deadline)
+                                .put(Bytes.of(numbered(i)).toArray(), value))
+                        .toList();
+                refused = refusedAndAbsent(flood, first, true);
+            }
+            assertThat(refused).isPositive();
+            await("calls to go through again")
+                    .ignoreException(OverloadedException.class)
+                    .until(() -> flooding.put(key("after"), "1").revision() > 0);
         }
-        assertThat(refused).isPositive();
-        // The client itself may hold back for a moment after the last refusal.
-        await("calls to go through again")
-                .ignoreException(OverloadedException.class)
-                .until(() -> {
-                    db().put(key("after"), "1");
-                    db().deleteRange(KeyRange.prefix(prefix()));
-                    return true;
-                });
+        db().deleteRange(KeyRange.prefix(prefix()));
     }
 
     /** How many were refused; none of those is there. */
