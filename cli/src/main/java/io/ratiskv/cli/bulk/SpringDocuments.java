@@ -15,12 +15,14 @@ import java.util.stream.Stream;
 
 /**
  * Merges the documents of one settings file. If there are several, their conditions are evaluated as in Spring Boot,
- * and a condition that depends on the application's environment is rejected. A single document is taken as it is.
+ * for the one cloud platform that the file may name. Any other condition is rejected. A single document is taken as it
+ * is.
  */
 final class SpringDocuments {
     // Names in the form of canonical().
     private static final String CONDITIONS = "spring.config.activate.";
     private static final String ON_PROFILE = CONDITIONS + "onprofile";
+    private static final String ON_PLATFORM = CONDITIONS + "oncloudplatform";
     /** The form of {@link #ON_PROFILE} before Spring Boot 2.4. */
     private static final String PROFILES = "spring.profiles";
 
@@ -33,6 +35,7 @@ final class SpringDocuments {
     private final Set<String> given;
     private final List<List<Setting>> documents = new ArrayList<>();
     private final List<String> notes = new ArrayList<>();
+    private String platform = "";
 
     /**
      * Creates an empty set of documents.
@@ -143,9 +146,10 @@ final class SpringDocuments {
     private void requireEvaluated(List<Setting> document, boolean isConditional) throws BadRowException {
         for (Setting setting : document) {
             String name = canonical(setting);
-            if (name.startsWith(CONDITIONS)
+            boolean isUnknown = name.startsWith(CONDITIONS)
                     && !name.equals(ON_PROFILE)
-                    && !setting.value().isEmpty()) {
+                    && !setting.value().isEmpty();
+            if (isUnknown && !(name.equals(ON_PLATFORM) && assumesPlatform(setting.value()))) {
                 throw new BadRowException("the condition " + setting.name() + " cannot be evaluated outside the"
                         + " application: replace it with spring.config.activate.on-profile, or remove its document");
             }
@@ -154,6 +158,16 @@ final class SpringDocuments {
                         + " rejects: move it to a document without a condition");
             }
         }
+    }
+
+    /** Takes the first platform that the file names for the application's, and returns whether it is this one. */
+    private boolean assumesPlatform(String named) {
+        if (platform.isEmpty()) {
+            platform = named;
+            notes.add("warning: loaded the settings for the cloud platform " + named
+                    + ", which applications on any other platform will see too");
+        }
+        return platform.equalsIgnoreCase(named);
     }
 
     /** Reads a list, which is a value with commas or has numbered elements, from the last document that has it. */

@@ -230,7 +230,6 @@ final class RowsTest {
     void a_condition_that_cannot_be_evaluated_is_refused_unless_its_file_has_one_document() throws IOException {
         String on = "spring.config.activate.on-";
         Map<String, String> problems = Map.of(
-                on + "cloud-platform: kubernetes", "cannot be evaluated",
                 on + "profiles: dev", "cannot be evaluated",
                 on + "profile: ${STAGE}", "has a variable",
                 on + "profile: a & b | c", "is malformed",
@@ -246,6 +245,8 @@ final class RowsTest {
             assertThat(profiled(SourceFormat.YAML, problem.getKey()))
                     .isEqualTo(problem.getKey().replace(": ", "=").lines().toList());
         }
+        String platforms = on + "cloud-platform: kubernetes\n---\n" + on + "cloud-platform: heroku";
+        assertThatThrownBy(() -> profiled(SourceFormat.YAML, platforms)).hasMessageContaining("cannot be evaluated");
     }
 
     @Test

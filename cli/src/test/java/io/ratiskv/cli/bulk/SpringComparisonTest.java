@@ -38,7 +38,7 @@ import org.springframework.core.env.MapPropertySource;
 
 /**
  * Gives generated files of several documents to {@code kvctl load} and to Spring Boot's loader. An application must see
- * the same settings in the loaded keys as in the file, on whichever cloud platform it runs.
+ * the same settings in the loaded keys as in the file, and a warning must name the platform that they depend on.
  */
 @Tag("extended")
 final class SpringComparisonTest {
@@ -90,20 +90,13 @@ final class SpringComparisonTest {
         Path file = Files.createTempFile("settings", "." + format.name().toLowerCase(Locale.ROOT));
         try {
             Files.writeString(file, text);
-            Map<String, Object> expected = readBySpring(file, profiles, "none");
-            boolean dependsOnPlatform = !expected.equals(readBySpring(file, profiles, "kubernetes"));
-            Map<String, Object> keys;
-            try {
-                keys = load(text, format, profiles);
-            } catch (BadRowException refused) {
-                assertThat(dependsOnPlatform)
-                        .as("%s%n%s", refused.getMessage(), text)
-                        .isTrue();
-                assertThat(refused).hasMessageContaining("cannot be evaluated");
-                Statistics.collect("refused");
-                return;
-            }
-            assertThat(dependsOnPlatform).as(text).isFalse();
+            Map<String, Object> expected = readBySpring(file, profiles, "kubernetes");
+            boolean dependsOnPlatform = !expected.equals(readBySpring(file, profiles, "none"));
+            List<String> notes = new ArrayList<>();
+            Map<String, Object> keys = load(text, format, profiles, notes);
+            assertThat(notes.stream().anyMatch(note -> note.contains("cloud platform kubernetes")))
+                    .as(text)
+                    .isEqualTo(dependsOnPlatform);
             assertThat(settingsOf(environment(keys))).as(text).isEqualTo(expected);
             assertThat(keys.keySet()).as(text).noneMatch(key -> key.startsWith("spring.config."));
             Statistics.collect(
@@ -208,7 +201,8 @@ final class SpringComparisonTest {
                 .as((operands, operator) -> String.join(operator, operands));
     }
 
-    private static Map<String, Object> load(String text, SourceFormat format, Set<String> profiles) throws IOException {
+    private static Map<String, Object> load(String text, SourceFormat format, Set<String> profiles, List<String> notes)
+            throws IOException {
         Map<String, Object> keys = new LinkedHashMap<>();
         try (RowSource rows = format.open(
                 new StringReader(text),
@@ -217,6 +211,7 @@ final class SpringComparisonTest {
             for (Optional<SourceRow> row = rows.next(); row.isPresent(); row = rows.next()) {
                 keys.put(row.get().key().utf8(), row.get().value().utf8());
             }
+            notes.addAll(rows.notes());
         }
         return keys;
     }
