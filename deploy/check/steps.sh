@@ -117,7 +117,7 @@ step_parent() {
     for store in orders stock; do
         echo "  - {name: ratis-kv, version: '>=0.0.0-0', alias: $store}" >> "$parent/Chart.yaml"
         echo "$store: {defaults: '0.5', members: 1, image: {repository: '${image%:*}', tag: '${image##*:}'},
-            memory: 896Mi, cpu: 50m, storage: {quota: 512Mi, size: 2Gi}, rollOut: {minReadySeconds: 5}}" >> "$parent/values.yaml"
+            memory: 1536Mi, cpu: 50m, storage: {quota: 512Mi, size: 2Gi}, rollOut: {minReadySeconds: 5}}" >> "$parent/values.yaml"
     done
     h upgrade --install shop "$parent" --wait --timeout="${timeout}s"
     for store in orders stock; do kvctl "shop-$store-0" put store "$store"; done
@@ -504,7 +504,7 @@ images: [{name: ratis-kv, newName: '${image%:*}', newTag: '${image##*:}'}]
 patches:
   - patch: |-
       {apiVersion: apps/v1, kind: StatefulSet, metadata: {name: kv}, spec: {minReadySeconds: 5,
-       template: {spec: {containers: [{name: kv, resources: {requests: {cpu: 50m, memory: 896Mi}}}]}}}}
+       template: {spec: {containers: [{name: kv, resources: {requests: {cpu: 50m, memory: 1536Mi}}}]}}}}
 END
     kubectl apply -k "$overlay"
 }

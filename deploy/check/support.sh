@@ -81,7 +81,7 @@ small_release() {
     rm -rf "${work:?}/$1"
     use_image "$1" "$image"
     values "$1" _small "
-        memory: 896Mi
+        memory: 1536Mi
         cpu: 50m
         storage: {quota: 512Mi, size: 2Gi}
         antiAffinity: preferred

@@ -233,11 +233,9 @@ public final class Doctor {
         double missing = metrics.value("ratiskv_member_missing_memory_bytes").orElse(0);
         if (missing > 0) {
             long memory = (long) metrics.value("ratiskv_member_memory_bytes").orElse(0);
-            found(
-                    Severity.WARNING,
-                    report.member(),
-                    MemoryPlan.warning(memory, (long) missing),
-                    MemoryPlan.remedy((long) missing));
+            // A warning would change the exit code for limits that earlier releases recommended.
+            found(Severity.NOTE, report.member(), MemoryPlan.warning(memory, (long) missing), MemoryPlan.remedy((long)
+                    missing));
         }
         double refused = metrics.value("ratiskv_transport_refused_requests_total", "code", "OVERLOADED")
                 .orElse(0);

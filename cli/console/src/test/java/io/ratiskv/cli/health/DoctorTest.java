@@ -266,7 +266,7 @@ class DoctorTest {
                         exam("n1", true, THREE, metrics.formatted(GIB, GIB / 4), List.of(), 0, 0),
                         exam("n2", false, THREE, metrics.formatted(GIB, 0), List.of(), 0, 0),
                         member("n3", false)))))
-                .containsExactly("WARNING n1: has 1024 MiB of memory, but its heap, buffers and caches can take 1280"
+                .containsExactly("NOTE n1: has 1024 MiB of memory, but its heap, buffers and caches can take 1280"
                         + " MiB, so the kernel may kill it under a heavy load");
     }
 
