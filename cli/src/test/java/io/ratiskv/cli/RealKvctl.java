@@ -155,6 +155,8 @@ public final class RealKvctl {
         builder.environment().putAll(environment());
         builder.environment().put("KVCTL_SERVER_JAVA_OPTS", membersJava);
         builder.environment().put("RATISKV_GATEWAY_JAVA_OPTS", FRUGAL);
+        // For another launcher. A member would reject it as an unknown setting.
+        builder.environment().put("RATISKV_JAVA_OPTS", FRUGAL);
         builder.environment().put("KVCTL_JAVA_OPTS", FRUGAL);
         builder.environment().put("DEMO_BASE_PORT", Integer.toString(basePort));
         builder.environment().remove("KVCTL_ENDPOINTS");

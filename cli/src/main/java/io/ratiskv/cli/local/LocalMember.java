@@ -49,7 +49,7 @@ public final class LocalMember extends LocalProcess {
 
     @Override
     boolean wouldReject(String variable) {
-        return variable.startsWith("RATISKV_GATEWAY_");
+        return variable.startsWith("RATISKV_GATEWAY_") || variable.equals("RATISKV_JAVA_OPTS");
     }
 
     /**

@@ -68,7 +68,9 @@ public final class TopCommand extends SessionCommand {
                 output.all("members", rows, new Row().number("intervalMs", interval.toMillis()));
                 session.console().out().flush();
                 if (last.isEmpty()) {
-                    session.console().note("no member has shown its metrics; 'kvctl doctor' explains why");
+                    session.console()
+                            .note("no member has shown its metrics; if roles are enforced, this requires"
+                                    + " 'observe', and otherwise 'kvctl doctor' explains why");
                 }
                 if (once) {
                     return last.isEmpty() ? ExitCode.UNAVAILABLE : ExitCode.OK;
