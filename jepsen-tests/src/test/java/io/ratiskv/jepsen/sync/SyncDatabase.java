@@ -78,6 +78,10 @@ final class SyncDatabase implements AutoCloseable {
                 administer(TableSync.ddl(job));
             }
         }
+        if (engine != Engine.POSTGRESQL) {
+            // Without it, a relay skips no ids.
+            administer(List.of("GRANT PROCESS ON *.* TO app"));
+        }
         db.queues().declare(QueueSpec.of(name()));
     }
 

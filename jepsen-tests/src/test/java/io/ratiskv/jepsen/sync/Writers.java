@@ -31,6 +31,7 @@ import javax.sql.DataSource;
 /**
  * Runs the application's transactions on one database until closed. Each one changes a row of the captured table and
  * sends one or two messages. Transactions stay open for a random time, so they commit out of id order, and some roll back.
+ * A few stay open for seconds, while hundreds of ids pass, so that a relay could take theirs for gone.
  */
 final class Writers implements AutoCloseable {
     /** Has a row for each message group. */
@@ -42,6 +43,12 @@ final class Writers implements AutoCloseable {
     private static final int OPEN_MILLIS_MAX = 100;
     private static final int PAUSE_MILLIS = 100;
     private static final int ROLLBACK_ONE_IN = 8;
+
+    private static final int LATE_ONE_IN = 12;
+    private static final int LATE_IDS = 300;
+
+    /** Longer than a relay needs to raise its floor. */
+    private static final int LATE_MILLIS = 2_200;
 
     /** More than a relay moves in three rounds. */
     private static final int BACKLOG_ROWS = 3_500;
@@ -68,7 +75,11 @@ final class Writers implements AutoCloseable {
             boolean isFirst = i == 0;
             running.add(threads.submit(() -> {
                 while (!closing.await(PAUSE_MILLIS, TimeUnit.MILLISECONDS)) {
-                    transact(ThreadLocalRandom.current(), isFirst && keepsBacklog);
+                    Random random = ThreadLocalRandom.current();
+                    transact(
+                            random,
+                            isFirst && keepsBacklog,
+                            isFirst && !keepsBacklog && random.nextInt(LATE_ONE_IN) == 0);
                 }
                 return null;
             }));
@@ -80,7 +91,7 @@ final class Writers implements AutoCloseable {
         keepsBacklog = keeps;
     }
 
-    private void transact(Random random, boolean refills) throws InterruptedException {
+    private void transact(Random random, boolean refills, boolean isLate) throws InterruptedException {
         List<Send> sends = new ArrayList<>();
         Outcome outcome = Outcome.ROLLED_BACK;
         try (Connection sql = pool.getConnection();
@@ -97,6 +108,10 @@ final class Writers implements AutoCloseable {
             if (refills && SyncDatabase.number(sql, "SELECT COUNT(*) FROM kv_outbox") < BACKLOG_ROWS / 10) {
                 sendBacklog(statement, sends);
             }
+            if (isLate) {
+                passIds();
+                TimeUnit.MILLISECONDS.sleep(LATE_MILLIS);
+            }
             changeRow(statement, random);
             TimeUnit.MILLISECONDS.sleep(random.nextInt(OPEN_MILLIS_MAX));
             if (random.nextInt(ROLLBACK_ONE_IN) == 0) {
@@ -111,6 +126,16 @@ final class Writers implements AutoCloseable {
         }
         for (Send send : sends) {
             history.record(send, outcome);
+        }
+    }
+
+    private void passIds() throws SQLException {
+        try (Connection other = pool.getConnection();
+                Statement statement = other.createStatement()) {
+            other.setAutoCommit(false);
+            statement.execute(
+                    "INSERT INTO kv_outbox (destination, body) VALUES ('', '')" + ", ('', '')".repeat(LATE_IDS));
+            other.rollback();
         }
     }
 

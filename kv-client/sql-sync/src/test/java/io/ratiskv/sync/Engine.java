@@ -28,6 +28,11 @@ enum Engine {
         return ServerMatrix.ofTier(2, List.of(POSTGRESQL, MYSQL, MARIADB));
     }
 
+    static List<Engine> ofEachDriver() {
+        return ServerMatrix.ofTier(
+                2, List.of(POSTGRESQL, MYSQL, MARIADB, MARIADB_WITH_MYSQL_DRIVER, MYSQL_WITH_MARIADB_DRIVER));
+    }
+
     static List<Engine> ofMysqlDialect() {
         return ServerMatrix.ofTier(1, List.of(MYSQL, MARIADB));
     }

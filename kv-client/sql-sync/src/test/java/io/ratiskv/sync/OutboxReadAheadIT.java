@@ -165,6 +165,18 @@ final class OutboxReadAheadIT {
         assertThat(drain()).isEqualTo(numbers(0, ROWS - 1));
     }
 
+    @Test
+    void after_a_slow_round_the_next_does_not_read_ahead() throws Exception {
+        prepare(Engine.POSTGRESQL, Duration.ZERO);
+        insert(numbers(0, 2 * ROWS));
+        runTwoRounds();
+        nanoTime += TimeUnit.SECONDS.toNanos(2);
+
+        worker.step();
+
+        assertThat(reads).containsExactly("in turn", "ahead", "in turn");
+    }
+
     /** The deletion leaves the round's last row at the offset that it had. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})

@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.zaxxer.hikari.HikariDataSource;
 import io.ratiskv.client.Message;
+import io.ratiskv.client.Origin;
 import io.ratiskv.client.QueueSpec;
 import io.ratiskv.client.QueuedMessage;
+import io.ratiskv.sync.internal.follow.queue.QueueFollower;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.sql.Connection;
@@ -14,6 +16,7 @@ import java.sql.SQLException;
 import java.sql.SQLTransientConnectionException;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -239,6 +242,72 @@ final class QueueFollowerIT {
         tables.execute("ALTER TABLE copies ALTER n TYPE BIGINT");
 
         eventually(() -> assertThat(tables.copies()).containsExactly("5000000000"));
+    }
+
+    @OnEachDialect
+    void a_user_with_the_documented_privileges_skips_a_repeated_origin_and_keeps_it_longer(Engine engine)
+            throws Exception {
+        SyncedTables tables = SyncedTables.on(fixture, engine, COPIES);
+        Follow follow = follow(tables.database().name(), tables.database().newLimitedPool());
+        tables.database().executeAsAdministrator(TableSync.ddl(follow));
+        Instant until = Instant.now().plus(Duration.ofDays(1)).truncatedTo(ChronoUnit.SECONDS);
+
+        // The first two arrive in one batch.
+        for (int seconds = 2; seconds >= 0; seconds--) {
+            fixture.db()
+                    .queues()
+                    .send(Origin.named("row", until.minusSeconds(seconds))
+                            .attachTo(Message.to(follow.name()).body("{\"n\":1}")));
+            if (seconds == 1) {
+                tables.sync().run(follow);
+                awaitEmpty(follow);
+            }
+        }
+        awaitEmpty(follow);
+
+        assertThat(tables.copies()).containsExactly("1");
+        tables.database().executeAsAdministrator(List.of("GRANT SELECT ON " + (engine.isPostgres() ? "" : follow.name() + ".") + "kv_sync_inbox TO " + follow.name()));
+        assertThat(tables.database().count("kv_sync_inbox WHERE changed_ms = " + until.toEpochMilli()))
+                .isOne();
+    }
+
+    @Test
+    void the_lag_grows_while_a_batch_waits_for_the_database() throws Exception {
+        SyncedTables tables = SyncedTables.on(fixture, Engine.POSTGRESQL, COPIES);
+        Follow follow = follow(tables);
+        QueueFollower follower = new QueueFollower(fixture.db(), follow.settings());
+        SteppedJob.of(fixture, follower).load();
+        try (Connection lock = tables.database().begin()) {
+            TestDatabase.execute(lock, "LOCK TABLE copies IN SHARE MODE");
+            send(follow, "{'n':1}");
+            eventually(() -> assertThat(fixture.db()
+                            .queues()
+                            .find(follow.name())
+                            .orElseThrow()
+                            .held())
+                    .isOne());
+
+            eventually(() -> assertThat(follower.measure().lag()).isGreaterThan(Duration.ofMillis(500)));
+            lock.rollback();
+        }
+        awaitEmpty(follow);
+        assertThat(follower.measure().lag()).isZero();
+    }
+
+    @Test
+    void a_cleanup_that_fails_is_in_the_notes() throws Exception {
+        SyncedTables tables = SyncedTables.on(fixture, Engine.POSTGRESQL, COPIES);
+        Follow follow = follow(tables);
+        tables.execute(TableSync.ddl(follow).toArray(String[]::new));
+        tables.execute(
+                "INSERT INTO kv_sync_inbox VALUES ('message/1', 'DONE', '', 0)",
+                "CREATE TABLE pinned (id VARCHAR(255) REFERENCES kv_sync_inbox)",
+                "INSERT INTO pinned VALUES ('message/1')");
+
+        assertThat(tables.stepped(follow).load().notes())
+                .singleElement()
+                .asString()
+                .contains("cannot be deleted", "pinned");
     }
 
     @Test

@@ -50,7 +50,7 @@ final class SyncFixture implements BeforeEachCallback, AfterEachCallback {
 
         synchronized PostgresServer postgres() throws IOException, InterruptedException, SQLException {
             if (postgres == null) {
-                postgres = PostgresServer.start(0);
+                postgres = PostgresServer.start(1);
                 // No test crashes this server.
                 postgres.execute("ALTER SYSTEM SET fsync = off", "SELECT pg_reload_conf()");
             }

@@ -45,6 +45,10 @@ final class TestDatabase implements AutoCloseable {
         return name;
     }
 
+    String administratorUrl() {
+        return urlOfUser.apply(administrator);
+    }
+
     String limitedUser() {
         return name + "_limited";
     }
@@ -86,7 +90,7 @@ final class TestDatabase implements AutoCloseable {
     }
 
     void executeAsAdministrator(List<String> statements) throws SQLException {
-        try (Connection connection = DriverManager.getConnection(urlOfUser.apply(administrator))) {
+        try (Connection connection = DriverManager.getConnection(administratorUrl())) {
             execute(connection, statements.toArray(String[]::new));
         }
     }

@@ -15,8 +15,14 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -81,6 +87,17 @@ public final class JdbcInbox {
     /** Below 1,000 values, where MariaDB turns an IN list into a subquery. */
     private static final int DELETE_BATCH_MAX = 500;
 
+    /** Each message has up to two keys. */
+    private static final int RECEIVE_BATCH_MAX = 400;
+
+    /** One statement of a cleanup reads this many pages on PostgreSQL, and this many rows on MySQL and MariaDB. */
+    private static final int CLEANUP_PAGES_MAX = 128;
+
+    private static final int CLEANUP_ROWS_MAX = 10_000;
+
+    /** The first version of PostgreSQL that can read a range of pages. */
+    private static final int PAGE_RANGES_VERSION = 14;
+
     /** The recorded state of a step. The names are stored in databases, and must not change. */
     private enum State {
         BEGUN,
@@ -137,25 +154,100 @@ public final class JdbcInbox {
      * @throws IllegalStateException if the connection is in auto-commit mode, where the effect could be lost
      */
     public boolean receive(Connection transaction, ReceivedMessage message) throws SQLException {
+        return !receiveAll(transaction, List.of(message)).isEmpty();
+    }
+
+    /**
+     * Like {@link #receive} for each of the messages, but with two statements for up to 400 of them. This is for batch
+     * handlers.
+     *
+     * @return the messages that are new, in their order; the others must be skipped
+     */
+    public List<ReceivedMessage> receiveAll(Connection transaction, List<ReceivedMessage> messages)
+            throws SQLException {
         checkTransaction(transaction);
-        table.verify(transaction);
-        String id = MESSAGE + message.id();
-        Origin origin = message.origin().orElse(null);
-        if (find(transaction, id, "").isPresent()) {
-            return false;
+        SqlDialect dialect = table.verify(transaction);
+        List<ReceivedMessage> fresh = new ArrayList<>();
+        Map<String, Long> repeatsUntil = new HashMap<>();
+        messages.stream()
+                .flatMap(message -> message.origin().stream())
+                .forEach(origin ->
+                        repeatsUntil.merge(keyOf(origin), origin.repeatsUntil().toEpochMilli(), Math::max));
+        // The keys of messages consist of letters, digits, hyphens and a slash. As literals, they keep PostgreSQL from
+        // reusing a plan that it has made for a small table.
+        try (Statement statement = transaction.createStatement()) {
+            for (int from = 0; from < messages.size(); from += RECEIVE_BATCH_MAX) {
+                record(
+                        statement,
+                        dialect,
+                        messages.subList(from, Math.min(messages.size(), from + RECEIVE_BATCH_MAX)),
+                        repeatsUntil,
+                        fresh);
+            }
         }
-        if (origin != null && find(transaction, ORIGIN + origin.id(), "").isPresent()) {
-            keepUntil(transaction, ORIGIN + origin.id(), origin.repeatsUntil().toEpochMilli());
-            return false;
+        return List.copyOf(fresh);
+    }
+
+    private void record(
+            Statement statement,
+            SqlDialect dialect,
+            List<ReceivedMessage> messages,
+            Map<String, Long> repeatsUntil,
+            List<ReceivedMessage> fresh)
+            throws SQLException {
+        Map<String, Long> known = changeTimes(statement, dialect == SqlDialect.MYSQL, messages);
+        // In the order of the keys, so that two batches with the same messages do not deadlock.
+        Set<String> rows = new TreeSet<>();
+        Set<String> repeated = new TreeSet<>();
+        long repeatedUntil = 0;
+        long now = System.currentTimeMillis();
+        for (ReceivedMessage message : messages) {
+            String id = MESSAGE + message.id();
+            String origin = message.origin().map(JdbcInbox::keyOf).orElse(id);
+            long until = repeatsUntil.getOrDefault(origin, 0L);
+            if (!known.containsKey(id) && !known.containsKey(origin)) {
+                fresh.add(message);
+                // A process of release 0.3 that gets the next delivery knows only the id.
+                known.put(id, now);
+                known.put(origin, Math.max(now, until));
+                Stream.of(id, origin)
+                        .forEach(key -> rows.add("('" + key + "', '" + State.DONE + "', " + known.get(key) + ")"));
+            } else if (!known.containsKey(id) && known.getOrDefault(origin, 0L) < until) {
+                // An outbox keeps a row for another period each time that it sends it.
+                repeated.add(origin);
+                repeatedUntil = Math.max(repeatedUntil, until);
+            }
         }
-        // A process of release 0.3 that gets the next delivery knows only the id.
-        insert(transaction, id, State.DONE, "");
-        if (origin != null) {
-            long lastRepeatMillis =
-                    Math.max(System.currentTimeMillis(), origin.repeatsUntil().toEpochMilli());
-            insert(transaction, ORIGIN + origin.id(), State.DONE, "", lastRepeatMillis);
+        // Not every database accepts several rows in one INSERT.
+        for (String values :
+                dialect == SqlDialect.STANDARD || rows.isEmpty() ? rows : Set.of(String.join(", ", rows))) {
+            statement.executeUpdate("INSERT INTO " + table.name() + " (id, state, changed_ms) VALUES " + values);
         }
-        return true;
+        if (!repeated.isEmpty()) {
+            statement.executeUpdate("UPDATE " + table.name() + " SET changed_ms = " + repeatedUntil + " WHERE id IN ('"
+                    + String.join("', '", repeated) + "') AND changed_ms < " + repeatedUntil);
+        }
+    }
+
+    /** Returns those keys of the messages that have a row, each with the time of its change. */
+    private Map<String, Long> changeTimes(Statement statement, boolean isBinary, List<ReceivedMessage> messages)
+            throws SQLException {
+        String keys = messages.stream()
+                .flatMap(message -> Stream.concat(
+                        Stream.of(MESSAGE + message.id()), message.origin().map(JdbcInbox::keyOf).stream()))
+                .collect(Collectors.joining("', '", "('", "')"));
+        Map<String, Long> times = new HashMap<>();
+        try (ResultSet found =
+                statement.executeQuery("SELECT id, changed_ms FROM " + table.name() + " WHERE id IN " + keys)) {
+            while (found.next()) {
+                times.put(isBinary ? new String(found.getBytes(1), UTF_8) : found.getString(1), found.getLong(2));
+            }
+        }
+        return times;
+    }
+
+    private static String keyOf(Origin origin) {
+        return ORIGIN + origin.id();
     }
 
     /**
@@ -309,28 +401,12 @@ public final class JdbcInbox {
     }
 
     private int insert(Connection transaction, String id, State state, String suffix) throws SQLException {
-        return insert(transaction, id, state, suffix, System.currentTimeMillis());
-    }
-
-    private int insert(Connection transaction, String id, State state, String suffix, long changedMillis)
-            throws SQLException {
         try (PreparedStatement insert = transaction.prepareStatement(
                 "INSERT INTO " + table.name() + " (id, state, changed_ms) VALUES (?, ?, ?)" + suffix)) {
             SqlDialect.of(transaction).setKey(insert, 1, id);
             insert.setString(2, state.name());
-            insert.setLong(3, changedMillis);
+            insert.setLong(3, System.currentTimeMillis());
             return insert.executeUpdate();
-        }
-    }
-
-    /** An outbox keeps a row for another period each time that it sends it. */
-    private void keepUntil(Connection transaction, String id, long millis) throws SQLException {
-        try (PreparedStatement update = transaction.prepareStatement(
-                "UPDATE " + table.name() + " SET changed_ms = ? WHERE id = ? AND changed_ms < ?")) {
-            update.setLong(1, millis);
-            SqlDialect.of(transaction).setKey(update, 2, id);
-            update.setLong(3, millis);
-            update.executeUpdate();
         }
     }
 
@@ -409,8 +485,8 @@ public final class JdbcInbox {
      * that is redelivered afterwards takes effect again. Keep rows for longer than retries take and dead letters are
      * kept, and for at least seven days. The age of an origin counts from its {@link Origin#repeatsUntil}.
      *
-     * <p>This method locks only the rows that it deletes. Call it with auto-commit on, so that the locks are released
-     * after each statement.
+     * <p>This method works in short statements, and locks only the rows that it deletes. Call it with auto-commit
+     * on, so that the locks are released after each statement.
      *
      * @return the number of deleted rows
      */
@@ -434,32 +510,67 @@ public final class JdbcInbox {
 
     private int forget(Connection connection, String kind, Duration age) throws SQLException {
         long beforeMillis = System.currentTimeMillis() - age.toMillis();
-        if (table.verify(connection) == SqlDialect.MYSQL) {
+        SqlDialect dialect = table.verify(connection);
+        if (dialect == SqlDialect.MYSQL) {
             return forgetByKey(connection, kind, beforeMillis);
         }
-        try (PreparedStatement delete =
-                connection.prepareStatement("DELETE FROM " + table.name() + " WHERE changed_ms < ? AND id LIKE ?")) {
-            delete.setLong(1, beforeMillis);
-            delete.setString(2, kind + "%");
-            return delete.executeUpdate();
+        // The table has no index on the time, so each statement reads a range of pages. The last has no end.
+        long pages = dialect == SqlDialect.POSTGRESQL ? pages(connection) : 0;
+        int deleted = 0;
+        try (Statement statement = connection.createStatement()) {
+            for (long page = 0; page == 0 || page < pages; page += CLEANUP_PAGES_MAX) {
+                long end = page + CLEANUP_PAGES_MAX;
+                deleted += statement.executeUpdate("DELETE FROM " + table.name() + " WHERE changed_ms < " + beforeMillis
+                        + " AND id LIKE '" + kind + "%'" + (page == 0 ? "" : " AND ctid >= '(" + page + ",0)'")
+                        + (end < pages ? " AND ctid < '(" + end + ",0)'" : ""));
+            }
+        }
+        return deleted;
+    }
+
+    private long pages(Connection connection) throws SQLException {
+        if (connection.getMetaData().getDatabaseMajorVersion() < PAGE_RANGES_VERSION) {
+            return 0;
+        }
+        try (Statement statement = connection.createStatement();
+                ResultSet size = statement.executeQuery("SELECT pg_relation_size('" + table.name()
+                        + "') / CAST(current_setting('block_size') AS bigint)")) {
+            return size.next() ? size.getLong(1) : 0;
         }
     }
 
     /** InnoDB locks every row and gap that a DELETE scans, so the expired rows are found by a read without locks. */
     private int forgetByKey(Connection connection, String kind, long beforeMillis) throws SQLException {
         int deleted = 0;
-        List<byte[]> ids = expiredIds(connection, kind, beforeMillis, new byte[0]);
-        while (!ids.isEmpty()) {
-            deleted += deleteIfExpired(connection, ids, beforeMillis);
-            ids = expiredIds(connection, kind, beforeMillis, ids.get(ids.size() - 1));
+        byte[] after = new byte[0];
+        for (byte[] last = lastId(connection, kind, after); last != null; last = lastId(connection, kind, after)) {
+            List<byte[]> ids = expiredIds(connection, beforeMillis, kind, after, last);
+            for (int from = 0; from < ids.size(); from += DELETE_BATCH_MAX) {
+                deleted += deleteIfExpired(
+                        connection, ids.subList(from, Math.min(ids.size(), from + DELETE_BATCH_MAX)), beforeMillis);
+            }
+            after = last;
         }
         return deleted;
     }
 
-    private List<byte[]> expiredIds(Connection connection, String kind, long beforeMillis, byte[] afterId)
-            throws SQLException {
-        try (PreparedStatement select = connection.prepareStatement("SELECT id FROM " + table.name()
-                + " WHERE id LIKE ? AND id > ? AND changed_ms < ? ORDER BY id LIMIT " + DELETE_BATCH_MAX)) {
+    /** Returns the end of the next step; null if no row is left. */
+    private byte @Nullable [] lastId(Connection connection, String kind, byte[] afterId) throws SQLException {
+        try (PreparedStatement select = connection.prepareStatement("SELECT MAX(id) FROM (SELECT id FROM "
+                + table.name() + " WHERE id LIKE ? AND id > ? ORDER BY id LIMIT " + CLEANUP_ROWS_MAX + ") step")) {
+            select.setString(1, kind + "%");
+            select.setBytes(2, afterId);
+            try (ResultSet found = select.executeQuery()) {
+                return found.next() ? found.getBytes(1) : null;
+            }
+        }
+    }
+
+    private List<byte[]> expiredIds(
+            Connection connection, long beforeMillis, String kind, byte[] afterId, byte[] lastId) throws SQLException {
+        try (PreparedStatement select = connection.prepareStatement(
+                "SELECT id FROM " + table.name() + " WHERE id LIKE ? AND id > ? AND changed_ms < ? AND id <= ?")) {
+            select.setBytes(4, lastId);
             select.setString(1, kind + "%");
             select.setBytes(2, afterId);
             select.setLong(3, beforeMillis);

@@ -102,16 +102,29 @@ final class TransactionMaintenance implements AutoCloseable {
                 RESOLVE_INTERVAL.toMillis(),
                 TimeUnit.MILLISECONDS);
         worker.scheduleWithFixedDelay(
-                () -> guarded(() -> deleteOrphanedDecisions(DEAD_RETENTION)), 1, 60, TimeUnit.MINUTES);
+                () -> cleanUp(() -> deleteOrphanedDecisions(DEAD_RETENTION)), 1, 60, TimeUnit.MINUTES);
         long mark = Math.min(MARK_INTERVAL.toMillis(), retention.toMillis());
-        worker.scheduleWithFixedDelay(() -> guarded(this::deleteOldDecisions), mark, mark, TimeUnit.MILLISECONDS);
+        worker.scheduleWithFixedDelay(() -> cleanUp(this::deleteOldDecisions), mark, mark, TimeUnit.MILLISECONDS);
+    }
+
+    /** Nothing else would reveal that the decisions keep growing. */
+    private void cleanUp(Runnable task) {
+        guarded(() -> {
+            try {
+                task.run();
+            } catch (KvException e) {
+                Transactions.LOG.log(
+                        worker.isShutdown() ? Level.DEBUG : Level.WARNING,
+                        "old decisions cannot be deleted, and stay until the next attempt: " + e.getMessage());
+            }
+        });
     }
 
     private static void guarded(Runnable task) {
         try {
             task.run();
         } catch (KvException e) {
-            Transactions.LOG.log(Level.DEBUG, "old decisions are kept until the store responds", e);
+            Transactions.LOG.log(Level.DEBUG, "background work of transactions waits for the store", e);
         } catch (RuntimeException e) {
             Transactions.LOG.log(Level.ERROR, "background work of transactions has failed", e);
         }
@@ -165,7 +178,7 @@ final class TransactionMaintenance implements AutoCloseable {
         while (!marks.isEmpty()
                 && now - marks.getFirst().nanos() > retention.toNanos()
                 && isOver(marks.getFirst().id())) {
-            store.delete(Delete.of(keys.decisionsBefore(marks.getFirst().id())));
+            deleteOlder(keys.decisionsBefore(marks.getFirst().id()), Long.MAX_VALUE);
             marks.removeFirst();
         }
     }

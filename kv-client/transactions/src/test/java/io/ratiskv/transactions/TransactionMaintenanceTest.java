@@ -9,6 +9,7 @@ import io.ratiskv.client.OutOfSpaceException;
 import io.ratiskv.client.OutcomeUnknownException;
 import io.ratiskv.client.Range;
 import io.ratiskv.client.RequestId;
+import io.ratiskv.client.Txn;
 import io.ratiskv.server.testing.EmbeddedMember;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -17,6 +18,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.logging.Logger;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -100,6 +102,29 @@ final class TransactionMaintenanceTest {
         maintenance.close();
 
         assertThat(List.of(live, old, young, other)).filteredOn(this::isDecided).containsExactly(live, young);
+    }
+
+    @Test
+    void the_decisions_of_a_busy_minute_are_deleted_with_several_commands() {
+        ProcessLease names = new ProcessLease(db, KEYS, "shop");
+        for (int i = 0; i < 25; i++) {
+            db.txn(Txn.of(IntStream.range(0, 100)
+                    .mapToObj(n -> DECISIONS.abort(names.next(), List.of(), "", 0))
+                    .toArray(Txn[]::new)));
+        }
+        names.next();
+        Range decisions = Range.of(KEYS.decisions()).withCountOnly();
+        long before = db.range(decisions).revision();
+
+        try (TransactionMaintenance maintenance =
+                new TransactionMaintenance(db, KEYS, names, new PendingRecordDeleter(db), Duration.ZERO)) {
+            await().until(() -> {
+                maintenance.deleteOldDecisions();
+                return db.range(decisions).count().orElseThrow() == 0;
+            });
+        }
+
+        assertThat(db.range(decisions).revision() - before).isEqualTo(3);
     }
 
     @Test

@@ -35,7 +35,9 @@ final class FinishedSagas implements Runnable {
             long deleted = delete();
             LOG.log(System.Logger.Level.DEBUG, () -> deleted + " finished sagas were deleted");
         } catch (KvException trouble) {
-            LOG.log(System.Logger.Level.INFO, "could not delete finished sagas; retrying later", trouble);
+            LOG.log(
+                    Thread.currentThread().isInterrupted() ? System.Logger.Level.DEBUG : System.Logger.Level.WARNING,
+                    "finished sagas cannot be deleted, and stay until the next attempt: " + trouble.getMessage());
         }
     }
 

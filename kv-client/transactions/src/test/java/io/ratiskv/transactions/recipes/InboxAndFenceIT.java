@@ -7,12 +7,14 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.awaitility.Awaitility.await;
 
 import io.ratiskv.client.Message;
+import io.ratiskv.client.Origin;
 import io.ratiskv.client.ReceivedMessage;
 import io.ratiskv.client.recipes.ContradictionException;
 import io.ratiskv.client.recipes.JdbcFence;
 import io.ratiskv.client.recipes.JdbcInbox;
 import io.ratiskv.client.recipes.StaleFenceException;
 import io.ratiskv.client.recipes.TooLateException;
+import io.ratiskv.testing.TestSeed;
 import io.ratiskv.transactions.DatabaseTarget;
 import io.ratiskv.transactions.recipes.TestDatabases.Database;
 import java.lang.annotation.Retention;
@@ -22,8 +24,12 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -113,6 +119,52 @@ final class InboxAndFenceIT {
             assertThat(inbox.receive(tx, message(1))).isTrue();
             tx.commit();
             assertThat(inbox.receive(tx, message(1))).isFalse();
+        }
+    }
+
+    @OnAllDatabases
+    void a_batch_has_the_result_of_receiving_its_messages_one_by_one(DatabaseTarget target) throws Exception {
+        Random random = new Random(TestSeed.get());
+        List<ReceivedMessage> messages = new ArrayList<>();
+        for (int i = 0; i < 900; i++) {
+            Optional<Origin> origin = Optional.of(Origin.named("row " + random.nextInt(600), Instant.now()))
+                    .filter(any -> random.nextBoolean());
+            messages.add(new ReceivedMessage(
+                    Message.to("orders"), random.nextInt(1_500) - 100, 1, 1, 0, "", 1, origin, Optional.empty()));
+        }
+        Set<Object> seen = new HashSet<>();
+        List<ReceivedMessage> expected = new ArrayList<>();
+        for (ReceivedMessage message : messages) {
+            List<Object> keys = List.of(
+                    message.id(), message.origin().<Object>map(Origin::id).orElse(message.id()));
+            if (Collections.disjoint(seen, keys)) {
+                seen.addAll(keys);
+                expected.add(message);
+            }
+        }
+        try (Connection tx = DATABASES.open(target).begin()) {
+            assertThat(inbox.receiveAll(tx, messages)).isEqualTo(expected);
+            assertThat(inbox.receiveAll(tx, messages)).isEmpty();
+            assertThat(inbox.receiveAll(tx, List.of())).isEmpty();
+        }
+    }
+
+    @OnAllDatabases
+    void forget_deletes_a_large_table_in_steps_that_each_commit(DatabaseTarget target) throws Exception {
+        Database database = DATABASES.open(target);
+        database.execute(IntStream.range(10_000, 50_000)
+                .mapToObj(i -> "('message/" + i + "', 'DONE', " + (i % 2 == 0 ? Long.MAX_VALUE : 0) + ")")
+                .collect(Collectors.joining(", ", "INSERT INTO inbox (id, state, changed_ms) VALUES ", "")));
+        try (Connection last = database.begin();
+                Connection cleaner = database.begin()) {
+            TestDatabases.execute(last, "UPDATE inbox SET answer = '' WHERE id = 'message/49999'");
+            cleaner.setAutoCommit(true);
+            Future<Integer> forgotten = threads.submit(() -> inbox.forget(cleaner, WEEK));
+            awaitLockWaits(database, 1);
+            assertThat(Integer.valueOf(database.value("SELECT COUNT(*) FROM inbox")))
+                    .isLessThan(30_000);
+            last.commit();
+            assertThat(forgotten).succeedsWithin(TIMEOUT).isEqualTo(20_000);
         }
     }
 

@@ -136,7 +136,7 @@ public final class CaptureVerification {
         if (recorded.isEmpty()) {
             return everyKey("more than " + RECORDS_MAX + " changes are waiting");
         }
-        return recorded(recorded.get(), plan.changes().table().oldestAge(snapshot));
+        return recorded(recorded.get(), plan.changes().table().oldestAge(snapshot, Long.MIN_VALUE));
     }
 
     /** @param age that of the oldest change record */

@@ -16,6 +16,7 @@ import io.ratiskv.sync.internal.relay.BookmarkCheck;
 import io.ratiskv.sync.internal.relay.Receipt;
 import io.ratiskv.sync.internal.relay.ReceiptChain;
 import io.ratiskv.sync.internal.relay.RelayTable;
+import io.ratiskv.sync.internal.relay.RowFloor;
 import io.ratiskv.sync.internal.relay.RowRelay;
 import io.ratiskv.sync.internal.settings.CaptureSettings;
 import io.ratiskv.sync.internal.settings.TableRef;
@@ -69,7 +70,7 @@ public final class CaptureWorker implements VerifiableWorker {
     private final UntriggeredRestore restore;
     private final KeyForms forms;
     private final ContinuousComparison continuous;
-    private final RowRelay.Memory memory = new RowRelay.Memory();
+    private final RowRelay.Memory memory = new RowRelay.Memory(RowFloor.ofChanges());
     private final Ticker inspection = new Ticker(INSPECTION_INTERVAL);
     private final Ticker repairPoll = new Ticker(REPAIR_POLL_INTERVAL);
     private volatile @Nullable Open open;
@@ -384,7 +385,8 @@ public final class CaptureWorker implements VerifiableWorker {
         Open current = open;
         return current == null
                 ? List.of()
-                : Stream.concat(current.notes().stream(), forms.notes().stream())
+                : Stream.of(current.notes(), forms.notes(), memory.floor().notes())
+                        .flatMap(List::stream)
                         .toList();
     }
 
@@ -406,7 +408,7 @@ public final class CaptureWorker implements VerifiableWorker {
             RelayTable changes = plan.changes().table();
             List<String> statements = new ArrayList<>(Bookmark.ddl(session, changes.name()));
             statements.add(plan.changes().createTable(session.dialect()));
-            statements.add(changes.grant(session));
+            statements.addAll(changes.grants(session));
             statements.add(session.grantStatement(
                     capture.usesTriggers() ? session.dialect().capturePrivileges() : "SELECT",
                     plan.info().name()));
@@ -466,5 +468,6 @@ public final class CaptureWorker implements VerifiableWorker {
     @Override
     public void close() {
         open = null;
+        memory.floor().reset();
     }
 }

@@ -19,6 +19,7 @@ import io.ratiskv.sync.internal.relay.BookmarkCheck;
 import io.ratiskv.sync.internal.relay.ReceiptChain;
 import io.ratiskv.sync.internal.relay.RelayTable;
 import io.ratiskv.sync.internal.relay.Remedies;
+import io.ratiskv.sync.internal.relay.RowFloor;
 import io.ratiskv.sync.internal.relay.RowId;
 import io.ratiskv.sync.internal.relay.RowRelay;
 import io.ratiskv.sync.internal.relay.RowRetention;
@@ -47,7 +48,7 @@ public final class OutboxWorker implements Worker {
     private final RestorePause restorePause;
     private final Database database;
     private final LongSupplier nanoTime;
-    private final RowRelay.Memory memory = new RowRelay.Memory();
+    private final RowRelay.Memory memory = new RowRelay.Memory(RowFloor.ofOutbox());
     private final Ticker reconciliation = new Ticker(INSPECTION_INTERVAL);
     private final Ticker watch = new Ticker(INSPECTION_INTERVAL);
     private final Ticker pruning = new Ticker(INSPECTION_INTERVAL);
@@ -201,7 +202,12 @@ public final class OutboxWorker implements Worker {
 
     @Override
     public List<String> notes() {
-        return Stream.of(lossOfKeptRows.stream().toList(), storeNotes, storeLosses, relayNotes.get())
+        return Stream.of(
+                        lossOfKeptRows.stream().toList(),
+                        storeNotes,
+                        storeLosses,
+                        relayNotes.get(),
+                        memory.floor().notes())
                 .flatMap(List::stream)
                 .toList();
     }
@@ -235,7 +241,7 @@ public final class OutboxWorker implements Worker {
             RelayTable table = new RelayTable(outbox.table().resolve(session));
             List<String> statements = new ArrayList<>(Bookmark.ddl(session, table.name()));
             statements.add(OutboxRows.createTable(session.dialect(), table));
-            statements.add(table.grant(session));
+            statements.addAll(table.grants(session));
             if (outbox.keepsRelayed()) {
                 statements.addAll(OutboxRetention.ddl(session, outbox.name(), table));
             }
@@ -305,5 +311,6 @@ public final class OutboxWorker implements Worker {
     @Override
     public void close() {
         relay = null;
+        memory.floor().reset();
     }
 }

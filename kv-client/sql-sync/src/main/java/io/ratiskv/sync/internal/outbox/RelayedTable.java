@@ -168,7 +168,7 @@ final class RelayedTable {
     /** Returns the entries of the next rounds of a branch. Each round is complete, so there can be more than a batch. */
     List<Entry> roundsAfter(Session session, Lineage.Point round) throws SQLException {
         String after = "WHERE branch = " + round.branch() + " AND revision > " + round.revision();
-        List<Entry> next = entries(session, after + " ORDER BY revision LIMIT " + BATCH_ROWS_MAX);
+        List<Entry> next = entries(session, after + " ORDER BY revision LIMIT " + session.rows(BATCH_ROWS_MAX));
         return next.size() < BATCH_ROWS_MAX
                 ? next
                 : entries(
@@ -179,7 +179,7 @@ final class RelayedTable {
 
     /** Returns a batch of the oldest entries after this id. */
     List<Entry> oldestAfter(Session session, long id) throws SQLException {
-        return entries(session, "WHERE id > " + id + " ORDER BY id LIMIT " + BATCH_ROWS_MAX);
+        return entries(session, "WHERE id > " + id + " ORDER BY id LIMIT " + session.rows(BATCH_ROWS_MAX));
     }
 
     /** Returns the time of the latest entry; 0 if there is none. */

@@ -5,6 +5,7 @@ import io.ratiskv.sync.internal.sql.Dialect;
 import io.ratiskv.sync.internal.sql.Session;
 import io.ratiskv.sync.internal.sql.TableName;
 import io.ratiskv.sync.internal.state.Bookmark;
+import io.ratiskv.sync.internal.state.JobRow;
 import io.ratiskv.sync.internal.state.MessageLoss;
 import io.ratiskv.sync.internal.state.OwnTables;
 import java.sql.SQLException;
@@ -70,11 +71,13 @@ final class RetentionRow {
     }
 
     private Optional<State> find(Session session) throws SQLException {
-        return session.first(
-                "SELECT branch, rewinds, revision, latest_us, horizon_us FROM " + session.name(table)
-                        + " WHERE name = ?",
-                row -> new State(row.getLong(1), row.getLong(2), row.getLong(3), row.getLong(4), row.getLong(5)),
-                job);
+        return new JobRow(table, job)
+                .select(
+                        session,
+                        "branch, rewinds, revision, latest_us, horizon_us",
+                        "",
+                        row -> new State(
+                                row.getLong(1), row.getLong(2), row.getLong(3), row.getLong(4), row.getLong(5)));
     }
 
     void startBranch(Session session, long branch, long rewinds) throws SQLException {
@@ -122,6 +125,6 @@ final class RetentionRow {
     }
 
     private void set(Session session, String assignments) throws SQLException {
-        session.update("UPDATE " + session.name(table) + " SET " + assignments + " WHERE name = ?", job);
+        new JobRow(table, job).update(session, assignments, "TRUE");
     }
 }

@@ -33,6 +33,11 @@ public final class Holds {
     /** A condition on rows, with its parameters. */
     public record Filter(String condition, List<Object> parameters) {
         public static final Filter ALL = new Filter("TRUE", List.of());
+
+        /** Returns this filter without the rows below an id. */
+        public Filter from(long id) {
+            return id == Long.MIN_VALUE ? this : new Filter("id >= " + id + " AND (" + condition + ")", parameters);
+        }
     }
 
     /** @param parent the lane that includes this one, if there is any */

@@ -130,12 +130,12 @@ public final class ReceiptChain {
     }
 
     /** Appends a receipt without rows if the watch of an outbox has changed; see {@link RestoredRows#current}. */
-    void recordWatch() throws SQLException {
+    void recordWatch(long start) throws SQLException {
         Bookmark.State state = database.autoCommit(bookmark::read);
         Optional<KeyValue> latest = db.get(key).filter(entry -> entry.modRevision() == state.revision());
         if (latest.isPresent()) {
             Receipt receipt = Receipt.decode(latest.get());
-            RestoreWatch watch = restored.current(latest.get(), state);
+            RestoreWatch watch = restored.current(latest.get(), state, start);
             if (!watch.with(receipt.watch().sentId(), watch.held()).equals(receipt.watch())) {
                 appendWatch(state.revision(), receipt, watch);
             }

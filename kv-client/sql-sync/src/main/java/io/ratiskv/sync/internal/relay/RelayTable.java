@@ -1,6 +1,7 @@
 package io.ratiskv.sync.internal.relay;
 
 import io.ratiskv.sync.internal.sql.Dialect;
+import io.ratiskv.sync.internal.sql.IdCounter;
 import io.ratiskv.sync.internal.sql.RowPairs;
 import io.ratiskv.sync.internal.sql.Session;
 import io.ratiskv.sync.internal.sql.TableName;
@@ -26,8 +27,10 @@ public record RelayTable(TableName name) {
         return dialect.createTable(dialect.quote(name), columns.toArray(String[]::new));
     }
 
-    public String grant(Session session) throws SQLException {
-        return session.grantStatement(String.join(", ", PRIVILEGES), name);
+    public List<String> grants(Session session) throws SQLException {
+        List<String> grants = new ArrayList<>(List.of(session.grantStatement(String.join(", ", PRIVILEGES), name)));
+        IdCounter.grant(session, name).ifPresent(grants::add);
+        return grants;
     }
 
     /** Deletes exactly these rows, and returns how many existed. */
@@ -74,15 +77,15 @@ public record RelayTable(TableName name) {
 
     public long count(Session session, Holds.Filter filter) throws SQLException {
         return session.number(
-                "SELECT COUNT(*) FROM (SELECT 1 AS one FROM " + session.name(name) + " WHERE " + filter.condition()
-                        + " LIMIT " + COUNT_MAX + ") counted",
+                "SELECT COUNT(*) FROM (SELECT created_us FROM " + session.name(name) + " WHERE " + filter.condition()
+                        + " ORDER BY id LIMIT " + session.rows(COUNT_MAX) + ") counted",
                 filter.parameters().toArray());
     }
 
-    /** Returns the age of the row with the lowest id; zero if there is none. */
-    public Duration oldestAge(Session session) throws SQLException {
+    /** Returns the age of the row with the lowest id from this one on; zero if there is none. */
+    public Duration oldestAge(Session session, long start) throws SQLException {
         long micros = session.number("SELECT " + session.dialect().nowMicros() + " - created_us FROM "
-                + session.name(name) + " ORDER BY id LIMIT 1");
+                + session.name(name) + " WHERE id >= " + start + " ORDER BY id LIMIT 1");
         return Duration.ofMillis(Math.max(0, micros) / 1000);
     }
 }

@@ -102,19 +102,24 @@ final class RestoredRows {
      * held, and that they have not been sent. Call this when the relay has sent what it can.
      *
      * @param latest a receipt that has been completed
+     * @param start no row has a lower id
      */
-    RestoreWatch current(KeyValue latest, Bookmark.State state) throws SQLException {
+    RestoreWatch current(KeyValue latest, Bookmark.State state, long start) throws SQLException {
         RestoreWatch watch = after(Receipt.decode(latest), state.rewinds());
         List<RowId> unexamined = watch.untilMicros() == 0
                 ? List.of()
-                : ids("WHERE id > ? AND created_us <= ? ORDER BY id LIMIT 1", watch.clearedId(), watch.untilMicros());
+                : ids(
+                        "WHERE id >= ? AND id > ? AND created_us <= ? ORDER BY id LIMIT 1",
+                        start,
+                        watch.clearedId(),
+                        watch.untilMicros());
         if (admit(watch, unexamined).isEmpty()) {
             clear(latest, watch, unexamined);
         }
-        List<RowId> last = ids(
-                "WHERE id <= ? AND created_us <= ? ORDER BY id DESC LIMIT 1",
-                watch.sentId(),
-                state.nowMicros() - HELD_MICROS);
+        String held = "WHERE id >= " + start + " AND id <= " + watch.sentId() + " AND created_us <= "
+                + (state.nowMicros() - HELD_MICROS) + " ORDER BY id";
+        // If there is none, MariaDB would read downwards past the start.
+        List<RowId> last = ids(held + " LIMIT 1").isEmpty() ? List.of() : ids(held + " DESC LIMIT 1");
         return admit(watch, unexamined)
                 .orElse(watch)
                 .with(

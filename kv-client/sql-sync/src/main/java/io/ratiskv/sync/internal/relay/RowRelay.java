@@ -39,8 +39,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>One database transaction moves the bookmark to the new receipt and deletes exactly its rows.
  * </ol>
  *
- * <p>There is no cursor, so a transaction that commits late cannot be skipped. Of several processes that read the same
- * rows, only one passes step 2, and any of them can perform step 3.
+ * <p>A read omits only the ids below the {@link RowFloor}, so a transaction that commits late cannot be skipped. Of
+ * several processes that read the same rows, only one passes step 2, and any of them can perform step 3.
  *
  * <p>While an outbox has a backlog, step 1 of the next round overlaps steps 2 and 3. It skips as many rows as this
  * round has, and is valid only if those were this round's rows. Steps 2 and 3 never overlap: a bookmark that is two
@@ -69,7 +69,7 @@ public final class RowRelay<R> {
     private static final long CONTENDED_PAUSE_MIN_MILLIS = 20;
     private static final long CONTENDED_PAUSE_MAX_MILLIS = 100;
 
-    /** Held rows make every query slow; such queries get at most this fraction of the time. */
+    /** Held or deleted rows can make every query slow; such queries get at most this fraction of the time. */
     private static final int SLOW_QUERY_PAUSE_FACTOR = 3;
 
     private static final long SLOW_QUERY_PAUSE_MAX_MILLIS = 5_000;
@@ -106,9 +106,9 @@ public final class RowRelay<R> {
             Database database, Bookmark bookmark, RelayTable table, ReceiptChain chain, String definition) {}
 
     /** What a job remembers across relays, each of which lasts until the next error or schema change. */
-    public record Memory(Holds holds, AtomicLong duplicates) {
-        public Memory() {
-            this(new Holds(), new AtomicLong());
+    public record Memory(Holds holds, AtomicLong duplicates, RowFloor floor) {
+        public Memory(RowFloor floor) {
+            this(new Holds(), new AtomicLong(), floor);
         }
     }
 
@@ -138,8 +138,10 @@ public final class RowRelay<R> {
     /** What the previous round has read ahead. No lane is held while there is any. */
     private @Nullable Loaded<R> next;
 
-    /** When the read of {@link #next} began. */
-    private long nextNanos;
+    /** When the previous round began, and with it the read of {@link #next}. */
+    private long roundNanos;
+
+    private boolean hasBacklog;
 
     /** Lower while the rows are large, because InnoDB reads a whole body to determine its length. */
     private int rowsMax = FIRST_ROWS_MAX;
@@ -159,11 +161,13 @@ public final class RowRelay<R> {
     }
 
     public void recordWatch() throws SQLException {
-        parts.chain().recordWatch();
+        parts.chain().recordWatch(parts.database().autoCommit(this::start));
     }
 
     /** Runs a round for the rows that are not held, and then rounds for the held lanes. */
     public Outcome step() throws SQLException {
+        memory.floor().raise(parts.database(), parts.table(), hasBacklog);
+        hasBacklog = false;
         long start = System.nanoTime();
         Outcome outcome;
         try {
@@ -205,12 +209,13 @@ public final class RowRelay<R> {
 
     /** Returns how long to wait after a step with this outcome, which took {@code stepNanos}. */
     public Worker.Pause pauseAfter(Outcome outcome, long stepNanos) {
-        return pauseAfter(outcome, lastRows, holds.reason().isEmpty() ? 0 : stepNanos);
+        return pauseAfter(
+                outcome, lastRows, holds.reason().isEmpty() && !memory.floor().isSlow() ? 0 : stepNanos);
     }
 
     /**
      * @param lastRows the rows of the latest round
-     * @param slowNanos how long the step has taken if held rows slow it down; otherwise 0
+     * @param slowNanos how long the step has taken if held or deleted rows slow it down; otherwise 0
      */
     public static Worker.Pause pauseAfter(Outcome outcome, int lastRows, long slowNanos) {
         return switch (outcome) {
@@ -236,13 +241,22 @@ public final class RowRelay<R> {
                 .autoCommit(session -> parts.table()
                         .ids(
                                 session,
-                                "WHERE id <= " + lastId + " AND " + filter.condition() + " LIMIT 1",
+                                "WHERE id <= " + lastId + " AND "
+                                        + filter.from(start(session)).condition() + " ORDER BY id LIMIT 1",
                                 filter.parameters().toArray()))
                 .isEmpty();
     }
 
+    private long start(Session session) throws SQLException {
+        return memory.floor().start(session, parts.table());
+    }
+
     private Outcome round(Holds.@Nullable Lane lane) throws SQLException {
-        Loaded<R> early = nanoTime.getAsLong() - nextNanos < AHEAD_AGE_MAX_NANOS ? next : null;
+        long now = nanoTime.getAsLong();
+        // After a slow round, the next is likely to be slow too, and to discard what it has read ahead.
+        boolean isQuick = now - roundNanos < AHEAD_AGE_MAX_NANOS;
+        roundNanos = now;
+        Loaded<R> early = isQuick ? next : null;
         next = null;
         Read<R> read = early != null ? early.read() : read(lane).orElse(null);
         if (lane == null) {
@@ -279,12 +293,14 @@ public final class RowRelay<R> {
         }
         int size = sendable(batch.items());
         boolean isFull = rows.size() >= rowsMax;
+        hasBacklog |= isFull;
         long bytes = batch.items().subList(0, size).stream()
                 .mapToLong(RelaySource.Item::bytes)
                 .sum();
         rowsMax = (int) Math.min(OPERATIONS_MAX, 2 + 2L * RelaySource.BATCH_BYTES_MAX * size / Math.max(1, bytes));
         // Of several relays, only the one that has won the previous round is likely to win the next.
         boolean readsAhead = isFull
+                && isQuick
                 && size == rows.size()
                 && source.loadsAhead()
                 && holds.isEmpty()
@@ -295,7 +311,6 @@ public final class RowRelay<R> {
             return send(lane, read, watch, batch, size, isFull || early != null);
         }
         int limit = rowsMax;
-        nextNanos = nanoTime.getAsLong();
         try (ReadAhead<Optional<Loaded<R>>> ahead = ReadAhead.start(() -> loadAfter(read, limit))) {
             Outcome outcome = send(null, read, watch, batch, size, true);
             Optional<Loaded<R>> following = ahead.await();
@@ -318,7 +333,7 @@ public final class RowRelay<R> {
      */
     private Optional<Loaded<R>> loadAfter(Read<R> current, int limit) throws SQLException {
         int last = current.rows().size() - 1;
-        Read<R> found = read(Holds.Filter.ALL, false, "LIMIT " + (limit + 1) + " OFFSET " + last)
+        Read<R> found = read(Holds.Filter.ALL, false, limit + 1, last)
                 .orElse(null);
         if (found == null
                 // Loading can take positions, which an abandoned read must not do.
@@ -431,27 +446,27 @@ public final class RowRelay<R> {
 
     private Optional<Read<R>> read(Holds.@Nullable Lane lane) throws SQLException {
         int limit = lane != null && holds.isRejected(lane) ? 1 : rowsMax;
-        return read(holds.filter(lane), lane == null && isIdle, "LIMIT " + limit);
+        return read(holds.filter(lane), lane == null && isIdle, limit, 0);
     }
 
     /**
      * Each statement reads one table. Otherwise it could hold the lock on one while it waits for the other, and
      * deadlock with a restore. Without a transaction, an idle relay costs the database one statement for each step.
      */
-    private Optional<Read<R>> read(Holds.Filter filter, boolean expectsNone, String limit) throws SQLException {
+    private Optional<Read<R>> read(Holds.Filter filter, boolean expectsNone, int limit, int offset) throws SQLException {
         Object[] parameters = filter.parameters().toArray();
         Database.Work<Optional<Read<R>>> query = session -> {
-            String from =
-                    " FROM " + session.name(parts.table().name()) + " WHERE " + filter.condition() + " ORDER BY id";
-            if (expectsNone && !session.any("SELECT 1" + from + " LIMIT 1", parameters)) {
+            if (expectsNone && !memory.floor().poll(session, parts.table(), filter)) {
                 return Optional.empty();
             }
             Bookmark.State state = parts.bookmark().read(session);
+            String from = " FROM " + session.name(parts.table().name()) + " WHERE "
+                    + filter.from(start(session)).condition() + " ORDER BY id";
             // In a subquery, PostgreSQL computes the time once instead of for each row.
             List<Row<R>> rows = session.list(
                     "SELECT (SELECT " + session.dialect().nowMicros() + "), "
                             + session.dialect().readsUncommitted() + ", id, created_us, " + source.columns() + from
-                            + " " + limit,
+                            + " LIMIT " + session.rows(limit) + (offset == 0 ? "" : " OFFSET " + offset),
                     row -> new Row<>(
                             row.getLong(1),
                             row.getBoolean(2),
@@ -520,10 +535,11 @@ public final class RowRelay<R> {
     public static Worker.Backlog measure(Session session, Optional<Bookmark> bookmark, RelayTable table, Memory memory)
             throws SQLException {
         Optional<Holds.Filter> held = memory.holds().rejected();
+        long start = memory.floor().start(session, table);
         return new Worker.Backlog(
-                table.count(session, Holds.Filter.ALL),
-                held.isPresent() ? table.count(session, held.get()) : 0,
-                table.oldestAge(session),
+                table.count(session, Holds.Filter.ALL.from(start)),
+                held.isPresent() ? table.count(session, held.get().from(start)) : 0,
+                table.oldestAge(session, start),
                 bookmark.isPresent() ? bookmark.get().read(session).rewinds() : 0,
                 memory.duplicates().get());
     }

@@ -27,6 +27,9 @@ public record PositionTable(TableName table, String set) {
     /** Positions collect while the capture is stopped. */
     private static final int DELETED_MAX = 20_000;
 
+    /** A position is inserted a moment after its number was chosen. */
+    private static final long LATE_MICROS = 5_000_000;
+
     public String createTable(Dialect dialect) {
         return dialect.createTable(
                 dialect.quote(table),
@@ -83,12 +86,19 @@ public record PositionTable(TableName table, String set) {
         }
     }
 
-    /** Deletes the oldest of the positions that this one has made unnecessary. */
-    public void deleteBelow(Session session, Position highest) throws SQLException {
-        String rows = " FROM " + session.name(table) + " WHERE name = ? AND number < ?";
-        long end = session.number(
-                "SELECT number" + rows + " ORDER BY number LIMIT 1 OFFSET " + DELETED_MAX, set, highest.number());
-        session.update("DELETE" + rows, set, end == 0 ? highest.number() : end);
+    /**
+     * Deletes the oldest of the positions that this one has made unnecessary.
+     *
+     * @param start the result of the previous call, which skips the deleted rows that an old snapshot keeps; or 0
+     */
+    public long deleteBetween(Session session, long start, Position highest) throws SQLException {
+        String rows = " FROM " + session.name(table) + " WHERE name = ? AND number >= ? AND number < ?";
+        long from = Math.min(start, highest.number()) - LATE_MICROS;
+        long limit = session.number(
+                "SELECT number" + rows + " ORDER BY number LIMIT 1 OFFSET " + DELETED_MAX, set, from, highest.number());
+        long end = limit == 0 ? highest.number() : limit;
+        session.update("DELETE" + rows, set, from, end);
+        return end;
     }
 
     private JobBlockedException neverRun() {

@@ -73,6 +73,11 @@ public final class Database {
         return transaction("READ COMMITTED", LOCK_TIMEOUT_SECONDS, work);
     }
 
+    /** Like {@link #transaction(Work)}, but on MySQL and MariaDB, reads see the changes of open transactions. */
+    <T> T uncommitted(Work<T> work) throws SQLException {
+        return transaction("READ UNCOMMITTED", LOCK_TIMEOUT_SECONDS, work);
+    }
+
     /** Like {@link #transaction(Work)}. */
     public void update(Action action) throws SQLException {
         transaction(session -> {

@@ -68,6 +68,9 @@ final class PostgresDialect implements Dialect {
                 + STATEMENT_TIMEOUT_SECONDS + "s'"
                 + "; SET LOCAL TimeZone = 'UTC'; SET LOCAL IntervalStyle = 'iso_8601'; SET LOCAL bytea_output = 'hex'"
                 + "; SET LOCAL extra_float_digits = 3"
+                // With the statistics of a small table, a lookup of many keys would scan all of it. The cost that
+                // this adds to a scan that cannot be avoided must not start the compiler.
+                + "; SET LOCAL enable_seqscan = off; SET LOCAL jit = off"
                 // A statement then fails instead of skipping hidden rows, which would count as deleted.
                 + "; SET LOCAL row_security = off");
         return () -> {};

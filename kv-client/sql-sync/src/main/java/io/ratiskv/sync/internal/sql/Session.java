@@ -16,6 +16,9 @@ import org.jspecify.annotations.Nullable;
  * {@link Value}.
  */
 public record Session(Connection connection, Dialect dialect) {
+    private static final int STATEMENT_CHARACTERS_MAX = 256 * 1024;
+    private static final int PARAMETER_CHARACTERS = 16;
+
     /** Converts the current row of a result. */
     @FunctionalInterface
     public interface Reader<T> {
@@ -48,10 +51,57 @@ public record Session(Connection connection, Dialect dialect) {
     /** Returns the number of changed rows. */
     public int update(String sql, Object... parameters) throws SQLException {
         try (PreparedStatement statement = prepare(sql, List.of(parameters))) {
-            limit(statement);
-            bind(statement, List.of(parameters));
+            setUp(statement, sql, parameters);
             return statement.executeUpdate();
         }
+    }
+
+    /**
+     * Inserts rows in their order, with few round trips. PostgreSQL's driver sends a batch at once, but MySQL's sends
+     * each of its statements alone.
+     *
+     * @param suffix a clause about conflicts, or empty
+     */
+    public void insert(TableName table, List<Column> columns, List<List<Object>> rows, String suffix)
+            throws SQLException {
+        String first = dialect.insert(table, columns);
+        if (dialect instanceof PostgresDialect) {
+            batch(first + suffix, rows);
+            return;
+        }
+        String further = ", (?" + ", ?".repeat(columns.size() - 1) + ")";
+        for (List<List<Object>> part : statements(rows)) {
+            update(
+                    first + further.repeat(part.size() - 1) + suffix,
+                    part.stream().flatMap(List::stream).toArray());
+        }
+    }
+
+    /** Divides rows of {@link Value}s among statements that stay far below the limits on packets and parameters. */
+    public static List<List<List<Object>>> statements(List<List<Object>> rows) {
+        List<List<List<Object>>> parts = new ArrayList<>();
+        long size = STATEMENT_CHARACTERS_MAX;
+        for (List<Object> row : rows) {
+            long characters = row.stream()
+                    .map(value -> ((Value) value).canonical())
+                    .mapToLong(text -> PARAMETER_CHARACTERS + (text == null ? 0 : text.length()))
+                    .sum();
+            size += characters;
+            if (size > STATEMENT_CHARACTERS_MAX) {
+                parts.add(new ArrayList<>());
+                size = characters;
+            }
+            parts.get(parts.size() - 1).add(row);
+        }
+        return parts;
+    }
+
+    /**
+     * Returns the argument of LIMIT or OFFSET after an ORDER BY that an index provides. If PostgreSQL expects fewer rows
+     * than a limit that it knows, it reads and sorts all of them.
+     */
+    public String rows(int count) {
+        return dialect instanceof PostgresDialect ? "(SELECT " + count + ")" : Integer.toString(count);
     }
 
     /** Runs the statement once for each list of parameters. */
@@ -68,8 +118,7 @@ public record Session(Connection connection, Dialect dialect) {
     /** Returns all rows of a query. */
     public <T> List<T> list(String sql, Reader<T> reader, Object... parameters) throws SQLException {
         try (PreparedStatement statement = prepare(sql, List.of(parameters))) {
-            limit(statement);
-            bind(statement, List.of(parameters));
+            setUp(statement, sql, parameters);
             List<T> results = new ArrayList<>();
             try (ResultSet rows = statement.executeQuery()) {
                 while (rows.next()) {
@@ -124,6 +173,15 @@ public record Session(Connection connection, Dialect dialect) {
         if (dialect instanceof PostgresDialect && connection.getAutoCommit()) {
             statement.setQueryTimeout(Dialect.STATEMENT_TIMEOUT_SECONDS);
         }
+    }
+
+    /** Queries of the catalog keep their plans, which are expensive to make. */
+    private void setUp(PreparedStatement statement, String sql, Object... parameters) throws SQLException {
+        if (dialect instanceof PostgresDialect && !sql.contains("FROM pg_")) {
+            PostgresPlans.planEachTime(statement);
+        }
+        limit(statement);
+        bind(statement, List.of(parameters));
     }
 
     private void bind(PreparedStatement statement, List<Object> parameters) throws SQLException {

@@ -154,19 +154,30 @@ public final class Bookmark {
     }
 
     private State read(Session session, String suffix) throws SQLException {
-        return session.first(
-                        "SELECT revision, definition, rewinds, repairs_due, moved_us, "
-                                + session.dialect().nowMicros() + " FROM " + session.name(table)
-                                + " WHERE name = ? AND identity = ?" + suffix,
-                        row -> new State(
-                                row.getLong(1),
-                                row.getString(2),
-                                row.getLong(3),
-                                row.getLong(4),
-                                Duration.ofMillis(Math.max(0, row.getLong(6) - row.getLong(5)) / 1000),
-                                row.getLong(6)),
-                        job,
-                        identity)
+        return select(
+                session,
+                "revision, definition, rewinds, repairs_due, moved_us, "
+                        + session.dialect().nowMicros(),
+                suffix,
+                row -> new State(
+                        row.getLong(1),
+                        row.getString(2),
+                        row.getLong(3),
+                        row.getLong(4),
+                        Duration.ofMillis(Math.max(0, row.getLong(6) - row.getLong(5)) / 1000),
+                        row.getLong(6)));
+    }
+
+    private <T> T select(Session session, String columns, String suffix, Session.Reader<T> reader) throws SQLException {
+        return new JobRow(table, job)
+                .select(
+                        session,
+                        columns + ", identity",
+                        suffix,
+                        row -> identity.equals(row.getString("identity"))
+                                ? Optional.of(reader.read(row))
+                                : Optional.<T>empty())
+                .flatMap(found -> found)
                 .orElseThrow(this::replaced);
     }
 
@@ -193,12 +204,7 @@ public final class Bookmark {
     }
 
     public long movedMicros(Session session) throws SQLException {
-        return session.first(
-                        "SELECT moved_us FROM " + session.name(table) + " WHERE name = ? AND identity = ?",
-                        row -> row.getLong(1),
-                        job,
-                        identity)
-                .orElseThrow(this::replaced);
+        return select(session, "moved_us", "", row -> row.getLong(1));
     }
 
     public void countRewind(Session session) throws SQLException {
@@ -249,11 +255,7 @@ public final class Bookmark {
 
     private boolean set(Session session, String assignments, String condition, Object... values) throws SQLException {
         List<Object> parameters = new ArrayList<>(List.of(values));
-        parameters.addAll(List.of(job, identity));
-        return session.update(
-                        "UPDATE " + session.name(table) + " SET " + assignments + " WHERE name = ? AND identity = ?"
-                                + condition,
-                        parameters.toArray())
-                > 0;
+        parameters.add(identity);
+        return new JobRow(table, job).update(session, assignments, "identity = ?" + condition, parameters.toArray());
     }
 }

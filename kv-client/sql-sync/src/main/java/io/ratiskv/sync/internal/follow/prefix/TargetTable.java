@@ -236,9 +236,7 @@ public record TargetTable(TableInfo info, KeyedTable rows, FieldMapping mapping,
                 .toList();
         Dialect dialect = session.dialect();
         for (Map.Entry<List<Column>, List<List<Object>>> group : byColumns.entrySet()) {
-            session.batch(
-                    dialect.insert(info.name(), group.getKey()) + dialect.onConflict(info.key(), overwritten),
-                    group.getValue());
+            session.insert(info.name(), group.getKey(), group.getValue(), dialect.onConflict(info.key(), overwritten));
         }
         readBack(session, fields);
     }

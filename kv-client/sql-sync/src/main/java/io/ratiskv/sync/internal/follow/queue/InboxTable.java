@@ -1,14 +1,19 @@
 package io.ratiskv.sync.internal.follow.queue;
 
 import io.ratiskv.client.Bytes;
+import io.ratiskv.client.ReceivedMessage;
 import io.ratiskv.client.recipes.JdbcInbox;
 import io.ratiskv.sync.internal.sql.Database;
 import io.ratiskv.sync.internal.sql.Session;
 import io.ratiskv.sync.internal.sql.TableName;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.stream.Collectors;
 
 /** The statements on the inbox of a queue's follower that {@link JdbcInbox} does not have. They need no UPDATE. */
 record InboxTable(TableName name) {
@@ -18,6 +23,7 @@ record InboxTable(TableName name) {
     /** {@link JdbcInbox#forget} deletes the old rows with this prefix. */
     private static final String MESSAGE = "message/";
 
+    private static final String ORIGIN = MESSAGE + "origin-";
     private static final String FOLLOWER = "follower/";
 
     static String rowOf(long messageId) {
@@ -78,6 +84,37 @@ record InboxTable(TableName name) {
             insert(session, row);
         }
         return exists;
+    }
+
+    /** Keeps the known origins of these messages for longer, for which {@link JdbcInbox} would need UPDATE. */
+    void renewOrigins(Session session, List<ReceivedMessage> messages) throws SQLException {
+        Map<String, Long> until = new HashMap<>();
+        messages.stream()
+                .flatMap(message -> message.origin().stream())
+                .forEach(origin ->
+                        until.merge(ORIGIN + origin.id(), origin.repeatsUntil().toEpochMilli(), Math::max));
+        if (until.isEmpty()) {
+            return;
+        }
+        // The ids of origins are hexadecimal.
+        String table = session.name(name);
+        List<String> outdated = session
+                .list(
+                        "SELECT id, changed_ms FROM " + table + " WHERE id IN ('" + String.join("', '", until.keySet())
+                                + "')",
+                        row -> Map.entry(Bytes.of(row.getBytes(1)).utf8(), row.getLong(2)))
+                .stream()
+                .filter(row -> row.getValue() < until.getOrDefault(row.getKey(), 0L))
+                .map(Map.Entry::getKey)
+                .toList();
+        if (!outdated.isEmpty()) {
+            session.execute(
+                    session.dialect().deleteByKey(name) + " WHERE id IN ('" + String.join("', '", outdated) + "')");
+            session.execute("INSERT INTO " + table + " (id, state, changed_ms) VALUES "
+                    + outdated.stream()
+                            .map(id -> "('" + id + "', 'DONE', " + until.get(id) + ")")
+                            .collect(Collectors.joining(", ")));
+        }
     }
 
     boolean delete(Session session, String row) throws SQLException {

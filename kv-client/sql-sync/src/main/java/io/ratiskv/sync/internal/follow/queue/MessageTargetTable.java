@@ -16,8 +16,10 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /**
  * Writes messages to the table of a queue's follower. A row cannot be read back, because the table needs no key and the
@@ -46,8 +48,37 @@ record MessageTargetTable(TableName name, RowValues values, FieldMapping mapping
         return values.decode(mapping.read(body));
     }
 
-    /** @throws IllegalArgumentException if the database would round a number */
-    void insert(Session session, Map<Column, Session.Value> row) throws SQLException {
+    /**
+     * Inserts the rows in their order. Consecutive rows with the same columns take one statement, so a missing field
+     * becomes NULL where that is its default.
+     *
+     * @throws IllegalArgumentException if the database would round a number
+     */
+    void insert(Session session, List<Map<Column, Session.Value>> rows) throws SQLException {
+        Set<Column> used = rows.stream().flatMap(row -> row.keySet().stream()).collect(Collectors.toSet());
+        List<Column> columns = List.of();
+        List<List<Object>> run = new ArrayList<>();
+        for (Map<Column, Session.Value> row : rows) {
+            checkRounding(session, row);
+            List<Column> own = values.columns().stream()
+                    .filter(column -> row.containsKey(column)
+                            || (used.contains(column) && column.nullable() && !column.hasDefault()))
+                    .toList();
+            if (!own.equals(columns) && !run.isEmpty()) {
+                session.insert(name, columns, run, "");
+                run.clear();
+            }
+            columns = own;
+            run.add(own.stream()
+                    .<Object>map(column -> row.getOrDefault(column, new Session.Value(column, null)))
+                    .toList());
+        }
+        if (!run.isEmpty()) {
+            session.insert(name, columns, run, "");
+        }
+    }
+
+    private void checkRounding(Session session, Map<Column, Session.Value> row) throws SQLException {
         for (Session.Value value : row.values()) {
             Column column = value.column();
             String text = value.canonical();
@@ -59,9 +90,6 @@ record MessageTargetTable(TableName name, RowValues values, FieldMapping mapping
                                 .getMessage()));
             }
         }
-        session.update(
-                session.dialect().insert(name, List.copyOf(row.keySet())),
-                row.values().toArray());
     }
 
     private static boolean isRounded(Session session, Column column, String text) throws SQLException {

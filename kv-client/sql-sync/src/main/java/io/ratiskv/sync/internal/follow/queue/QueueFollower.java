@@ -1,5 +1,8 @@
 package io.ratiskv.sync.internal.follow.queue;
 
+import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElseGet;
+
 import io.ratiskv.client.Consume;
 import io.ratiskv.client.ConsumeHandle;
 import io.ratiskv.client.History;
@@ -39,7 +42,10 @@ import java.security.SecureRandom;
 import java.sql.SQLException;
 import java.sql.SQLTransientException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -92,6 +98,10 @@ public final class QueueFollower implements Worker {
     /** Whether a batch has found that the table or the inbox is not the one that was last examined. */
     private volatile boolean isReplaced;
 
+    /** When the follower began with messages that it has not written yet, which the queue does not count as ready. */
+    private volatile @Nullable Instant busySince;
+
+    private volatile List<String> cleanupNotes = List.of();
     private volatile long idMask;
     private volatile Strictness strictness = Strictness.LENIENT;
     private @Nullable ConsumeHandle consumer;
@@ -130,6 +140,7 @@ public final class QueueFollower implements Worker {
                             .orElse(true)) {
                 // Another process has written the messages.
                 failure = null;
+                busySince = null;
             }
         }
         if (consumer == null) {
@@ -205,7 +216,9 @@ public final class QueueFollower implements Worker {
         try {
             inserted.renew(new InboxTable(database.autoCommit(INBOX::resolve)));
             database.autoCommit(session -> inbox.forget(session.connection(), InboxTable.RETENTION));
+            cleanupNotes = List.of();
         } catch (SQLException e) {
+            cleanupNotes = List.of("the old rows of " + INBOX.name() + " cannot be deleted: " + Dialect.message(e));
             LOG.log(
                     Level.WARNING,
                     "job {0} cannot delete old rows of {1}: {2}",
@@ -223,9 +236,11 @@ public final class QueueFollower implements Worker {
     /** The consumer splits a batch that fails, until the rejected message is alone. */
     private void handle(List<ReceivedMessage> messages, Transaction acknowledgement) throws RejectedRowException {
         Optional<String> rejection;
+        busySince = requireNonNullElseGet(busySince, Instant::now);
         try {
             rejection = insert(messages, acknowledgement);
             failure = null;
+            busySince = null;
         } catch (SQLException | RuntimeException e) {
             failure = e;
             RetryLaterException later = new RetryLaterException(RETRY_DELAY);
@@ -247,10 +262,11 @@ public final class QueueFollower implements Worker {
             requireIntact(session, read.name(), inboxTable);
             return read;
         });
-        List<Map<Column, Session.Value>> rows = new ArrayList<>();
+        List<ReceivedMessage> unique = messages.stream().map(this::withUniqueId).toList();
+        Map<Long, Map<Column, Session.Value>> rows = new HashMap<>();
         try {
-            for (ReceivedMessage message : messages) {
-                rows.add(target.decode(message.body()));
+            for (ReceivedMessage message : unique) {
+                rows.put(message.id(), target.decode(message.body()));
             }
         } catch (IllegalArgumentException e) {
             return Optional.of(rejection(target, String.valueOf(e.getMessage())));
@@ -260,21 +276,21 @@ public final class QueueFollower implements Worker {
         try {
             String witness = database.transaction(session -> {
                 inserted.requireKept(session, inboxTable, earlier);
-                String newRow = "";
-                for (int i = 0; i < messages.size(); i++) {
-                    // A duplicate key in the inbox means that another process has the message, not that it is bad.
-                    isReceiving.set(true);
-                    ReceivedMessage message = withUniqueId(messages.get(i));
-                    boolean isNew = inbox.receive(session.connection(), message);
-                    isReceiving.set(false);
-                    if (isNew) {
-                        target.insert(session, rows.get(i));
-                        newRow = InboxTable.rowOf(message.id());
-                    }
-                }
+                // A duplicate key in the inbox means that another process has the message, not that it is bad.
+                isReceiving.set(true);
+                inboxTable.renewOrigins(session, unique);
+                List<ReceivedMessage> fresh = inbox.receiveAll(session.connection(), unique);
+                isReceiving.set(false);
+                target.insert(
+                        session,
+                        fresh.stream()
+                                .map(message -> requireNonNull(rows.get(message.id())))
+                                .toList());
                 requireIntact(session, target.name(), inboxTable);
                 // The process that inserted the duplicates may have died before it acknowledged them.
-                return newRow.isEmpty() ? inboxTable.insertPlaceholder(session) : newRow;
+                return fresh.isEmpty()
+                        ? inboxTable.insertPlaceholder(session)
+                        : InboxTable.rowOf(fresh.get(fresh.size() - 1).id());
             });
             inserted.record(acknowledgement, witness, earlier);
             return Optional.empty();
@@ -287,8 +303,10 @@ public final class QueueFollower implements Worker {
             if (isReceiving.get() || !Dialect.isDataError(e)) {
                 throw e;
             }
-            Optional<String> column =
-                    rows.size() == 1 ? RowValues.explain(database, rows.get(0).values()) : Optional.empty();
+            Optional<String> column = rows.size() == 1
+                    ? RowValues.explain(
+                            database, rows.values().iterator().next().values())
+                    : Optional.empty();
             return Optional.of(rejection(target, column.orElse(Dialect.message(e))));
         }
     }
@@ -325,13 +343,17 @@ public final class QueueFollower implements Worker {
 
     @Override
     public List<String> notes() {
-        return Stream.concat(continuity.note().stream(), fieldNotes.sentences().stream())
+        return Stream.of(continuity.note().stream().toList(), fieldNotes.sentences(), cleanupNotes)
+                .flatMap(List::stream)
                 .toList();
     }
 
     @Override
     public Backlog measure() {
-        return queue().map(info -> new Backlog(info.ready() + info.held(), 0, info.oldestReady(), 0, 0))
+        Instant since = busySince;
+        Duration busy = since == null ? Duration.ZERO : Duration.between(since, Instant.now());
+        return queue().map(info -> new Backlog(
+                        info.ready() + info.held(), 0, Collections.max(List.of(info.oldestReady(), busy)), 0, 0))
                 .orElse(Backlog.NONE);
     }
 

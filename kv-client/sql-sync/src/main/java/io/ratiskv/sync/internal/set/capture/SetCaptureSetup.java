@@ -56,7 +56,7 @@ public final class SetCaptureSetup {
             RelayTable changes = plan.changes().table();
             List<String> statements = new ArrayList<>(Bookmark.ddl(session, changes.name()));
             statements.add(plan.changes().createTable(session.dialect()));
-            statements.add(changes.grant(session));
+            statements.addAll(changes.grants(session));
             statements.add(plan.positions().createTable(session.dialect()));
             statements.add(session.grantStatement(
                     String.join(", ", PositionTable.PRIVILEGES),

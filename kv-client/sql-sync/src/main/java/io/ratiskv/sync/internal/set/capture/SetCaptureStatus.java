@@ -14,6 +14,7 @@ import io.ratiskv.sync.internal.job.Worker.Backlog;
 import io.ratiskv.sync.internal.job.Worker.Condition;
 import io.ratiskv.sync.internal.relay.Receipt;
 import io.ratiskv.sync.internal.relay.RelayTable;
+import io.ratiskv.sync.internal.relay.RowFloor;
 import io.ratiskv.sync.internal.relay.RowRelay;
 import io.ratiskv.sync.internal.set.Marker;
 import io.ratiskv.sync.internal.set.Omission;
@@ -66,7 +67,7 @@ record SetCaptureStatus(KvClient db, Database database, CaptureSetSettings set, 
                 .toList();
     }
 
-    Backlog measure() throws SQLException {
+    Backlog measure(RowFloor floor) throws SQLException {
         Backlog backlog = database.transaction(session -> {
             RelayTable table = ChangeTable.of(set.name(), SchemaCatalog.ownTable(session, set.schema(), ""));
             return OwnTables.exists(session, table.name())
@@ -74,7 +75,7 @@ record SetCaptureStatus(KvClient db, Database database, CaptureSetSettings set, 
                             session,
                             Bookmark.findIfCreated(session, set.name(), table.name()),
                             table,
-                            new RowRelay.Memory())
+                            new RowRelay.Memory(floor))
                     : Backlog.NONE;
         });
         try {

@@ -98,6 +98,6 @@ record SetCaptureVerification(KvClient db, Database database, SetPlan plan, Book
         }
         Set<Bytes> recorded = new HashSet<>();
         records.forEach(record -> recorded.addAll(changes.keysOf(record, table)));
-        return CaptureVerification.recorded(recorded, changes.table().oldestAge(snapshot));
+        return CaptureVerification.recorded(recorded, changes.table().oldestAge(snapshot, Long.MIN_VALUE));
     }
 }

@@ -7,6 +7,7 @@ import io.ratiskv.sync.internal.JobBlockedException;
 import io.ratiskv.sync.internal.job.SetupChecks;
 import io.ratiskv.sync.internal.job.Ticker;
 import io.ratiskv.sync.internal.job.VerifiableWorker;
+import io.ratiskv.sync.internal.relay.RowFloor;
 import io.ratiskv.sync.internal.relay.RowRelay;
 import io.ratiskv.sync.internal.set.Marker;
 import io.ratiskv.sync.internal.set.Omission;
@@ -67,9 +68,14 @@ public final class SetCaptureWorker implements VerifiableWorker {
     private final Ticker pruning = new Ticker(PRUNING_INTERVAL);
     private final Ticker triggerRetry = new Ticker(TRIGGER_RETRY);
     private final TableHolds holds = new TableHolds();
+    private final RowFloor floor = RowFloor.ofChanges();
     private volatile @Nullable Open open;
     private volatile boolean isLoading;
     private boolean wasIdle;
+
+    /** The positions below this one have been deleted since the job last opened its tables. */
+    private long prunedPosition;
+
     private boolean wasRedefined;
 
     public SetCaptureWorker(KvClient db, CaptureSetSettings set) {
@@ -125,7 +131,7 @@ public final class SetCaptureWorker implements VerifiableWorker {
         holds.retain(Set.of());
         Open opened = new Open(
                 installed,
-                new SetRelay(db, database, installed, keys, holds, new ColumnRepairs(db, set.name())),
+                new SetRelay(db, database, installed, keys, holds, floor, new ColumnRepairs(db, set.name())),
                 installed.plan().captured().stream().map(repairs::comparison).toList());
         repairs.abandonIfRedefined(opened.relay());
         open = opened;
@@ -145,8 +151,11 @@ public final class SetCaptureWorker implements VerifiableWorker {
         if (heartbeat.isDue()) {
             database.autoCommit(positions::take);
         }
+        floor.raise(database, current.set().plan().changes().table(), isLoading);
         Optional<Position> before = relay.markerPosition();
+        long began = System.nanoTime();
         SetRelay.Pass pass = wasIdle && relay.isIdle() ? SetRelay.Pass.of(RowRelay.Outcome.IDLE) : relay.pass();
+        long slowNanos = floor.isSlow() ? System.nanoTime() - began : 0;
         wasIdle = false;
         if (pass.outcome() == RowRelay.Outcome.REDEFINED) {
             // Two versions of a service with different tables take turns until one has stopped.
@@ -167,7 +176,8 @@ public final class SetCaptureWorker implements VerifiableWorker {
         if (isAwaited) {
             heartbeat.restart();
             if (pruning.isDue()) {
-                database.update(session -> positions.deleteBelow(session, markerPosition.get()));
+                prunedPosition = database.transaction(
+                        session -> positions.deleteBetween(session, prunedPosition, markerPosition.get()));
             }
         }
         if (isLoading) {
@@ -180,7 +190,7 @@ public final class SetCaptureWorker implements VerifiableWorker {
             compare(current);
         }
         // While writers take positions, a reader is likely to wait, so changes are not held back to batch them.
-        return RowRelay.pauseAfter(pass.outcome(), isAwaited ? 1 : Math.max(1, pass.records()), 0);
+        return RowRelay.pauseAfter(pass.outcome(), isAwaited ? 1 : Math.max(1, pass.records()), slowNanos);
     }
 
     private void compare(Open current) throws SQLException {
@@ -313,12 +323,17 @@ public final class SetCaptureWorker implements VerifiableWorker {
         Open current = open;
         return current == null
                 ? List.of()
-                : SetCaptureStatus.notes(current.set(), current.relay().omissions());
+                : Stream.concat(
+                                SetCaptureStatus.notes(
+                                        current.set(), current.relay().omissions())
+                                        .stream(),
+                                floor.notes().stream())
+                        .toList();
     }
 
     @Override
     public Backlog measure() throws SQLException {
-        return status.measure();
+        return status.measure(floor);
     }
 
     @Override
@@ -329,6 +344,8 @@ public final class SetCaptureWorker implements VerifiableWorker {
     @Override
     public void close() {
         installation.forgetLocks();
+        floor.reset();
+        prunedPosition = 0;
         open = null;
     }
 }

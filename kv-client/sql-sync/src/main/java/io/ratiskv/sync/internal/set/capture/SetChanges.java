@@ -34,14 +34,10 @@ record SetChanges(RelayTable table) {
         return table.createTable(dialect, "tag CHAR(" + TAG_DIGITS + ") NOT NULL", "old_key TEXT", "new_key TEXT");
     }
 
-    /** Returns the next change records of the tables that have none of these tags. */
-    List<ChangeRecord> after(Session session, long id, Set<String> skipped, int limit) throws SQLException {
-        String condition = "id > " + id + String.join("", Collections.nCopies(skipped.size(), " AND tag <> ?"));
+    /** Returns the change records from this id on, of the tables that have none of these tags. */
+    List<ChangeRecord> from(Session session, long id, Set<String> skipped, int limit) throws SQLException {
+        String condition = "id >= " + id + String.join("", Collections.nCopies(skipped.size(), " AND tag <> ?"));
         return select(session, condition, limit, skipped.toArray());
-    }
-
-    boolean isEmpty(Session session) throws SQLException {
-        return !session.any("SELECT 1 FROM " + session.name(table.name()) + " LIMIT 1");
     }
 
     /**
@@ -97,7 +93,7 @@ record SetChanges(RelayTable table) {
             throws SQLException {
         return session.list(
                 "SELECT id, created_us, tag, " + ChangeTable.COLUMNS + " FROM " + session.name(table.name()) + " WHERE "
-                        + condition + " ORDER BY id LIMIT " + limit,
+                        + condition + " ORDER BY id LIMIT " + session.rows(limit),
                 row -> new ChangeRecord(
                         new RowId(row.getLong(1), row.getLong(2)), row.getString(3), ChangeTable.read(row, 4)),
                 parameters);

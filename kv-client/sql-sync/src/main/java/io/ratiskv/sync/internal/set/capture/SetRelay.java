@@ -10,9 +10,11 @@ import io.ratiskv.client.Put;
 import io.ratiskv.sync.JobStatus.Remedy;
 import io.ratiskv.sync.Position;
 import io.ratiskv.sync.internal.job.Ticker;
+import io.ratiskv.sync.internal.relay.Holds;
 import io.ratiskv.sync.internal.relay.ReceiptChain;
 import io.ratiskv.sync.internal.relay.RelaySource;
 import io.ratiskv.sync.internal.relay.RestoreWatch;
+import io.ratiskv.sync.internal.relay.RowFloor;
 import io.ratiskv.sync.internal.relay.RowId;
 import io.ratiskv.sync.internal.relay.RowRelay;
 import io.ratiskv.sync.internal.row.FieldNotes;
@@ -92,6 +94,7 @@ final class SetRelay {
     private final Map<String, CapturedTable> byTag = new HashMap<>();
 
     private final TableHolds holds;
+    private final RowFloor floor;
 
     private final ColumnRepairs columnRepairs;
 
@@ -117,6 +120,7 @@ final class SetRelay {
             SetInstallation.Installed set,
             SetKeys keys,
             TableHolds holds,
+            RowFloor floor,
             ColumnRepairs columnRepairs) {
         this.db = db;
         this.database = database;
@@ -124,6 +128,7 @@ final class SetRelay {
         this.changes = set.plan().changes();
         this.keys = keys;
         this.holds = holds;
+        this.floor = floor;
         this.columnRepairs = columnRepairs;
         this.omissions = set.omissions();
         set.plan().captured().forEach(table -> byTag.put(table.tag(), table));
@@ -145,8 +150,12 @@ final class SetRelay {
     /** Without a transaction, an idle relay costs the database two statements. */
     boolean isIdle() throws SQLException {
         return omissions.equals(set.omissions())
-                && database.autoCommit(session -> changes.isEmpty(session)
+                && database.autoCommit(session -> !hasChanges(session)
                         && set.plan().positions().highest(session).equals(markerPosition()));
+    }
+
+    private boolean hasChanges(Session session) throws SQLException {
+        return floor.poll(session, changes.table(), Holds.Filter.ALL);
     }
 
     /** Returns whether the latest pass has left a backlog to the process that is moving it. */
@@ -219,9 +228,9 @@ final class SetRelay {
             }
             Ticker limit = new Ticker(SNAPSHOT_MAX);
             limit.restart();
-            long after = Long.MIN_VALUE;
+            long start = floor.start(snapshot, changes.table());
             while (true) {
-                List<SetChanges.ChangeRecord> page = changes.after(snapshot, after, held.keySet(), PAGE_RECORDS_MAX);
+                List<SetChanges.ChangeRecord> page = changes.from(snapshot, start, held.keySet(), PAGE_RECORDS_MAX);
                 isComplete = page.size() < PAGE_RECORDS_MAX;
                 if (!isComplete
                         && revision != set.chain().appendedRevision()
@@ -238,7 +247,7 @@ final class SetRelay {
                     return this;
                 }
                 commitEarly();
-                after = page.get(page.size() - 1).id().id();
+                start = page.get(page.size() - 1).id().id() + 1;
             }
         }
 
@@ -249,7 +258,7 @@ final class SetRelay {
                     && revision == markerRevision
                     && bookmark.repairsDue() == 0
                     && omissions.equals(set.omissions())
-                    && changes.isEmpty(snapshot);
+                    && !hasChanges(snapshot);
         }
 
         private void load(List<SetChanges.ChangeRecord> page) throws SQLException {

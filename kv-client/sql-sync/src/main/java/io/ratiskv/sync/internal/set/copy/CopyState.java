@@ -10,6 +10,7 @@ import io.ratiskv.sync.internal.sql.Session;
 import io.ratiskv.sync.internal.sql.SetDialect;
 import io.ratiskv.sync.internal.sql.TableName;
 import io.ratiskv.sync.internal.state.CreationPolicy;
+import io.ratiskv.sync.internal.state.JobRow;
 import io.ratiskv.sync.internal.state.OwnTables;
 import java.sql.SQLException;
 import java.sql.SQLTransientConnectionException;
@@ -107,16 +108,17 @@ public record CopyState(TableName table, String job) {
     }
 
     public void move(Session session, Marker marker, String definition) throws SQLException {
-        session.update(
-                "UPDATE " + session.name(table) + " SET source = ?, number = ?, revision = ?, consistent_us = ?,"
-                        + " definition = ?, problem = '', moved_us = "
-                        + session.dialect().nowMicros() + " WHERE name = ?",
-                marker.position().source(),
-                marker.position().number(),
-                marker.revision(),
-                marker.timeMicros(),
-                definition,
-                job);
+        new JobRow(table, job)
+                .update(
+                        session,
+                        "source = ?, number = ?, revision = ?, consistent_us = ?, definition = ?, problem = '', moved_us = "
+                                + session.dialect().nowMicros(),
+                        "TRUE",
+                        marker.position().source(),
+                        marker.position().number(),
+                        marker.revision(),
+                        marker.timeMicros(),
+                        definition);
     }
 
     public void report(Session session, String problem) throws SQLException {
@@ -130,20 +132,21 @@ public record CopyState(TableName table, String job) {
     }
 
     private Optional<Row> select(Session session, String suffix) throws SQLException {
-        return session.first(
-                "SELECT identity, source, number, revision, consistent_us, definition, problem, "
-                        + session.dialect().nowMicros() + " - moved_us FROM " + session.name(table) + " WHERE name = ?"
-                        + suffix,
-                row -> new Row(
-                        row.getString(1),
-                        row.getString(2),
-                        row.getLong(3),
-                        row.getLong(4),
-                        row.getLong(5),
-                        row.getString(6),
-                        row.getString(7),
-                        Duration.ofMillis(Math.max(0, row.getLong(8)) / 1000)),
-                job);
+        return new JobRow(table, job)
+                .select(
+                        session,
+                        "identity, source, number, revision, consistent_us, definition, problem, "
+                                + session.dialect().nowMicros() + " - moved_us",
+                        suffix,
+                        row -> new Row(
+                                row.getString(1),
+                                row.getString(2),
+                                row.getLong(3),
+                                row.getLong(4),
+                                row.getLong(5),
+                                row.getString(6),
+                                row.getString(7),
+                                Duration.ofMillis(Math.max(0, row.getLong(8)) / 1000)));
     }
 
     private SQLException deleted() {

@@ -10,6 +10,7 @@ import io.ratiskv.sync.internal.set.copy.CopiedTable;
 import io.ratiskv.sync.internal.sql.Column;
 import io.ratiskv.sync.internal.sql.Dialect;
 import io.ratiskv.sync.internal.sql.Session;
+import io.ratiskv.sync.internal.sql.SetDialect;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -130,29 +131,27 @@ record RowEdit(
                 + before.values().stream().mapToLong(String::length).sum();
     }
 
-    /** Runs edits of one table and type, each with a statement of its own. */
+    /** Runs edits of one table and type. */
     static void run(Session session, List<RowEdit> edits) throws SQLException {
         CopiedTable table = edits.get(0).table();
-        Dialect dialect = session.dialect();
-        String name = session.name(table.name());
-        String where = assignments(dialect, table.key(), " WHERE ", " AND ");
-        Type type = edits.get(0).type();
-        String sql = switch (type) {
-            case DELETE -> "DELETE FROM " + name + where;
-            case UPDATE, UNIQUE_UPDATE ->
-                "UPDATE " + name + assignments(dialect, table.otherColumns(), " SET ", ", ") + where;
-            case INSERT -> dialect.insert(table.name(), table.columns());
-        };
-        List<List<Object>> parameters = new ArrayList<>();
-        for (RowEdit edit : edits) {
-            List<Object> row = new ArrayList<>(edit.values());
-            if (type == Type.UPDATE || type == Type.UNIQUE_UPDATE) {
-                Collections.rotate(row, -table.key().size());
-            }
-            parameters.add(row);
-        }
         try {
-            session.batch(sql, parameters);
+            switch (edits.get(0).type()) {
+                case DELETE -> {
+                    List<Object> keys = new ArrayList<>();
+                    String where = table.rows()
+                            .matching(edits.stream().map(RowEdit::key).toList(), keys);
+                    session.update("DELETE FROM " + session.name(table.name()) + " WHERE " + where, keys.toArray());
+                }
+                case UPDATE, UNIQUE_UPDATE -> update(session, table, edits);
+                case INSERT ->
+                    session.insert(
+                            table.name(),
+                            table.columns(),
+                            edits.stream()
+                                    .map(edit -> List.<Object>copyOf(edit.values()))
+                                    .toList(),
+                            "");
+            }
         } catch (SQLException e) {
             // MySQL's messages name only the column.
             throw Dialect.isDataError(e)
@@ -162,10 +161,49 @@ record RowEdit(
         }
     }
 
-    private static String assignments(Dialect dialect, List<Column> columns, String start, String separator) {
+    /** On MySQL and MariaDB, one statement updates many rows, and selects each value by the row's key. */
+    private static void update(Session session, CopiedTable table, List<RowEdit> edits) throws SQLException {
+        Dialect dialect = session.dialect();
+        String update = "UPDATE " + session.name(table.name()) + " SET ";
+        String isRow = assignments(dialect, table.key(), " AND ");
+        int keys = table.key().size();
+        List<List<Object>> rows = new ArrayList<>();
+        if (SetDialect.of(dialect).isPostgres()) {
+            edits.forEach(edit -> rows.add(new ArrayList<>(edit.values())));
+            rows.forEach(row -> Collections.rotate(row, -keys));
+            session.batch(update + assignments(dialect, table.otherColumns(), ", ") + " WHERE " + isRow, rows);
+            return;
+        }
+        for (RowEdit edit : edits) {
+            // The key and the value for each column.
+            List<Object> row = new ArrayList<>();
+            for (Session.Value value : edit.values().subList(keys, edit.values().size())) {
+                row.addAll(edit.values().subList(0, keys));
+                row.add(value);
+            }
+            rows.add(row);
+        }
+        for (List<List<Object>> part : Session.statements(rows)) {
+            List<String> cases = new ArrayList<>();
+            List<Object> parameters = new ArrayList<>();
+            for (Column column : table.otherColumns()) {
+                int first = cases.size() * (keys + 1);
+                part.forEach(row -> parameters.addAll(row.subList(first, first + keys + 1)));
+                cases.add(dialect.quote(column.name()) + " = CASE" + (" WHEN " + isRow + " THEN ?").repeat(part.size())
+                        + " END");
+            }
+            part.forEach(row -> parameters.addAll(row.subList(0, keys)));
+            session.update(
+                    update + String.join(", ", cases) + " WHERE "
+                            + String.join(" OR ", Collections.nCopies(part.size(), isRow)),
+                    parameters.toArray());
+        }
+    }
+
+    private static String assignments(Dialect dialect, List<Column> columns, String separator) {
         return columns.stream()
                 .map(column -> dialect.quote(column.name()) + " = ?")
-                .collect(Collectors.joining(separator, start, ""));
+                .collect(Collectors.joining(separator));
     }
 
     /** Groups edits by their table and type. */
