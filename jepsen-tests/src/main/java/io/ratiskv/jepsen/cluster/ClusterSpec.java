@@ -39,6 +39,7 @@ public final class ClusterSpec {
     String mainClass = ServerCommand.SERVER_MAIN;
     ShippedPrograms programs = ShippedPrograms.WITH_TEST_CLASSES;
     Path root = RUNS;
+    ProcessEnvironment environment = ProcessEnvironment.HERE;
     final List<String> jvmFlags = new ArrayList<>(List.of(
             // A member does not start if its heap is too small for its limits. The defaults need about 400 MiB.
             "-Xmx448m",
@@ -234,6 +235,12 @@ public final class ClusterSpec {
         programs = shipped;
         jvmFlags.clear();
         jvmFlags.addAll(shipped.memberFlags(heap));
+        return this;
+    }
+
+    /** Gives each member its own share of the processors, instead of one for all members and this JVM. */
+    public ClusterSpec ownSessions() {
+        environment = ProcessEnvironment.OWN_SESSION;
         return this;
     }
 

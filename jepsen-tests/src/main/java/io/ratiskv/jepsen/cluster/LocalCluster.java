@@ -129,7 +129,7 @@ public final class LocalCluster implements AutoCloseable {
             Path home = directory.resolve(id);
             Path data = spec.dataDirectories.getOrDefault(id, home.resolve("data"));
             ProcessEnvironment place = hosts == null
-                    ? ProcessEnvironment.HERE
+                    ? spec.environment
                     : ProcessEnvironment.inNamespace(hosts.all().get(i).namespace());
             ClockFault clock = spec.clockFaults ? new ClockFault(home.resolve("clock-control")) : null;
             DiskFault disk = spec.diskFaults ? new DiskFault(home, data) : null;

@@ -1,5 +1,6 @@
 package io.ratiskv.jepsen.cluster;
 
+import io.ratiskv.protocol.platform.Platform;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -15,6 +16,9 @@ import java.util.Map;
 record ProcessEnvironment(List<String> prefix, Map<String, String> environment) {
     /** The environment of this JVM, unchanged. */
     static final ProcessEnvironment HERE = new ProcessEnvironment(List.of(), Map.of());
+
+    /** In a session of its own, to which Linux gives a share of the processors, as it does to each database session. */
+    static final ProcessEnvironment OWN_SESSION = new ProcessEnvironment(Platform.CURRENT.detach(), Map.of());
 
     ProcessEnvironment {
         prefix = List.copyOf(prefix);

@@ -66,6 +66,11 @@ public final class ServerProcess implements AutoCloseable {
         LiveProcesses.endLeftOver(pidFile());
     }
 
+    /** Returns a process that gets its own share of the processors. */
+    public static ServerProcess inOwnSession(String name, Path directory) {
+        return new ServerProcess(name, directory, ProcessEnvironment.OWN_SESSION);
+    }
+
     /** Ends what a run that was itself killed has left running in this directory. */
     public static void endLeftOver(Path directory) {
         LiveProcesses.endLeftOver(directory.resolve("pid"));

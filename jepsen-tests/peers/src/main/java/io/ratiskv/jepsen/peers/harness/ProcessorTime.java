@@ -5,6 +5,8 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.stream.Stream;
 
 /**
@@ -36,13 +38,22 @@ public record ProcessorTime(double busySeconds, double allSeconds, double ownSec
 
     /** Returns the CPU time of a process, without that of its running JIT compiler threads. */
     public static double secondsWithoutCompilers(long pid) throws IOException {
-        Path process = Path.of("/proc", Long.toString(pid));
-        double seconds = secondsIn(Files.readString(process.resolve("stat")));
-        try (DirectoryStream<Path> threads = Files.newDirectoryStream(process.resolve("task"))) {
+        return secondsIn(Files.readString(Path.of("/proc", Long.toString(pid), "stat")))
+                - compilerSeconds(pid).values().stream()
+                        .mapToDouble(Double::doubleValue)
+                        .sum();
+    }
+
+    /** Returns the CPU time of each running JIT compiler thread of a process, by its id. */
+    static Map<Long, Double> compilerSeconds(long pid) throws IOException {
+        Map<Long, Double> seconds = new HashMap<>();
+        try (DirectoryStream<Path> threads = Files.newDirectoryStream(Path.of("/proc", Long.toString(pid), "task"))) {
             for (Path thread : threads) {
                 try {
                     String stat = Files.readString(thread.resolve("stat"));
-                    seconds -= stat.contains(" CompilerThre)") ? secondsIn(stat) : 0;
+                    if (stat.contains(" CompilerThre)")) {
+                        seconds.put(Long.valueOf(stat.substring(0, stat.indexOf(' '))), secondsIn(stat));
+                    }
                 } catch (IOException e) {
                     if (Files.exists(thread)) { // Otherwise the thread has ended since it was listed.
                         throw e;

@@ -1,8 +1,10 @@
 package io.ratiskv.jepsen.peers.outbox;
 
 import io.ratiskv.client.KvClient;
+import io.ratiskv.jepsen.cluster.ClusterSpec;
 import io.ratiskv.jepsen.peers.harness.BenchCluster;
 import io.ratiskv.jepsen.peers.harness.ClusterBenchmark;
+import io.ratiskv.jepsen.peers.harness.Compilers;
 import io.ratiskv.jepsen.peers.harness.Machine;
 import io.ratiskv.jepsen.peers.harness.ProcessorTime;
 import io.ratiskv.jepsen.peers.harness.Timing;
@@ -18,7 +20,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import java.util.function.UnaryOperator;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -31,9 +32,10 @@ import picocli.CommandLine.Option;
         header = "Compares the outbox with the database's limit and with transaction-outbox.",
         description = {
             "Writers update a row and send a message in each transaction. Rounds alternate between an outbox table"
-                    + " without a relay (the limit), the outbox of ratis-kv, and gruelbox transaction-outbox, and count"
+                    + " without a relay (the limit), the outbox of ratis-kv without and with keep-relayed, and"
+                    + " gruelbox transaction-outbox, and count"
                     + " the messages that arrive in the queue. Then measures the latency from commit to handler, and a"
-                    + " relay's rate and memory with a large backlog. Takes about 20 minutes.",
+                    + " relay's rate and memory with a large backlog. Takes about 30 minutes.",
             ""
         })
 public final class OutboxCommand extends ClusterBenchmark {
@@ -42,15 +44,13 @@ public final class OutboxCommand extends ClusterBenchmark {
 
     private static final int GRUELBOX_THREADS_MAX = 40;
 
-    /** After the first database, most of the code is compiled, and the warm-up is divided by this number. */
-    private static final int LATER_WARM_UP_SHARE = 4;
-
     /** Transactions per second in the unmeasured run before the latency measurements. */
     private static final int LATENCY_WARM_UP_RATE = 200;
 
     private enum Variant {
         LIMIT(ThroughputComparison.LIMIT),
         OURS("ours"),
+        OURS_KEEPING("ours, keep-relayed"),
         OURS_WAKING("ours, wake"),
         GRUELBOX("gruelbox");
 
@@ -61,7 +61,8 @@ public final class OutboxCommand extends ClusterBenchmark {
         }
     }
 
-    private static final List<Variant> THROUGHPUT_VARIANTS = List.of(Variant.LIMIT, Variant.OURS, Variant.GRUELBOX);
+    private static final List<Variant> THROUGHPUT_VARIANTS =
+            List.of(Variant.LIMIT, Variant.OURS, Variant.OURS_KEEPING, Variant.GRUELBOX);
     private static final List<Variant> LATENCY_VARIANTS = List.of(Variant.OURS, Variant.OURS_WAKING, Variant.GRUELBOX);
 
     @Option(
@@ -112,15 +113,14 @@ public final class OutboxCommand extends ClusterBenchmark {
     protected List<Table> measure() throws Exception {
         // A writer that sends for transaction-outbox holds two connections, and a relay borrows up to three.
         int connections = 2 * writers + gruelboxThreads + 3;
-        Duration warmUp = timing().warmUp();
-        try (BenchCluster cluster = start("outbox", defaultSize(), UnaryOperator.identity());
+        try (BenchCluster cluster = start("outbox", defaultSize(), ClusterSpec::ownSessions);
                 KvClient store = KvClient.builder()
                         .endpoints(cluster.cluster().endpoints().split(",", -1))
                         .build()) {
             for (AccountDatabase.Engine engine : engines.stream().distinct().toList()) {
                 progress("Starting " + engine + " and warming up.");
                 try (AccountDatabase database = AccountDatabase.start(engine, connections)) {
-                    compareThroughput(database, store, warmUp);
+                    compareThroughput(database, store, timing().warmUp());
                     compareLatency(database, store);
                     Duration duration = timing().measured();
                     drain.add(logged(
@@ -128,7 +128,6 @@ public final class OutboxCommand extends ClusterBenchmark {
                                     .labeled(ThroughputComparison.DATABASE, engine)));
                 }
                 save(tables());
-                warmUp = timing().warmUp().dividedBy(LATER_WARM_UP_SHARE);
             }
         }
         return tables();
@@ -157,7 +156,9 @@ public final class OutboxCommand extends ClusterBenchmark {
     private void compareThroughput(AccountDatabase database, KvClient store, Duration warmUp) throws Exception {
         List<Variant> order = new ArrayList<>(THROUGHPUT_VARIANTS);
         for (Variant variant : order) {
-            write(variant, database, store, Duration.ZERO, warmUp.dividedBy(order.size()));
+            Compilers.warmUp(
+                    warmUp.dividedBy(order.size()),
+                    duration -> write(variant, database, store, Duration.ZERO, duration));
         }
         for (int round = 1; round <= roundCount(); round++) {
             for (Variant variant : order) {
@@ -232,6 +233,15 @@ public final class OutboxCommand extends ClusterBenchmark {
                         database.pool(),
                         Outbox.of(store, database.engine().toString(), database.pool()),
                         variant == Variant.OURS_WAKING);
+            case OURS_KEEPING ->
+                new RatisKvSender(
+                        database.pool(),
+                        Outbox.of(
+                                store,
+                                OutboxTable.of(database.engine() + "-kept", database.pool())
+                                        .table("kept")
+                                        .keepRelayed(Duration.ofDays(1))),
+                        false);
             case GRUELBOX -> new GruelboxSender(database, store.queues(), gruelboxThreads);
         };
     }

@@ -1,5 +1,6 @@
 package io.ratiskv.jepsen.peers.transfer;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -14,7 +15,7 @@ import java.util.concurrent.atomic.AtomicReference;
  * {@link TransferResult} for it, then continues at the highest concurrency until it is killed.
  *
  * <p>The arguments are: {@code ours} or {@code narayana}; the cluster's endpoints, or Narayana's log directory; the
- * URLs of both databases; the seconds of warm-up; the seconds of each measurement; and the comma-separated
+ * URLs of both databases; the file whose creation ends the warm-up; the seconds of each measurement; and the comma-separated
  * concurrencies. With a concurrency of 0, the process only recovers the transactions of its predecessor.
  */
 public final class TransferProcess {
@@ -25,8 +26,8 @@ public final class TransferProcess {
 
     private static final int AMOUNT = 1;
 
-    /** Printed when the warm-up has finished. */
-    static final String WARM = "warm";
+    /** Printed when the transfers begin. */
+    static final String READY = "ready";
 
     private TransferProcess() {}
 
@@ -37,12 +38,13 @@ public final class TransferProcess {
         TransferManager manager = arguments[0].equals(TransfersCommand.OURS)
                 ? new RatisKvTransfers(arguments[1], arguments[2], arguments[3], most)
                 : new NarayanaTransfers(Path.of(arguments[1]), arguments[2], arguments[3], most);
-        System.out.println("ready");
+        System.out.println(READY);
         long nanos = TimeUnit.SECONDS.toNanos(Long.parseLong(arguments[5]));
         if (most > 0) {
             // Warm up at the highest concurrency, so that JIT compilation finishes early.
-            run(manager, most, TimeUnit.SECONDS.toNanos(Long.parseLong(arguments[4])));
-            System.out.println(WARM);
+            while (Files.notExists(Path.of(arguments[4]))) {
+                run(manager, most, TimeUnit.SECONDS.toNanos(1));
+            }
             for (int threads : outstanding) {
                 run(manager, threads, nanos / SETTLE_SHARE);
                 System.out.println(run(manager, threads, nanos));

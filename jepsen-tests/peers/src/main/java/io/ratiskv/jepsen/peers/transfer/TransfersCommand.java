@@ -7,6 +7,7 @@ import io.ratiskv.jepsen.cluster.Poll;
 import io.ratiskv.jepsen.cluster.ServerCommand;
 import io.ratiskv.jepsen.cluster.ServerProcess;
 import io.ratiskv.jepsen.peers.harness.Benchmark;
+import io.ratiskv.jepsen.peers.harness.Compilers;
 import io.ratiskv.jepsen.peers.harness.Machine;
 import io.ratiskv.jepsen.peers.harness.ProcessorTime;
 import io.ratiskv.jepsen.peers.report.Metric;
@@ -54,7 +55,9 @@ public final class TransfersCommand extends Benchmark {
     @Option(
             names = "--warm-up",
             paramLabel = "SECONDS",
-            description = "Duration of the load before the first measurement. JIT compilation takes a minute or two.")
+            description =
+                    "Least duration of the load before the first measurement. From 10 s on, it continues until the"
+                            + " JIT compilers are idle.")
     private int warmUpSeconds = 90;
 
     @Option(names = "--seconds", paramLabel = "SECONDS", description = "Duration of each measurement.")
@@ -117,8 +120,10 @@ public final class TransfersCommand extends Benchmark {
         for (String manager : managers) {
             if (manager.equals(OURS)) {
                 // Members use CPU time even when they are idle, so they do not run beside the other manager.
-                try (LocalCluster cluster = LocalCluster.start(
-                        ClusterSpec.named("transfers").root(directory()).productionJvm(MEMBER_HEAP))) {
+                try (LocalCluster cluster = LocalCluster.start(ClusterSpec.named("transfers")
+                        .root(directory())
+                        .productionJvm(MEMBER_HEAP)
+                        .ownSessions())) {
                     measure(manager, cluster.endpoints(), cluster.directory());
                 }
             } else {
@@ -139,8 +144,9 @@ public final class TransfersCommand extends Benchmark {
     private void measure(String manager, String members, Path directory) throws Exception {
         try (TransferDatabase first = TransferDatabase.start(kind);
                 TransferDatabase second = TransferDatabase.start(kind);
-                ServerProcess process = new ServerProcess(manager, directory.resolve(manager));
-                ServerProcess successor = new ServerProcess(manager, directory.resolve(manager + "-successor"))) {
+                ServerProcess process = ServerProcess.inOwnSession(manager, directory.resolve(manager));
+                ServerProcess successor =
+                        ServerProcess.inOwnSession(manager, directory.resolve(manager + "-successor"))) {
             long before = first.total() + second.total();
             start(
                     process,
@@ -177,15 +183,17 @@ public final class TransfersCommand extends Benchmark {
         }
     }
 
-    private void awaitResults(String manager, ServerProcess process) throws IOException {
+    private void awaitResults(String manager, ServerProcess process) throws Exception {
         Poll.until(
-                manager + " to warm up",
-                START_TIMEOUT.plusSeconds(warmUpSeconds),
+                manager + " to start",
+                START_TIMEOUT,
                 () -> requireAlive(process)
                         .log()
                         .lines()
-                        .filter(TransferProcess.WARM::equals)
+                        .filter(TransferProcess.READY::equals)
                         .findFirst());
+        Compilers.warmUp(Duration.ofSeconds(warmUpSeconds), duration -> TimeUnit.NANOSECONDS.sleep(duration.toNanos()));
+        Files.createFile(warmFile(process));
         ProcessorTime warm = ProcessorTime.now();
         List<TransferResult> results = Poll.until(
                 manager + " to be measured",
@@ -214,6 +222,7 @@ public final class TransfersCommand extends Benchmark {
             String numbers)
             throws IOException {
         Files.createDirectories(log(process));
+        Files.deleteIfExists(warmFile(process));
         process.start(new ServerCommand(
                 TransferProcess.class.getName(),
                 List.of("-Xmx512m", "-XX:+UseSerialGC"),
@@ -222,10 +231,14 @@ public final class TransfersCommand extends Benchmark {
                         members.isEmpty() ? log(process).toString() : members,
                         first.url(),
                         second.url(),
-                        Integer.toString(warmUpSeconds),
+                        warmFile(process).toString(),
                         Integer.toString(seconds),
                         numbers),
                 ServerCommand.ownClassPath()));
+    }
+
+    private static Path warmFile(ServerProcess process) {
+        return process.directory().resolve("warm").toAbsolutePath();
     }
 
     private static Path log(ServerProcess process) {
