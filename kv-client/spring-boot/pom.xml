@@ -19,6 +19,7 @@
         <spring-boot.version>3.5.16</spring-boot.version>
         <spring-boot-4.version>4.2.0</spring-boot-4.version>
         <spring-framework.version>6.2.19</spring-framework.version>
+        <spring-cloud.version>4.3.0</spring-cloud.version>
         <reactor.version>3.7.19</reactor.version>
         <spring-integration.version>6.5.10</spring-integration.version>
         <slf4j.version>2.0.18</slf4j.version>
@@ -71,6 +72,33 @@
             <groupId>org.springframework</groupId>
             <artifactId>spring-webflux</artifactId>
             <version>${spring-framework.version}</version>
+            <optional>true</optional>
+            <exclusions>
+                <exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion>
+            </exclusions>
+        </dependency>
+        <dependency>
+            <groupId>org.springframework.cloud</groupId>
+            <artifactId>spring-cloud-commons</artifactId>
+            <version>${spring-cloud.version}</version>
+            <optional>true</optional>
+            <exclusions>
+                <exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion>
+            </exclusions>
+        </dependency>
+        <dependency>
+            <groupId>org.springframework.cloud</groupId>
+            <artifactId>spring-cloud-context</artifactId>
+            <version>${spring-cloud.version}</version>
+            <optional>true</optional>
+            <exclusions>
+                <exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion>
+            </exclusions>
+        </dependency>
+        <dependency>
+            <groupId>org.springframework.cloud</groupId>
+            <artifactId>spring-cloud-loadbalancer</artifactId>
+            <version>${spring-cloud.version}</version>
             <optional>true</optional>
             <exclusions>
                 <exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion>

@@ -517,19 +517,12 @@ class ConfigIT extends SharedCluster {
         await().untilAsserted(() -> assertThat(health()).contains("rejected=", reason));
     }
 
-    /** Boot 3 and Boot 4 have the interface in different packages. */
     private ConfigurableApplicationContext application() {
         return requireNonNull(application, "the test has started no application");
     }
 
     private String health() {
-        Object indicator = application().getBean("ratisKvConfigHealthIndicator");
-        try {
-            return String.valueOf(
-                    indicator.getClass().getInterfaces()[0].getMethod("health").invoke(indicator));
-        } catch (ReflectiveOperationException e) {
-            throw new LinkageError("not a health indicator", e);
-        }
+        return Healths.of(application(), "ratisKvConfigHealthIndicator");
     }
 
     private double gauge(String name) {

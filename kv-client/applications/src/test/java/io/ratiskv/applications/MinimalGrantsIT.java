@@ -1,5 +1,9 @@
 package io.ratiskv.applications;
 
+import org.springframework.cloud.client.discovery.DiscoveryClient;
+import org.springframework.boot.availability.ReadinessState;
+import org.springframework.boot.availability.AvailabilityChangeEvent;
+import io.ratiskv.spring.KvDiscoveryAutoConfiguration;
 import static io.ratiskv.applications.StarterIT.healthOf;
 import static io.ratiskv.client.Grant.Verb.MANAGE;
 import static io.ratiskv.client.Grant.Verb.READ;
@@ -94,6 +98,8 @@ class MinimalGrantsIT {
                 grant(SEND, "invoices"),
                 grant(READ, "cache/"),
                 grant(WRITE, "cache/"),
+                grant(READ, "services/"),
+                grant(WRITE, "services/shop/"),
                 grant(READ, "locks/"),
                 grant(WRITE, "locks/"));
 
@@ -102,11 +108,17 @@ class MinimalGrantsIT {
                 .withBean(Binding.class, () -> new Binding("events", "orders", Binding.ALL))
                 .withPropertyValues(
                         "queue=orders",
+                        "ratis-kv.discovery.enabled=true",
+                        "ratis-kv.discovery.service=shop",
+                        "ratis-kv.discovery.port=8080",
+                        "ratis-kv.discovery.shutdown-delay=0",
                         "ratis-kv.queues.orders.declare=true",
                         "ratis-kv.queues.invoices.declare=true",
                         "ratis-kv.cache.prefix=cache/",
                         "ratis-kv.cache.timeout=60s")
                 .run(context -> {
+                    AvailabilityChangeEvent.publish(context.getSourceApplicationContext(), ReadinessState.ACCEPTING_TRAFFIC);
+                    await().until(() -> context.getBean(DiscoveryClient.class).getServices().contains("shop"));
                     admin.queues().send(Message.to("orders").body("book"));
                     assertThat(context.getBean(Shipping.class).received).succeedsWithin(TIMEOUT);
                     context.getBean(KvTemplate.class).send("invoices", "book");
@@ -190,7 +202,7 @@ class MinimalGrantsIT {
 
     private static ApplicationContextRunner application(String user) {
         return new ApplicationContextRunner()
-                .withConfiguration(AutoConfigurations.of(KvAutoConfiguration.class, KvLocksAutoConfiguration.class))
+                .withConfiguration(AutoConfigurations.of(KvAutoConfiguration.class, KvLocksAutoConfiguration.class, KvDiscoveryAutoConfiguration.class))
                 .withPropertyValues(
                         "ratis-kv.user=" + user,
                         "ratis-kv.password=" + PASSWORD,

@@ -69,6 +69,8 @@ class OptionalLibrariesIT extends SharedCluster {
     @ParameterizedTest
     @CsvSource({
         SPRING + "jakarta.transaction. org.apache.ibatis., ratis-kv.transactions.group=test",
+        "org.springframework.cloud. reactor., ratis-kv.cache.prefix=cache/",
+        "org.springframework.cloud.loadbalancer. reactor. org.springframework.web.reactive., ratis-kv.discovery.enabled=true",
         "jakarta.transaction., ratis-kv.transactions.group=test",
         "io.micrometer.core. org.springframework.boot.actuate. org.springframework.boot.health.,"
                 + " ratis-kv.cache.prefix=cache/",
@@ -87,7 +89,7 @@ class OptionalLibrariesIT extends SharedCluster {
             Object starter =
                     loader.loadClass(Starter.class.getName()).getConstructor().newInstance();
             ((Consumer<String[]>) starter).accept(new String[] {
-                "ratis-kv.endpoints=" + String.join(",", cluster.endpoints()), property
+                "ratis-kv.endpoints=" + String.join(",", cluster.endpoints()), "spring.application.name=shop", property
             });
         } finally {
             Thread.currentThread().setContextClassLoader(before);

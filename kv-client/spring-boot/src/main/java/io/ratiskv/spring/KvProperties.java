@@ -37,6 +37,8 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param defaults the release whose defaults apply, such as {@code 0.5}, or null for the earlier ones
  * @param passwordFile a file with the password of {@code user}, which is read for each login, or null
  * @param tokenFile a file with a signed token (JWT), in place of {@code user}, or null
+ * @param consulFormat the layout of imported keys if they come from Spring Cloud Consul, or null
+ * @param discovery the properties {@code ratis-kv.discovery.*}
  */
 @ConfigurationProperties(prefix = "ratis-kv", ignoreUnknownFields = false)
 public record KvProperties(
@@ -63,10 +65,67 @@ public record KvProperties(
         @DefaultValue KvSyncProperties sync,
         @Nullable String defaults,
         @Nullable Path passwordFile,
-        @Nullable Path tokenFile) {
+        @Nullable Path tokenFile,
+        @Nullable ConsulFormat consulFormat,
+        @DefaultValue Discovery discovery) {
     /** The constructor that Spring uses to bind the properties. */
     @ConstructorBinding
     public KvProperties {}
+
+    /** Uses no service discovery. */
+    public KvProperties(
+            List<String> endpoints,
+            @Nullable String name,
+            @Nullable String clusterId,
+            @Nullable String identity,
+            Duration deadline,
+            @Nullable Path certificates,
+            @Nullable Path authorities,
+            @Nullable String sslBundle,
+            @Nullable String user,
+            @Nullable String password,
+            Unreachable ifUnreachable,
+            Listeners listeners,
+            Cache cache,
+            Locks locks,
+            Transactions transactions,
+            Sagas sagas,
+            Map<String, KvQueueProperties> queues,
+            Declarations declarations,
+            @Nullable Boolean required,
+            Outbox outbox,
+            KvSyncProperties sync,
+            @Nullable String defaults,
+            @Nullable Path passwordFile,
+            @Nullable Path tokenFile) {
+        this(
+                endpoints,
+                name,
+                clusterId,
+                identity,
+                deadline,
+                certificates,
+                authorities,
+                sslBundle,
+                user,
+                password,
+                ifUnreachable,
+                listeners,
+                cache,
+                locks,
+                transactions,
+                sagas,
+                queues,
+                declarations,
+                required,
+                outbox,
+                sync,
+                defaults,
+                passwordFile,
+                tokenFile,
+                null,
+                Discovery.DISABLED);
+    }
 
     /** Uses no token. */
     public KvProperties(
@@ -212,10 +271,62 @@ public record KvProperties(
 
     /**
      * Returns whether the health status is DOWN while the cluster does not respond. Unless {@code required} is set,
-     * this is false for an application with an outbox or sync jobs, which are designed to work through an outage.
+     * this is false for an application with an outbox, sync jobs or service discovery, which are designed to work
+     * through an outage.
      */
     public boolean requiresCluster() {
-        return required != null ? required : outbox.name() == null && !sync.runsJobs();
+        return required != null ? required : outbox.name() == null && !sync.runsJobs() && !discovery.enabled();
+    }
+
+    /** The values of {@code spring.cloud.consul.config.format} that an import can read. */
+    public enum ConsulFormat {
+        /** Each slash in a key stands for a dot. */
+        KEY_VALUE,
+        /** The key {@code data} has a YAML document. */
+        YAML,
+        /** The key {@code data} has a properties file. */
+        PROPERTIES
+    }
+
+    /**
+     * The properties of service discovery through Spring Cloud.
+     *
+     * @param enabled whether the application looks up services in the store
+     * @param registry the name of the registry, which is the prefix of its keys
+     * @param register whether the application also registers itself
+     * @param service the name of its service, or null for {@code spring.application.name}
+     * @param instanceId the name of this instance, or null for its host and port
+     * @param host the host that callers connect to, or null for an address of this machine
+     * @param port the port that callers connect to, or null for that of the web server
+     * @param secure whether callers use HTTPS, or null for the setting of the web server
+     * @param metadata what else the instance publishes
+     * @param timeToLive how long a crashed instance stays listed
+     * @param shutdownDelay how long the instance keeps serving after it has left the registry
+     */
+    public record Discovery(
+            @DefaultValue("false") boolean enabled,
+            @DefaultValue("services") String registry,
+            @DefaultValue("true") boolean register,
+            @Nullable String service,
+            @Nullable String instanceId,
+            @Nullable String host,
+            @Nullable Integer port,
+            @Nullable Boolean secure,
+            @DefaultValue Map<String, String> metadata,
+            @DefaultValue("10s") Duration timeToLive,
+            @DefaultValue("2s") Duration shutdownDelay) {
+        private static final Discovery DISABLED = new Discovery(
+                false,
+                "services",
+                true,
+                null,
+                null,
+                null,
+                null,
+                null,
+                Map.of(),
+                Duration.ofSeconds(10),
+                Duration.ofSeconds(2));
     }
 
     /**

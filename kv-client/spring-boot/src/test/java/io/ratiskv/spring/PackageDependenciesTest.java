@@ -35,6 +35,7 @@ final class PackageDependenciesTest {
     private static final Map<Class<?>, Set<String>> ENTRY_POINTS = Map.of(
             KvAutoConfiguration.class, Set.of("client", "listener", "monitoring", "support"),
             KvConfigAutoConfiguration.class, Set.of("config"),
+            KvDiscoveryAutoConfiguration.class, Set.of("discovery"),
             KvSyncAutoConfiguration.class, Set.of("sync"),
             KvTransactionsAutoConfiguration.class, Set.of("transaction"),
             KvTemplate.class, Set.of("support"),

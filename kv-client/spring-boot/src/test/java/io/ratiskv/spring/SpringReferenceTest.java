@@ -43,6 +43,10 @@ class SpringReferenceTest {
                     "ratis-kv\\.(cache|locks)\\..*",
                     "See [Cache, locks and scheduled jobs](../develop/spring-cache.md)."),
             new Section(
+                    "Service discovery",
+                    "ratis-kv\\.discovery\\..*",
+                    "See [Service discovery](../develop/spring-discovery.md)."),
+            new Section(
                     "Transactions and sagas",
                     "ratis-kv\\.(transactions|sagas)\\..*",
                     "See [Transactions](../develop/transactions.md) and [Sagas](../develop/sagas.md)."),

@@ -10,6 +10,7 @@ import io.ratiskv.client.Range;
 import io.ratiskv.client.WatchHandle;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 
@@ -64,10 +65,8 @@ public final class ServiceRegistry {
 
     /** Returns the current instances of a service, sorted by id. */
     public List<ServiceInstance> lookup(String service) {
-        return instances(
-                service,
-                db.range(Range.prefix(prefix(service)).consistency(Consistency.LINEARIZABLE))
-                        .entries());
+        return instances(db.range(Range.prefix(prefix(service)).consistency(Consistency.LINEARIZABLE))
+                .entries());
     }
 
     /**
@@ -75,12 +74,35 @@ public final class ServiceRegistry {
      * handle.
      */
     public WatchHandle subscribe(String service, Observer<List<ServiceInstance>> observer) {
-        return RangeMirror.open(
-                db,
-                KeyRange.prefix(prefix(service)),
-                "service " + service,
-                entries -> instances(service, entries),
-                observer);
+        return RangeMirror.open(db, KeyRange.prefix(prefix(service)), "service " + service, this::instances, observer);
+    }
+
+    /** Returns the services that have an instance, sorted by name. This needs to read the whole registry. */
+    public List<String> services() {
+        return instances(db.range(Range.prefix(name + "/").consistency(Consistency.LINEARIZABLE))
+                        .entries())
+                .stream()
+                .map(ServiceInstance::service)
+                .distinct()
+                .sorted()
+                .toList();
+    }
+
+    /** Like {@link #subscribe}, but for the instances of all services, with one watch. */
+    public WatchHandle subscribeToAll(Observer<List<ServiceInstance>> observer) {
+        return RangeMirror.open(db, KeyRange.prefix(name + "/"), "registry " + name, this::instances, observer);
+    }
+
+    private List<ServiceInstance> instances(Collection<KeyValue> entries) {
+        int skip = Bytes.of(name + "/").length();
+        List<ServiceInstance> instances = new ArrayList<>();
+        for (KeyValue entry : entries) {
+            String[] names = textFrom(entry.key(), skip).split("/", 2);
+            if (names.length == 2) {
+                instances.add(new ServiceInstance(names[0], names[1], entry.value(), entry.createRevision()));
+            }
+        }
+        return List.copyOf(instances);
     }
 
     private String prefix(String service) {
@@ -88,14 +110,6 @@ public final class ServiceRegistry {
             throw new InvalidArgumentException("service", "must not contain '/', is '" + service + "'");
         }
         return name + "/" + WaitQueue.checkedName(service) + "/";
-    }
-
-    private List<ServiceInstance> instances(String service, Collection<KeyValue> entries) {
-        int skip = Bytes.of(prefix(service)).length();
-        return entries.stream()
-                .map(entry -> new ServiceInstance(
-                        service, textFrom(entry.key(), skip), entry.value(), entry.createRevision()))
-                .toList();
     }
 
     private static String textFrom(Bytes key, int skip) {

@@ -40,6 +40,8 @@ class ServiceRegistryTest {
         Registration two = bobs.register("shop", "s2", "10.0.0.2:80");
         bobs.register("shops", "other", "x");
         assertThat(listed()).containsExactly("s1=10.0.0.1:80", "s2=10.0.0.2:80");
+        bob.put("services/stray", "x");
+        assertThat(bobs.services()).containsExactly("shop", "shops");
         one.update(Bytes.of("10.0.0.1:81"));
         two.close();
         assertThat(listed()).containsExactly("s1=10.0.0.1:81");

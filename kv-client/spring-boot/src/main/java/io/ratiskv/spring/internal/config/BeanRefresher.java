@@ -2,6 +2,7 @@ package io.ratiskv.spring.internal.config;
 
 import io.ratiskv.client.internal.support.ApplicationCode;
 import java.lang.reflect.Method;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -21,6 +22,7 @@ import org.springframework.boot.context.properties.source.ConfigurationPropertyN
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
+import reactor.core.publisher.Flux;
 
 /**
  * Changes the imported settings in two steps. {@link #check} does on copies what a restart would do, and changes
@@ -32,6 +34,10 @@ final class BeanRefresher {
     private static final Logger LOG = LoggerFactory.getLogger(BeanRefresher.class);
 
     private static final String REFRESH_SCOPE = "refresh";
+
+    private static final ConfigurationPropertyName GATEWAY = ConfigurationPropertyName.of("spring.cloud.gateway");
+    private static final String ROUTES = "routeDefinitionRouteLocator";
+    private static final Duration ROUTES_TIMEOUT = Duration.ofSeconds(30);
 
     /** These decide which sources and beans exist, so their effect cannot be checked in a running application. */
     private static final List<ConfigurationPropertyName> STARTUP_ONLY =
@@ -49,6 +55,7 @@ final class BeanRefresher {
     private final Map<String, Object> newest = new ConcurrentHashMap<>();
 
     private final Set<String> supplied = ConcurrentHashMap.newKeySet();
+    private final StartupValues startup = new StartupValues();
     private @Nullable ValueInjections values;
 
     /** @param held the properties that the bean still has */
@@ -70,6 +77,10 @@ final class BeanRefresher {
             this.after = after;
             this.beans = beans;
             this.logLevels = logLevels;
+        }
+
+        Map<String, Object> decrypted() {
+            return after.decrypted();
         }
     }
 
@@ -102,8 +113,8 @@ final class BeanRefresher {
     }
 
     private Checked examine(Map<String, Map<String, String>> imports, List<String> problems) {
-        EnvironmentSnapshot before = new EnvironmentSnapshot(context.getEnvironment(), Map.of());
-        EnvironmentSnapshot after = new EnvironmentSnapshot(context.getEnvironment(), imports);
+        EnvironmentSnapshot before = new EnvironmentSnapshot(context, Map.of());
+        EnvironmentSnapshot after = new EnvironmentSnapshot(context, imports);
         problems.addAll(values().problems(before, after));
         for (ConfigurationPropertyName prefix : STARTUP_ONLY) {
             EnvironmentSnapshot.differences(before.under(prefix), after.under(prefix))
@@ -118,7 +129,10 @@ final class BeanRefresher {
                 try {
                     affected.add(new Affected(bean, copies.create(bean)));
                 } catch (RuntimeException failure) {
-                    LOG.debug("Bean '{}' cannot be created with the changed settings", bean.name(), failure);
+                    LOG.debug(
+                            "Bean '{}' cannot be created with the changed settings",
+                            bean.name(),
+                            FailureDescriptions.withoutValues(failure));
                     if (canBeCopied(bean, before)) {
                         problems.add("bean '" + bean.name() + "': " + FailureDescriptions.describe(failure));
                     } else {
@@ -135,7 +149,10 @@ final class BeanRefresher {
         try (BeanCopies copies = new BeanCopies(context, current)) {
             return copies.create(bean).isPresent();
         } catch (RuntimeException failure) {
-            LOG.debug("Bean '{}' cannot be created a second time", bean.name(), failure);
+            LOG.debug(
+                    "Bean '{}' cannot be created a second time",
+                    bean.name(),
+                    FailureDescriptions.withoutValues(failure));
             return false;
         }
     }
@@ -157,6 +174,7 @@ final class BeanRefresher {
         change.logLevels.apply(context);
         refreshScope();
         Map<String, String> restartRequired = new TreeMap<>(values().outdated(change.before, change.after));
+        restartRequired.putAll(startup.outdated(change.before, change.after));
         outdated.forEach((bean, state) -> restartRequired.put(bean, state.reason()));
         restartRequired.keySet().removeAll(supplied);
         return restartRequired;
@@ -171,6 +189,7 @@ final class BeanRefresher {
         if (running == null) {
             return;
         }
+        startup.changed(bean, change.before);
         Outdated earlier = outdated.remove(bean.name());
         Map<ConfigurationPropertyName, String> held =
                 earlier == null ? change.before.under(bean.prefix()) : earlier.held();
@@ -187,7 +206,7 @@ final class BeanRefresher {
             try {
                 new BeanUpdate(bean, affected.copy().get(), changed, change.after.random()).applyTo(running);
             } catch (BeanUpdate.RestartRequiredException refused) {
-                LOG.debug("Bean '{}' cannot be updated", bean.name(), refused);
+                LOG.debug("Bean '{}' cannot be updated", bean.name(), FailureDescriptions.withoutValues(refused));
                 outdated.put(bean.name(), new Outdated(held, String.valueOf(refused.getMessage())));
             }
         } else if (!running.equals(affected.copy().get().instance())) {
@@ -213,7 +232,7 @@ final class BeanRefresher {
      *
      * @return why one of them cannot be created
      */
-    Optional<String> createScopedBeans() {
+    Optional<String> createScopedBeans(Checked change) {
         ConfigurableListableBeanFactory beans = context.getBeanFactory();
         if (beans.getRegisteredScope(REFRESH_SCOPE) == null) {
             return Optional.empty();
@@ -224,12 +243,26 @@ final class BeanRefresher {
                 try {
                     beans.getBean(name);
                 } catch (RuntimeException failure) {
-                    LOG.debug("Bean '{}' cannot be created", name, failure);
+                    LOG.debug("Bean '{}' cannot be created", name, FailureDescriptions.withoutValues(failure));
                     return Optional.of("bean '" + name + "': " + FailureDescriptions.describe(failure));
                 }
             }
         }
-        return Optional.empty();
+        return change.before.under(GATEWAY).equals(change.after.under(GATEWAY)) ? Optional.empty() : createRoutes();
+    }
+
+    /** Spring Cloud Gateway does not start with an invalid route, but at a refresh it keeps the old ones. */
+    private Optional<String> createRoutes() {
+        Object locator = context.containsBean(ROUTES) ? context.getBean(ROUTES) : null;
+        Method routes = locator == null ? null : ClassUtils.getMethodIfAvailable(locator.getClass(), "getRoutes");
+        try {
+            if (routes != null && ReflectionUtils.invokeMethod(routes, locator) instanceof Flux<?> all) {
+                all.blockLast(ROUTES_TIMEOUT);
+            }
+            return Optional.empty();
+        } catch (RuntimeException failure) {
+            return Optional.of("a route of the gateway is invalid: " + FailureDescriptions.describe(failure));
+        }
     }
 
     <T> Supplier<T> latest(Class<T> type) {

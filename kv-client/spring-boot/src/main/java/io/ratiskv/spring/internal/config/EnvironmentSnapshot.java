@@ -2,10 +2,10 @@ package io.ratiskv.spring.internal.config;
 
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.StreamSupport;
@@ -14,9 +14,9 @@ import org.springframework.boot.context.properties.source.ConfigurationPropertyN
 import org.springframework.boot.context.properties.source.ConfigurationPropertySource;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
 import org.springframework.boot.context.properties.source.IterableConfigurationPropertySource;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.env.AbstractEnvironment;
 import org.springframework.core.env.ConfigurableEnvironment;
-import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.env.MutablePropertySources;
 import org.springframework.core.env.PropertySource;
 
@@ -31,33 +31,54 @@ final class EnvironmentSnapshot {
 
     private final Map<ConfigurationPropertyName, String> effective = new HashMap<>();
 
-    /** @param imports the values by prefix; an import that is not named keeps its current values */
-    EnvironmentSnapshot(ConfigurableEnvironment application, Map<String, Map<String, String>> imports) {
-        environment = copy(application, imports);
-        repeatable = copy(application, imports);
+    /** The values of the imports, as they are stored, and with their precedence applied. */
+    private final Map<String, String> imported = new HashMap<>();
+
+    private final Map<String, Object> decrypted;
+
+    /**
+     * @param changes the values by prefix; an import that is not named keeps its current values
+     * @throws IllegalStateException if a value cannot be decrypted
+     */
+    EnvironmentSnapshot(ConfigurableApplicationContext context, Map<String, Map<String, String>> changes) {
+        ConfigurableEnvironment application = context.getEnvironment();
+        Map<String, Map<String, String>> imports = new HashMap<>(changes);
+        boolean hasSecrets = false;
+        for (KvPropertySource source : KvPropertySource.in(application)) {
+            Map<String, String> values = imports.computeIfAbsent(source.prefix(), prefix -> source.values());
+            values.forEach(imported::putIfAbsent);
+            hasSecrets |= values.values().stream().anyMatch(value -> value.startsWith(Decryption.MARKER));
+        }
+        Map<String, Object> current = Decryption.valuesIn(application.getPropertySources());
+        decrypted = changes.isEmpty() || (!hasSecrets && current.isEmpty())
+                ? current
+                : Decryption.repeat(context, copy(application, imports, current), imported.keySet());
+        environment = copy(application, imports, decrypted);
+        repeatable = copy(application, imports, decrypted);
         repeatable.getPropertySources().remove(RANDOM_SOURCE);
         List<ConfigurationPropertySource> sources = StreamSupport.stream(
                         ConfigurationPropertySources.get(repeatable).spliterator(), false)
                 .toList();
         for (ConfigurationPropertySource source : sources) {
             if (source instanceof IterableConfigurationPropertySource names) {
-                names.forEach(name -> effective.computeIfAbsent(name, absent -> effectiveValue(absent, sources)));
+                names.forEach(name -> effective.computeIfAbsent(name, absent -> readableValue(absent, sources)));
             }
         }
     }
 
     private static ConfigurableEnvironment copy(
-            ConfigurableEnvironment application, Map<String, Map<String, String>> imports) {
+            ConfigurableEnvironment application,
+            Map<String, Map<String, String>> imports,
+            Map<String, Object> decrypted) {
         MutablePropertySources sources = new MutablePropertySources();
         for (PropertySource<?> source : application.getPropertySources()) {
-            if (source instanceof KvPropertySource imported) {
-                sources.addLast(new MapPropertySource(
-                        source.getName(),
-                        new LinkedHashMap<>(imports.getOrDefault(imported.prefix(), imported.values()))));
+            if (!KvPropertySource.behind(source).isEmpty()) {
+                sources.addLast(KvPropertySource.view(source, imports));
             } else if (!ConfigurationPropertySources.isAttachedConfigurationPropertySource(source)) {
                 sources.addLast(source);
             }
         }
+        Decryption.replace(sources, decrypted);
         ConfigurableEnvironment copy = new AbstractEnvironment(sources) {};
         copy.setActiveProfiles(application.getActiveProfiles());
         copy.setDefaultProfiles(application.getDefaultProfiles());
@@ -66,16 +87,47 @@ final class EnvironmentSnapshot {
         return copy;
     }
 
+    /** Jasypt fails only when a value is read. The result then differs, so the beans that use it are checked. */
+    private String readableValue(ConfigurationPropertyName name, List<ConfigurationPropertySource> sources) {
+        try {
+            return effectiveValue(name, sources);
+        } catch (RuntimeException unreadable) {
+            return "unreadable " + unreadable.getClass().getName();
+        }
+    }
+
     /** Boot takes a whole list from one source, so an element also changes when it moves to another source. */
     private String effectiveValue(ConfigurationPropertyName name, List<ConfigurationPropertySource> sources) {
         boolean isInList = IntStream.range(0, name.getNumberOfElements()).anyMatch(name::isNumericIndex);
-        for (int i = 0; i < sources.size(); i++) {
-            ConfigurationProperty property = sources.get(i).getConfigurationProperty(name);
+        for (ConfigurationPropertySource source : sources) {
+            ConfigurationProperty property = source.getConfigurationProperty(name);
             if (property != null) {
-                return (isInList ? i + ":" : "") + resolve(String.valueOf(property.getValue()));
+                return (isInList ? nameOf(source) + ":" : "") + resolve(String.valueOf(property.getValue()));
             }
         }
         return "";
+    }
+
+    private static String nameOf(ConfigurationPropertySource source) {
+        return source.getUnderlyingSource() instanceof PropertySource<?> named ? named.getName() : "";
+    }
+
+    Map<String, String> imported() {
+        return imported;
+    }
+
+    Map<String, Object> decrypted() {
+        return decrypted;
+    }
+
+    /** Returns the name of the first source that has a property, unless an import precedes it. */
+    Optional<String> sourceBeforeImports(String name) {
+        return environment.getPropertySources().stream()
+                .filter(source -> !ConfigurationPropertySources.isAttachedConfigurationPropertySource(source))
+                .takeWhile(source -> KvPropertySource.behind(source).isEmpty())
+                .filter(source -> source.containsProperty(name))
+                .map(PropertySource::getName)
+                .findFirst();
     }
 
     ConfigurableEnvironment environment() {
@@ -86,9 +138,9 @@ final class EnvironmentSnapshot {
     String resolve(String text) {
         try {
             return repeatable.resolvePlaceholders(text);
-        } catch (IllegalArgumentException circular) {
+        } catch (RuntimeException circularOrUnreadable) {
             // Differs from the resolved text, so a bean that uses it is checked and reports the failure.
-            return "circular " + text;
+            return "unresolved " + text;
         }
     }
 

@@ -29,12 +29,22 @@ final class FailureDescriptions {
                 return unbound.getUnboundProperties().stream()
                         .map(property -> property.getName() + " cannot be bound (unknown name, or a gap in a list)")
                         .collect(Collectors.joining(", "));
+            } else if (String.valueOf(cause.getMessage()).startsWith("Cannot decrypt: key=")) {
+                return String.valueOf(cause.getMessage());
             } else if (cause instanceof BindException binding) {
                 description = binding.getName() + " is not a valid "
                         + binding.getTarget().getType().toClass().getSimpleName() + " (" + origin(failure) + ")";
             }
         }
         return description;
+    }
+
+    /** Returns the same stack traces without messages, for the debug log. */
+    static Throwable withoutValues(Throwable failure) {
+        Throwable cause = failure.getCause();
+        Throwable copy = new Throwable(failure.getClass().getName(), cause == null ? null : withoutValues(cause));
+        copy.setStackTrace(failure.getStackTrace());
+        return copy;
     }
 
     /** The class of the root cause, and where it was thrown. */

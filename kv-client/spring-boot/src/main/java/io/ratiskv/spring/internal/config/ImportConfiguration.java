@@ -36,7 +36,8 @@ public class ImportConfiguration {
         @Override
         public boolean matches(ConditionContext context, AnnotatedTypeMetadata metadata) {
             return context.getEnvironment() instanceof ConfigurableEnvironment environment
-                    && !KvPropertySource.in(environment).isEmpty();
+                    && !(KvPropertySource.in(environment).isEmpty()
+                            && ImportedSettings.unwatched(environment).isEmpty());
         }
     }
 

@@ -6,6 +6,7 @@ import io.ratiskv.client.RangeResult;
 import io.ratiskv.client.Watch;
 import io.ratiskv.client.WatchItem;
 import io.ratiskv.client.WatchListener;
+import io.ratiskv.spring.KvSetupException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -54,6 +55,11 @@ final class ImportWatcher implements SmartLifecycle {
 
     @Override
     public void start() {
+        ImportedSettings.unwatched(environment)
+                .forEach(name -> LOG.warn(
+                        "The import {} cannot be watched, because another library has copied, cached or removed its"
+                                + " property source. Its changes take effect at the next start.",
+                        name));
         if (thread == null && !KvPropertySource.in(environment).isEmpty()) {
             Thread started = new Thread(this::run, "kv-config");
             started.setDaemon(true);
@@ -138,7 +144,17 @@ final class ImportWatcher implements SmartLifecycle {
         for (KvPropertySource source : imports) {
             RangeResult found = client.range(Range.prefix(source.prefix()).atRevision(revision));
             revision = found.revision();
-            values.put(source.prefix(), KvPropertySource.valuesOf(source.prefix(), found.entries()));
+            try {
+                values.put(
+                        source.prefix(),
+                        KeyLayout.valuesOf(
+                                source.prefix(),
+                                found.entries(),
+                                source.connection().consulFormat()));
+            } catch (KvSetupException invalid) {
+                config.refuse(revision, String.valueOf(invalid.getMessage()));
+                return;
+            }
         }
         config.offer(values, revision);
     }

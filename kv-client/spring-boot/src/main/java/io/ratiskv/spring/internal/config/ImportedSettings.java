@@ -14,7 +14,10 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.core.env.MutablePropertySources;
 
 /**
  * Applies or rejects each change of the imported settings as a whole, and keeps their state for metrics and health.
@@ -68,21 +71,21 @@ final class ImportedSettings implements KvConfig {
             reject(imports, revision, String.valueOf(rejected.getMessage()));
             return;
         } catch (RuntimeException | LinkageError failure) {
-            LOG.debug("The changed settings cannot be used", failure);
+            LOG.debug("The changed settings cannot be used", FailureDescriptions.withoutValues(failure));
             reject(imports, revision, FailureDescriptions.describe(failure));
             return;
         }
         Map<String, Map<String, String>> previous = new LinkedHashMap<>();
         sources().forEach(source -> previous.put(source.prefix(), source.values()));
         long previousRevision = revision();
-        replace(imports, previousRevision);
+        replace(imports, previousRevision, checked);
         Map<String, String> outdated = refresher.apply(checked);
-        Optional<String> refusal = refresher.createScopedBeans();
+        Optional<String> refusal = refresher.createScopedBeans(checked);
         if (refusal.isPresent()) {
             BeanRefresher.Checked reversal = refresher.reversal(previous);
-            replace(previous, previousRevision);
+            replace(previous, previousRevision, reversal);
             report(refresher.apply(reversal));
-            boolean isCausedByChange = refresher.createScopedBeans().isEmpty();
+            boolean isCausedByChange = refresher.createScopedBeans(reversal).isEmpty();
             // A bean that also fails with the old values may be waiting for another service: the next read tries again.
             reject(isCausedByChange ? imports : Map.of(), revision, refusal.get());
             return;
@@ -99,10 +102,24 @@ final class ImportedSettings implements KvConfig {
     private void report(Map<String, String> outdated) {
         outdated.forEach((bean, reason) -> {
             if (!reason.equals(restartRequired.get(bean))) {
-                LOG.warn("Bean '{}' keeps its old settings until the application restarts: {}", bean, reason);
+                LOG.warn(
+                        "{} '{}' keeps its old settings until the application restarts: {}",
+                        context.containsBean(bean) ? "Bean" : "Property",
+                        bean,
+                        reason);
             }
         });
         restartRequired = outdated;
+    }
+
+    /** In this order, no reader sees ciphertext. */
+    private void replace(Map<String, Map<String, String>> imports, long revision, BeanRefresher.Checked change) {
+        MutablePropertySources all = context.getEnvironment().getPropertySources();
+        Map<String, Object> both = Decryption.valuesIn(all);
+        both.putAll(change.decrypted());
+        Decryption.replace(all, both);
+        replace(imports, revision);
+        Decryption.replace(all, change.decrypted());
     }
 
     private void replace(Map<String, Map<String, String>> imports, long revision) {
@@ -128,6 +145,29 @@ final class ImportedSettings implements KvConfig {
 
     private static Map<String, String> valuesOf(KvPropertySource source, Map<String, Map<String, String>> imports) {
         return imports.getOrDefault(source.prefix(), source.values());
+    }
+
+    /** Rejects a revision whose keys cannot be converted to properties. */
+    synchronized void refuse(long revision, String reason) {
+        readFailure = null;
+        String earlier = rejection;
+        if (earlier == null || !earlier.endsWith(reason)) {
+            reject(Map.of(), revision, reason);
+        }
+    }
+
+    /** Returns the imports whose changes cannot reach the application, because another library has copied them. */
+    static Set<String> unwatched(ConfigurableEnvironment environment) {
+        Set<String> names = new TreeSet<>();
+        environment.getPropertySources().forEach(source -> names.add(source.getName()));
+        for (String location : Binder.get(environment)
+                .bind("spring.config.import", String[].class)
+                .orElse(new String[0])) {
+            names.addAll(List.of(location.strip().replace("optional:", "").split(";")));
+        }
+        names.removeIf(name -> !name.startsWith(KvConfigLocationResolver.SCHEME));
+        KvPropertySource.in(environment).forEach(source -> names.remove(source.getName()));
+        return names;
     }
 
     void readFailed(RuntimeException failure) {
@@ -168,6 +208,8 @@ final class ImportedSettings implements KvConfig {
         details.put("keys", keys);
         details.put("rejected", rejection);
         details.put("unreachable", readFailure);
+        Set<String> unwatched = unwatched(context.getEnvironment());
+        details.put("unwatched", unwatched.isEmpty() ? null : unwatched);
         Map<String, String> outdated = restartRequired;
         details.put("restartRequired", outdated.isEmpty() ? null : outdated);
         details.values().removeIf(Objects::isNull);

@@ -32,7 +32,8 @@ final class KvConfigLoader implements ConfigDataLoader<KvConfigResource> {
         String prefix = resource.prefix();
         try (KvClient client = KvConfigResource.connect(resource.properties())) {
             RangeResult found = client.range(Range.prefix(prefix));
-            Map<String, String> values = KvPropertySource.valuesOf(prefix, found.entries());
+            Map<String, String> values = KeyLayout.valuesOf(
+                    prefix, found.entries(), resource.properties().consulFormat());
             warnOfMisspelling(resource, values);
             return new KvPropertySource(prefix, resource.properties(), values, found.revision());
         } catch (KvException unreachable) {
@@ -64,6 +65,12 @@ final class KvConfigLoader implements ConfigDataLoader<KvConfigResource> {
                 && values.keySet().stream().anyMatch(name -> name.startsWith("/"))) {
             log.warn("spring.config.import=" + resource + " gives property names that begin with '/', and also matches"
                     + " longer prefixes. Write " + resource + "/ instead.");
+        } else {
+            KeyLayout.nameOfConsul(values)
+                    .ifPresent(
+                            name -> log.warn(
+                                    "spring.config.import=" + resource + " has the key " + name + ", which binds"
+                                            + " to no property of a bean. If it comes from Spring Cloud Consul, set ratis-kv.consul-format."));
         }
     }
 }

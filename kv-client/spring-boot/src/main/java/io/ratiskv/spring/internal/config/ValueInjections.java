@@ -116,7 +116,7 @@ final class ValueInjections {
         String text;
         try {
             text = snapshot.environment().resolveRequiredPlaceholders(injection.expression());
-        } catch (IllegalArgumentException unresolvable) {
+        } catch (RuntimeException unresolvable) {
             return "has a placeholder that cannot be resolved";
         }
         try {
