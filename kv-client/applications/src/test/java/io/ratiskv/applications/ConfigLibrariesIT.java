@@ -178,7 +178,8 @@ class ConfigLibrariesIT extends SharedCluster {
         commit("shop.pin=1");
         ConfigurableApplicationContext running = start(with);
 
-        apply(running, "shop.pin=" + with.encrypt("2"));
+        reject(running, "unbound", "unbound=" + with.encrypt("x").replaceFirst("(?<=[}(])", "00"));
+        apply(running, "unbound", "shop.pin=" + with.encrypt("2"));
 
         assertThat(running.getBean(Shop.class).state()).contains(2);
     }
@@ -234,9 +235,9 @@ class ConfigLibrariesIT extends SharedCluster {
     @ParameterizedTest
     @CsvSource({"key-value, shop/pin=", "yaml, 'data=shop:\n  pin: '", "properties, data=shop.pin="})
     void the_layouts_of_consul_bind_on_request(String format, String key) {
-        commit(key + 1, "shop/=");
+        commit(key + 1, "shop.tokens=a");
         ConfigurableApplicationContext running = start(Library.SPRING_CLOUD, "--ratis-kv.consul-format=" + format);
-        assertThat(running.getBean(Shop.class).state()).contains(1);
+        assertThat(running.getBean(Shop.class).state()).contains(1, List.of("a"));
 
         reject(running, "rejected=", key + "\"\\u");
         apply(running, key + 2);

@@ -2,7 +2,6 @@ package io.ratiskv.applications;
 
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.entry;
 import static org.awaitility.Awaitility.await;
 
@@ -209,14 +208,16 @@ class DiscoveryIT {
     }
 
     @Test
-    void a_lookup_fails_until_the_registry_has_been_read() {
+    void a_registry_that_cannot_be_read_is_empty_and_reported() {
         application(
                         "ratis-kv.discovery.enabled=true",
                         "ratis-kv.cluster-id=another",
                         "ratis-kv.if-unreachable=ignore",
                         "ratis-kv.deadline=200ms")
-                .run(context -> assertThatThrownBy(context.getBean(DiscoveryClient.class)::getServices)
-                        .hasMessageContaining("has not been read"));
+                .run(context -> {
+                    assertThat(context.getBean(DiscoveryClient.class).getServices()).isEmpty();
+                    assertThat(Healths.of(context, "ratisKvDiscoveryHealthIndicator")).startsWith("UNKNOWN").contains("outdated");
+                });
     }
 
     @Test

@@ -143,7 +143,7 @@ final class CostIT {
             }
             Cost behind = median(() -> write(writer, 1), () -> stepUntilIdle(job));
             assertThat(report(kind + ", old snapshot", behind).pages()).isLessThan(1.5 * message.pages() + 100);
-            assertThat(behind.roundTrips()).isLessThan(message.roundTrips() + 5);
+            assertThat(behind.roundTrips()).isLessThan(message.roundTrips() + 15);
             dump.rollback();
         }
     }

@@ -1,5 +1,7 @@
 package io.ratiskv.spring.internal.config;
 
+import org.springframework.aop.scope.ScopedProxyUtils;
+import java.util.stream.Stream;
 import io.ratiskv.client.internal.support.ApplicationCode;
 import java.lang.reflect.Method;
 import java.time.Duration;
@@ -116,6 +118,11 @@ final class BeanRefresher {
         EnvironmentSnapshot before = new EnvironmentSnapshot(context, Map.of());
         EnvironmentSnapshot after = new EnvironmentSnapshot(context, imports);
         problems.addAll(values().problems(before, after));
+        after.unreadable().forEach((name, reason) -> {
+            if (!before.unreadable().containsKey(name)) {
+                problems.add(name + " cannot be read (" + reason + ")");
+            }
+        });
         for (ConfigurationPropertyName prefix : STARTUP_ONLY) {
             EnvironmentSnapshot.differences(before.under(prefix), after.under(prefix))
                     .forEach(name -> problems.add(name + " takes effect only at startup"));
@@ -189,7 +196,10 @@ final class BeanRefresher {
         if (running == null) {
             return;
         }
-        startup.changed(bean, change.before);
+        // A bean of the refresh scope reads its properties bean again.
+        if (Stream.of(context.getBeanFactory().getDependentBeans(bean.name())).noneMatch(ScopedProxyUtils::isScopedTarget)) {
+            startup.changed(bean, change.before);
+        }
         Outdated earlier = outdated.remove(bean.name());
         Map<ConfigurationPropertyName, String> held =
                 earlier == null ? change.before.under(bean.prefix()) : earlier.held();

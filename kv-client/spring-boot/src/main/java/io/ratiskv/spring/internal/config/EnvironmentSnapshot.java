@@ -35,6 +35,7 @@ final class EnvironmentSnapshot {
     private final Map<String, String> imported = new HashMap<>();
 
     private final Map<String, Object> decrypted;
+    private final Map<ConfigurationPropertyName, String> unreadable = new HashMap<>();
 
     /**
      * @param changes the values by prefix; an import that is not named keeps its current values
@@ -87,12 +88,13 @@ final class EnvironmentSnapshot {
         return copy;
     }
 
-    /** Jasypt fails only when a value is read. The result then differs, so the beans that use it are checked. */
+    /** Jasypt fails only when a value is read. */
     private String readableValue(ConfigurationPropertyName name, List<ConfigurationPropertySource> sources) {
         try {
             return effectiveValue(name, sources);
-        } catch (RuntimeException unreadable) {
-            return "unreadable " + unreadable.getClass().getName();
+        } catch (RuntimeException failure) {
+            unreadable.put(name, FailureDescriptions.origin(failure));
+            return "unreadable";
         }
     }
 
@@ -110,6 +112,11 @@ final class EnvironmentSnapshot {
 
     private static String nameOf(ConfigurationPropertySource source) {
         return source.getUnderlyingSource() instanceof PropertySource<?> named ? named.getName() : "";
+    }
+
+    /** The properties that their source fails to return, with the reason. */
+    Map<ConfigurationPropertyName, String> unreadable() {
+        return unreadable;
     }
 
     Map<String, String> imported() {

@@ -33,14 +33,14 @@ final class KeyLayout {
         Map<String, String> values = new LinkedHashMap<>();
         for (KeyValue entry : entries) {
             String name = entry.keyText().substring(prefix.length());
-            if (format == null) {
+            if (format == null || (format != ConsulFormat.KEY_VALUE && !name.equals(DOCUMENT))) {
                 values.put(name, entry.valueText());
             } else if (format == ConsulFormat.KEY_VALUE) {
                 // Consul has a key for each folder.
                 if (!entry.keyText().endsWith("/")) {
                     values.put(name.replace('/', '.'), entry.valueText());
                 }
-            } else if (name.equals(DOCUMENT)) {
+            } else {
                 try {
                     parse(entry, format, values);
                 } catch (IOException | RuntimeException invalid) {

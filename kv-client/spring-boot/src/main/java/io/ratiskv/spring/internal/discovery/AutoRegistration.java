@@ -51,6 +51,11 @@ final class AutoRegistration implements AutoServiceRegistration, SmartApplicatio
     }
 
     @Override
+    public boolean supportsAsyncExecution() {
+        return false;
+    }
+
+    @Override
     public int getOrder() {
         return HIGHEST_PRECEDENCE;
     }

@@ -21,6 +21,11 @@ final class ReactiveDirectory implements ReactiveDiscoveryClient {
     }
 
     @Override
+    public int getOrder() {
+        return directory.getOrder();
+    }
+
+    @Override
     public Flux<ServiceInstance> getInstances(String serviceId) {
         return whenSettled(() -> directory.getInstances(serviceId));
     }

@@ -1,5 +1,6 @@
 package io.ratiskv.spring.internal.discovery;
 
+import java.util.concurrent.atomic.AtomicBoolean;
 import io.ratiskv.client.ClientClosedException;
 import io.ratiskv.client.KvException;
 import io.ratiskv.client.WatchHandle;
@@ -38,6 +39,7 @@ final class ServiceDirectory implements DiscoveryClient, AutoCloseable {
 
     private volatile @Nullable String problem = "the cluster has not responded yet";
     private volatile Runnable onChange = () -> {};
+    private final AtomicBoolean hasWarned = new AtomicBoolean();
     private @Nullable WatchHandle watch;
     private boolean isClosed;
 
@@ -130,12 +132,19 @@ final class ServiceDirectory implements DiscoveryClient, AutoCloseable {
         return copy == null ? Map.of() : copy;
     }
 
+    /** An exception would make Spring Cloud's health indicator DOWN, and keep it from asking another registry. */
     private Map<String, List<ServiceInstance>> await() {
         settled.join();
-        if (services == null) {
-            throw new IllegalStateException("The service registry has not been read: " + problem);
+        if (services == null && !hasWarned.getAndSet(true)) {
+            LOG.warn("Lookups find no service until the registry has been read: {}", problem);
         }
         return known();
+    }
+
+    /** Precedes another registry, whose entries may be a minute old. */
+    @Override
+    public int getOrder() {
+        return DEFAULT_ORDER - 1;
     }
 
     @Override

@@ -60,7 +60,7 @@ public record IdCounter(String epoch, long next, long nextOfTriggers, String obs
     public static String epoch(Dialect dialect, TableName table) {
         if (dialect instanceof PostgresDialect) {
             // ALTER SEQUENCE gives the sequence a new file.
-            return "concat_ws(' ', EXTRACT(EPOCH FROM pg_postmaster_start_time()), pg_relation_filenode("
+            return "concat_ws(' ', date_part('epoch', pg_postmaster_start_time()), pg_relation_filenode("
                     + sequence(table) + "), " + XID_CYCLE + ")";
         }
         // The upper bits of UUID_SHORT are the server's id and the time of its start.
