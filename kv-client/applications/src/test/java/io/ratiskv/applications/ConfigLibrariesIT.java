@@ -38,6 +38,7 @@ import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.cloud.autoconfigure.ConfigurationPropertiesRebinderAutoConfiguration;
 import org.springframework.cloud.autoconfigure.RefreshAutoConfiguration;
+import org.springframework.cloud.context.encrypt.EncryptorFactory;
 import org.springframework.cloud.context.refresh.ContextRefresher;
 import org.springframework.context.ApplicationContextInitializer;
 import org.springframework.context.ApplicationListener;
@@ -49,7 +50,6 @@ import org.springframework.core.env.Environment;
 import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.env.MutablePropertySources;
 import org.springframework.core.env.PropertySource;
-import org.springframework.security.crypto.encrypt.Encryptors;
 import reactor.core.publisher.Flux;
 
 /** Compares a refreshed application with a restarted one, beside libraries that wrap or precede the imports. */
@@ -70,7 +70,7 @@ class ConfigLibrariesIT extends SharedCluster {
 
         String encrypt(String secret) {
             if (this != JASYPT) {
-                return "{cipher}" + Encryptors.text(KEY, "deadbeef").encrypt(secret);
+                return "{cipher}" + new EncryptorFactory().create(KEY).encrypt(secret);
             }
             StandardPBEStringEncryptor encryptor = new StandardPBEStringEncryptor();
             encryptor.setPassword(KEY);
@@ -150,14 +150,28 @@ class ConfigLibrariesIT extends SharedCluster {
         apply(running, "shop.texts.revealed=open", "shop.texts.deleted", "shop.texts.fixed=" + with.encrypt("hush-8"));
         apply(running, "shop.tokens[0]=b", "shop.tokens[2]");
         List<Object> expected = List.of(
-                Map.of("rotated", "hush-6", "hidden", "hush-7", "revealed", "open", "derived", "<hush-6>", "fixed", "command"),
+                Map.of(
+                        "rotated",
+                        "hush-6",
+                        "hidden",
+                        "hush-7",
+                        "revealed",
+                        "open",
+                        "derived",
+                        "<hush-6>",
+                        "fixed",
+                        "command"),
                 List.of("b", "hush-5"),
                 0);
         assertThat(running.getBean(Shop.class).state()).isEqualTo(expected);
         assertThat(running.getEnvironment().getProperty("shop.texts.derived")).isEqualTo("<hush-6>");
 
         reject(running, "shop.pin is not a valid", "shop.pin=" + with.encrypt("hush-9"));
-        reject(running, "shop.texts", "shop.pin", "shop.texts.rotated=" + with.encrypt("x").replaceFirst("(?<=[}(])", "00"));
+        reject(
+                running,
+                "shop.texts",
+                "shop.pin",
+                "shop.texts.rotated=" + with.encrypt("x").replaceFirst("(?<=[}(])", "00"));
         assertThat(running.getBean(Shop.class).state()).isEqualTo(expected);
         apply(running, "shop.texts.rotated=" + with.encrypt("hush-10"));
         assertThat(log).anyMatch(line -> line.contains("Rejected")).noneMatch(line -> line.contains("hush"));
@@ -252,7 +266,9 @@ class ConfigLibrariesIT extends SharedCluster {
             library.accept(sources, requireNonNull(sources.get("ratis-kv:" + prefix)));
         };
         ConfigurableApplicationContext application = new SpringApplicationBuilder(
-                        with == Library.JASYPT ? new Class<?>[] {Base.class, Jasypt.class} : new Class<?>[] {Base.class})
+                        with == Library.JASYPT
+                                ? new Class<?>[] {Base.class, Jasypt.class}
+                                : new Class<?>[] {Base.class})
                 .web(WebApplicationType.NONE)
                 .bannerMode(Banner.Mode.OFF)
                 .listeners(counter)

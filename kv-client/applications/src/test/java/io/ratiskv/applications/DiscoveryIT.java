@@ -38,13 +38,13 @@ import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
 import org.springframework.cloud.client.discovery.ReactiveDiscoveryClient;
 import org.springframework.cloud.client.loadbalancer.LoadBalanced;
+import org.springframework.cloud.context.encrypt.EncryptorFactory;
 import org.springframework.cloud.openfeign.EnableFeignClients;
 import org.springframework.cloud.openfeign.FeignClient;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.core.env.Environment;
-import org.springframework.security.crypto.encrypt.Encryptors;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.RestController;
 import org.springframework.web.client.RestClient;
@@ -117,7 +117,8 @@ class DiscoveryIT {
                 "feign",
                 shop.getBean(StockClient.class)::who,
                 "rest",
-                () -> requireNonNull(rest.get().uri("http://stock/who").retrieve().body(String.class)),
+                () -> requireNonNull(
+                        rest.get().uri("http://stock/who").retrieve().body(String.class)),
                 "web",
                 () -> requireNonNull(web.get()
                         .uri("http://STOCK/who")
@@ -158,23 +159,29 @@ class DiscoveryIT {
 
     @Test
     void an_instance_is_listed_with_its_metadata_while_it_accepts_traffic() {
-        application("ratis-kv.discovery.enabled=true", "ratis-kv.discovery.metadata.zone=a&b=ü", "ratis-kv.discovery.time-to-live=77s")
+        application(
+                        "ratis-kv.discovery.enabled=true",
+                        "ratis-kv.discovery.metadata.zone=a&b=ü",
+                        "ratis-kv.discovery.time-to-live=77s")
                 .run(context -> {
                     KvClient db = cluster.client();
                     ReactiveDiscoveryClient discovery = context.getBean(ReactiveDiscoveryClient.class);
                     assertThat(discovery.getServices().collectList().block()).isEmpty();
 
-                    AvailabilityChangeEvent.publish(context.getSourceApplicationContext(), ReadinessState.ACCEPTING_TRAFFIC);
+                    AvailabilityChangeEvent.publish(
+                            context.getSourceApplicationContext(), ReadinessState.ACCEPTING_TRAFFIC);
                     ServiceInstance own = await().until(
                                     () -> discovery.getInstances("stock").next().blockOptional(),
                                     found -> found.isPresent())
                             .orElseThrow();
                     assertThat(own.getUri()).hasToString("http://[::1]:8080");
                     assertThat(own.getMetadata()).containsExactly(entry("zone", "a&b=ü"));
-                    long lease = db.range(Range.prefix(registry)).entries().get(0).lease();
+                    long lease =
+                            db.range(Range.prefix(registry)).entries().get(0).lease();
                     assertThat(db.leases().timeToLive(lease, false).ttl()).hasSeconds(77);
 
-                    AvailabilityChangeEvent.publish(context.getSourceApplicationContext(), ReadinessState.REFUSING_TRAFFIC);
+                    AvailabilityChangeEvent.publish(
+                            context.getSourceApplicationContext(), ReadinessState.REFUSING_TRAFFIC);
                     assertThat(db.range(Range.prefix(registry)).entries()).isEmpty();
                 });
     }
@@ -191,7 +198,8 @@ class DiscoveryIT {
                 List<String> members = List.of("n1", "n2", "n3");
                 members.forEach(cluster::pause);
                 try {
-                    AvailabilityChangeEvent.publish(context.getSourceApplicationContext(), ReadinessState.ACCEPTING_TRAFFIC);
+                    AvailabilityChangeEvent.publish(
+                            context.getSourceApplicationContext(), ReadinessState.ACCEPTING_TRAFFIC);
                     assertThat(discovery.getInstances("mail"))
                             .extracting(ServiceInstance::getHost)
                             .containsExactly("mail_1");
@@ -215,8 +223,11 @@ class DiscoveryIT {
                         "ratis-kv.if-unreachable=ignore",
                         "ratis-kv.deadline=200ms")
                 .run(context -> {
-                    assertThat(context.getBean(DiscoveryClient.class).getServices()).isEmpty();
-                    assertThat(Healths.of(context, "ratisKvDiscoveryHealthIndicator")).startsWith("UNKNOWN").contains("outdated");
+                    assertThat(context.getBean(DiscoveryClient.class).getServices())
+                            .isEmpty();
+                    assertThat(Healths.of(context, "ratisKvDiscoveryHealthIndicator"))
+                            .startsWith("UNKNOWN")
+                            .contains("outdated");
                 });
     }
 
@@ -235,7 +246,7 @@ class DiscoveryIT {
         cluster.client()
                 .put(
                         "config/" + registry + "/secret",
-                        "{cipher}" + Encryptors.text(KEY, "deadbeef").encrypt(secret));
+                        "{cipher}" + new EncryptorFactory().create(KEY).encrypt(secret));
     }
 
     private ApplicationContextRunner application(String... properties) {

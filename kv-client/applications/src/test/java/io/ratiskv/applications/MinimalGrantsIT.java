@@ -1,9 +1,5 @@
 package io.ratiskv.applications;
 
-import org.springframework.cloud.client.discovery.DiscoveryClient;
-import org.springframework.boot.availability.ReadinessState;
-import org.springframework.boot.availability.AvailabilityChangeEvent;
-import io.ratiskv.spring.KvDiscoveryAutoConfiguration;
 import static io.ratiskv.applications.StarterIT.healthOf;
 import static io.ratiskv.client.Grant.Verb.MANAGE;
 import static io.ratiskv.client.Grant.Verb.READ;
@@ -24,6 +20,7 @@ import io.ratiskv.client.QueueSpec;
 import io.ratiskv.client.Quota;
 import io.ratiskv.junit.KvCluster;
 import io.ratiskv.spring.KvAutoConfiguration;
+import io.ratiskv.spring.KvDiscoveryAutoConfiguration;
 import io.ratiskv.spring.KvListener;
 import io.ratiskv.spring.KvLocksAutoConfiguration;
 import io.ratiskv.spring.KvTemplate;
@@ -40,9 +37,12 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.availability.AvailabilityChangeEvent;
+import org.springframework.boot.availability.ReadinessState;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.cache.Cache;
 import org.springframework.cache.CacheManager;
+import org.springframework.cloud.client.discovery.DiscoveryClient;
 import org.springframework.integration.support.locks.LockRegistry;
 
 /** Runs applications whose users have only the documented grants, or a rate quota. */
@@ -117,8 +117,10 @@ class MinimalGrantsIT {
                         "ratis-kv.cache.prefix=cache/",
                         "ratis-kv.cache.timeout=60s")
                 .run(context -> {
-                    AvailabilityChangeEvent.publish(context.getSourceApplicationContext(), ReadinessState.ACCEPTING_TRAFFIC);
-                    await().until(() -> context.getBean(DiscoveryClient.class).getServices().contains("shop"));
+                    AvailabilityChangeEvent.publish(
+                            context.getSourceApplicationContext(), ReadinessState.ACCEPTING_TRAFFIC);
+                    await().until(() ->
+                            context.getBean(DiscoveryClient.class).getServices().contains("shop"));
                     admin.queues().send(Message.to("orders").body("book"));
                     assertThat(context.getBean(Shipping.class).received).succeedsWithin(TIMEOUT);
                     context.getBean(KvTemplate.class).send("invoices", "book");
@@ -202,7 +204,8 @@ class MinimalGrantsIT {
 
     private static ApplicationContextRunner application(String user) {
         return new ApplicationContextRunner()
-                .withConfiguration(AutoConfigurations.of(KvAutoConfiguration.class, KvLocksAutoConfiguration.class, KvDiscoveryAutoConfiguration.class))
+                .withConfiguration(AutoConfigurations.of(
+                        KvAutoConfiguration.class, KvLocksAutoConfiguration.class, KvDiscoveryAutoConfiguration.class))
                 .withPropertyValues(
                         "ratis-kv.user=" + user,
                         "ratis-kv.password=" + PASSWORD,

@@ -266,7 +266,9 @@ final class QueueFollowerIT {
         awaitEmpty(follow);
 
         assertThat(tables.copies()).containsExactly("1");
-        tables.database().executeAsAdministrator(List.of("GRANT SELECT ON " + (engine.isPostgres() ? "" : follow.name() + ".") + "kv_sync_inbox TO " + follow.name()));
+        tables.database()
+                .executeAsAdministrator(List.of("GRANT SELECT ON " + (engine.isPostgres() ? "" : follow.name() + ".")
+                        + "kv_sync_inbox TO " + follow.name()));
         assertThat(tables.database().count("kv_sync_inbox WHERE changed_ms = " + until.toEpochMilli()))
                 .isOne();
     }

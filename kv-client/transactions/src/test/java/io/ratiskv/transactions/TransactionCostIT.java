@@ -46,7 +46,9 @@ class TransactionCostIT extends DatabaseFixture {
             String url = connection.getMetaData().getURL();
             return url.contains("user=")
                     ? url
-                    : url + (url.contains("?") ? "&user=" : "?user=") + connection.getMetaData().getUserName();
+                    : url
+                            + (url.contains("?") ? "&user=" : "?user=")
+                            + connection.getMetaData().getUserName();
         }
     }
 

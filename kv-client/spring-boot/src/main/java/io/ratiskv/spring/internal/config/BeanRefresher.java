@@ -1,7 +1,5 @@
 package io.ratiskv.spring.internal.config;
 
-import org.springframework.aop.scope.ScopedProxyUtils;
-import java.util.stream.Stream;
 import io.ratiskv.client.internal.support.ApplicationCode;
 import java.lang.reflect.Method;
 import java.time.Duration;
@@ -14,9 +12,11 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.aop.scope.ScopedProxyUtils;
 import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.config.Scope;
@@ -197,7 +197,8 @@ final class BeanRefresher {
             return;
         }
         // A bean of the refresh scope reads its properties bean again.
-        if (Stream.of(context.getBeanFactory().getDependentBeans(bean.name())).noneMatch(ScopedProxyUtils::isScopedTarget)) {
+        if (Stream.of(context.getBeanFactory().getDependentBeans(bean.name()))
+                .noneMatch(ScopedProxyUtils::isScopedTarget)) {
             startup.changed(bean, change.before);
         }
         Outdated earlier = outdated.remove(bean.name());

@@ -12,6 +12,9 @@ import org.springframework.validation.FieldError;
  * secrets.
  */
 final class FailureDescriptions {
+    /** The messages of Spring Cloud that name a property, a predicate or a filter, but no value. */
+    private static final String NAMES_ONLY = "Cannot decrypt: key=.*|Unable to find \\w+Factory with name \\w+";
+
     private FailureDescriptions() {}
 
     static String describe(Throwable failure) {
@@ -29,7 +32,7 @@ final class FailureDescriptions {
                 return unbound.getUnboundProperties().stream()
                         .map(property -> property.getName() + " cannot be bound (unknown name, or a gap in a list)")
                         .collect(Collectors.joining(", "));
-            } else if (String.valueOf(cause.getMessage()).startsWith("Cannot decrypt: key=")) {
+            } else if (String.valueOf(cause.getMessage()).matches(NAMES_ONLY)) {
                 return String.valueOf(cause.getMessage());
             } else if (cause instanceof BindException binding) {
                 description = binding.getName() + " is not a valid "

@@ -29,6 +29,7 @@ final class Registrar implements ServiceRegistry<Registration>, AutoCloseable {
     private static final String UP = "UP";
     private static final String OUT_OF_SERVICE = "OUT_OF_SERVICE";
     private static final long RETRY_MILLIS = 500;
+    private static final long REPORT_MILLIS = 1_000;
 
     /** Members audit each denial. */
     private static final long DENIED_RETRY_MILLIS = 5_000;
@@ -58,7 +59,7 @@ final class Registrar implements ServiceRegistry<Registration>, AutoCloseable {
                     try (var registered = registry.register(key.service(), key.id(), payload)) {
                         registration = registered;
                         LOG.info("Registered instance '{}' of '{}'", key.id(), key.service());
-                        removal.join();
+                        reportUntilRemoval(key);
                     } catch (ClientClosedException closed) {
                         problem = closed.toString();
                         return;
@@ -68,14 +69,31 @@ final class Registrar implements ServiceRegistry<Registration>, AutoCloseable {
                         }
                         problem = failure.toString();
                         long pause = failure instanceof PermissionDeniedException ? DENIED_RETRY_MILLIS : RETRY_MILLIS;
-                        removal.copy()
-                                .completeOnTimeout(false, pause, TimeUnit.MILLISECONDS)
-                                .join();
+                        awaitRemoval(pause);
                     }
                 }
             } finally {
                 removed.complete(true);
             }
+        }
+
+        private void reportUntilRemoval(Key key) {
+            boolean wasRegistered = true;
+            while (!awaitRemoval(REPORT_MILLIS)) {
+                Optional<String> reason = problem();
+                if (wasRegistered && reason.isPresent()) {
+                    LOG.warn("Instance '{}' may no longer be registered: {}", key.id(), reason.get());
+                } else if (!wasRegistered && reason.isEmpty()) {
+                    LOG.info("Instance '{}' is registered again", key.id());
+                }
+                wasRegistered = reason.isEmpty();
+            }
+        }
+
+        private boolean awaitRemoval(long millis) {
+            return removal.copy()
+                    .completeOnTimeout(false, millis, TimeUnit.MILLISECONDS)
+                    .join();
         }
 
         Optional<String> problem() {

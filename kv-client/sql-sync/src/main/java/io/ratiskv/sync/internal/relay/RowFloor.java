@@ -128,8 +128,8 @@ public final class RowFloor {
         boolean hasRows = session.any(
                 known.highest() == Long.MIN_VALUE
                         ? "SELECT 1" + first
-                        : "SELECT 1 FROM (SELECT COALESCE(" + known.rowInGap(session, table) + ", (SELECT created_us" + first
-                                + ")) AS created) found WHERE created IS NOT NULL",
+                        : "SELECT 1 FROM (SELECT COALESCE(" + known.rowInGap(session, table) + ", (SELECT created_us"
+                                + first + ")) AS created) found WHERE created IS NOT NULL",
                 filter.parameters().toArray());
         slowPolls = System.nanoTime() - began > counterNanos + SLOW_NANOS ? Math.min(slowPolls + 1, SLOW_POLLS_MIN) : 0;
         notes = slowPolls < SLOW_POLLS_MIN

@@ -333,8 +333,7 @@ public final class RowRelay<R> {
      */
     private Optional<Loaded<R>> loadAfter(Read<R> current, int limit) throws SQLException {
         int last = current.rows().size() - 1;
-        Read<R> found = read(Holds.Filter.ALL, false, limit + 1, last)
-                .orElse(null);
+        Read<R> found = read(Holds.Filter.ALL, false, limit + 1, last).orElse(null);
         if (found == null
                 // Loading can take positions, which an abandoned read must not do.
                 || Thread.currentThread().isInterrupted()
@@ -453,7 +452,8 @@ public final class RowRelay<R> {
      * Each statement reads one table. Otherwise it could hold the lock on one while it waits for the other, and
      * deadlock with a restore. Without a transaction, an idle relay costs the database one statement for each step.
      */
-    private Optional<Read<R>> read(Holds.Filter filter, boolean expectsNone, int limit, int offset) throws SQLException {
+    private Optional<Read<R>> read(Holds.Filter filter, boolean expectsNone, int limit, int offset)
+            throws SQLException {
         Object[] parameters = filter.parameters().toArray();
         Database.Work<Optional<Read<R>>> query = session -> {
             if (expectsNone && !memory.floor().poll(session, parts.table(), filter)) {

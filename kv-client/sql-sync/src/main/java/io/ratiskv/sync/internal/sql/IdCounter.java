@@ -159,8 +159,8 @@ public record IdCounter(String epoch, long next, long nextOfTriggers, String obs
     /** Returns the lowest id of a row from {@code start} on, but at most {@code end}. */
     public static long lowest(Database database, TableName table, long start, long end) throws SQLException {
         Database.Work<Long> query = session -> session.first(
-                        "SELECT id, created_us FROM " + session.name(table) + " WHERE id >= " + start + " AND id < " + end
-                                + " ORDER BY id LIMIT 1",
+                        "SELECT id, created_us FROM " + session.name(table) + " WHERE id >= " + start + " AND id < "
+                                + end + " ORDER BY id LIMIT 1",
                         row -> row.getLong(1))
                 .orElse(end);
         if (database.autoCommit(Session::dialect) instanceof PostgresDialect) {
