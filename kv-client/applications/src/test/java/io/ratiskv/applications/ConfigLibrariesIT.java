@@ -23,7 +23,6 @@ import java.util.stream.Stream;
 import org.jasypt.encryption.pbe.StandardPBEStringEncryptor;
 import org.jasypt.iv.RandomIvGenerator;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -53,7 +52,6 @@ import org.springframework.core.env.PropertySource;
 import reactor.core.publisher.Flux;
 
 /** Compares a refreshed application with a restarted one, beside libraries that wrap or precede the imports. */
-@Tag("extended")
 class ConfigLibrariesIT extends SharedCluster {
     private static final String KEY = "a key for a test";
 

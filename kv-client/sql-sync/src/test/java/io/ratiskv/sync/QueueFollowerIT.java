@@ -248,6 +248,9 @@ final class QueueFollowerIT {
     void a_user_with_the_documented_privileges_skips_a_repeated_origin_and_keeps_it_longer(Engine engine)
             throws Exception {
         SyncedTables tables = SyncedTables.on(fixture, engine, COPIES);
+        if (engine.isPostgres()) {
+            tables.execute("ALTER TABLE copies ADD position BIGSERIAL");
+        }
         Follow follow = follow(tables.database().name(), tables.database().newLimitedPool());
         tables.database().executeAsAdministrator(TableSync.ddl(follow));
         Instant until = Instant.now().plus(Duration.ofDays(1)).truncatedTo(ChronoUnit.SECONDS);
@@ -265,7 +268,7 @@ final class QueueFollowerIT {
         }
         awaitEmpty(follow);
 
-        assertThat(tables.copies()).containsExactly("1");
+        assertThat(tables.database().rows("SELECT n FROM copies")).containsExactly("1");
         tables.database()
                 .executeAsAdministrator(List.of("GRANT SELECT ON " + (engine.isPostgres() ? "" : follow.name() + ".")
                         + "kv_sync_inbox TO " + follow.name()));

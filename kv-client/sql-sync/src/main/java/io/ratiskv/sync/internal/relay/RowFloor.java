@@ -52,7 +52,8 @@ public final class RowFloor {
 
     private static final String NO_PRIVILEGE =
             "without the privilege PROCESS, it cannot tell which ids can still appear; grant that to its user";
-    private static final String IN_USE = "a held row, or a transaction that has written and is still open, is older";
+    private static final String IN_USE =
+            "a held row, or a transaction that has written and is still open, is older, or the table's counter was set back";
 
     /** Each floor is 0 while there is none. */
     private record Floors(String epoch, long ofCounter, long ofTriggers) {

@@ -3,6 +3,7 @@ package io.ratiskv.sync.internal.sql;
 import io.ratiskv.client.Bytes;
 import java.sql.SQLException;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
@@ -54,6 +55,19 @@ public record IdCounter(String epoch, long next, long nextOfTriggers, String obs
         return sequence.isEmpty()
                 ? Optional.empty()
                 : Optional.of("GRANT SELECT ON SEQUENCE " + sequence + " TO " + dialect.grantee(session));
+    }
+
+    /** Returns the statements that let the session's user insert the defaults of a table's {@code serial} columns. */
+    public static List<String> serialGrants(Session session, TableName table) throws SQLException {
+        if (!(session.dialect() instanceof PostgresDialect dialect)) {
+            return List.of();
+        }
+        String grantee = dialect.grantee(session);
+        return session.list(
+                "SELECT format('%I.%I', nspname, relname) FROM pg_depend JOIN pg_class c ON c.oid = objid JOIN pg_namespace n"
+                        + " ON n.oid = relnamespace WHERE classid = CAST('pg_class' AS regclass) AND refclassid = classid"
+                        + " AND refobjid = to_regclass(?) AND deptype = 'a' AND relkind = 'S' ORDER BY 1",
+                row -> "GRANT USAGE ON SEQUENCE " + row.getString(1) + " TO " + grantee, session.name(table));
     }
 
     /** Returns an expression for the current {@link #epoch}. */

@@ -31,6 +31,7 @@ import io.ratiskv.sync.internal.settings.TableRef;
 import io.ratiskv.sync.internal.sql.Column;
 import io.ratiskv.sync.internal.sql.Database;
 import io.ratiskv.sync.internal.sql.Dialect;
+import io.ratiskv.sync.internal.sql.IdCounter;
 import io.ratiskv.sync.internal.sql.Session;
 import io.ratiskv.sync.internal.sql.TableName;
 import io.ratiskv.sync.internal.state.CreationPolicy;
@@ -360,10 +361,13 @@ public final class QueueFollower implements Worker {
     public static List<String> ddl(FollowSettings follow) throws SQLException {
         return new Database(follow.pool()).autoCommit(session -> {
             TableName inboxTable = INBOX.resolve(session);
-            return List.of(
+            TableName target = follow.table().resolve(session);
+            List<String> statements = new ArrayList<>(List.of(
                     createInbox(session.dialect(), inboxTable),
                     session.grantStatement(String.join(", ", INBOX_PRIVILEGES), inboxTable),
-                    session.grantStatement("INSERT", follow.table().resolve(session)));
+                    session.grantStatement("INSERT", target)));
+            statements.addAll(IdCounter.serialGrants(session, target));
+            return statements;
         });
     }
 
