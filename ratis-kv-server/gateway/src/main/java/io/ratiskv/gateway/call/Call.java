@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -488,17 +489,24 @@ public final class Call implements Executor {
      */
     public CompletableFuture<Buffer> readBody(int bytesMax) {
         CompletableFuture<Buffer> result = new CompletableFuture<>();
-        Buffer body = Buffer.buffer();
+        AtomicReference<Buffer> arrived = new AtomicReference<>(Buffer.buffer());
+        long declared = declaredLength();
         awaitRequest();
         request.handler(chunk -> {
             if (result.isDone()) {
                 return;
             }
             try {
+                Buffer body = requireNonNull(arrived.get());
                 if (body.length() + chunk.length() > bytesMax) {
                     throw new BodyTooLargeException(bytesMax);
                 }
                 received(chunk.length());
+                // Doubling beyond the body's length could take a whole region of the heap, which is not counted.
+                if (body.length() <= declared / 2 && body.length() + chunk.length() > declared / 2) {
+                    body = Buffer.buffer((int) declared).appendBuffer(body);
+                    arrived.set(body);
+                }
                 body.appendBuffer(chunk);
             } catch (BodyTooLargeException | BusyException e) {
                 request.handler(null).endHandler(null).exceptionHandler(null);
@@ -506,16 +514,17 @@ public final class Call implements Executor {
             }
         });
         request.endHandler(done -> {
+            Buffer body = requireNonNull(arrived.get());
             completed(body.length());
-            // The request lives as long as a stream does, and must not keep the body.
-            request.handler(null);
+            // The request lives as long as a stream or a waiting write does, and must not keep the body.
+            request.handler(null).endHandler(null);
             result.complete(body);
         });
         // A request fails only with its connection or stream, so no response can be sent.
         request.exceptionHandler(broken -> end());
         if (!tryAdmit()) {
             result.completeExceptionally(busy());
-        } else if (declaredLength() > bytesMax) {
+        } else if (declared > bytesMax) {
             result.completeExceptionally(new BodyTooLargeException(bytesMax));
         } else if (request.headers().contains(HttpHeaders.EXPECT, HttpHeaders.CONTINUE, true)) {
             request.response().writeContinue();
