@@ -52,6 +52,9 @@ public final class Turns {
     /** Apart, because a new key of a connection that reads large values may well be small. */
     private final Budget newValues = Budget.ofTurns("reads of new values", ESTIMATE_MAX);
 
+    /** Nothing tells the size of a connection's first value, and a thousand connections may ask at once. */
+    private final Budget firstValues = Budget.ofTurns("first reads of connections", 32);
+
     /** A client keeps its writes in order, so a small write can overtake only those that wait here. */
     private final Budget largeWrites = Budget.ofTurns("large writes", 2 << 20);
 
@@ -178,6 +181,10 @@ public final class Turns {
         if (range.keys().isSingleKey()) {
             long estimate = estimate(call, request, largeValues);
             Supplier<CompletableFuture<RangeResult>> get = measured(call, request, largeValues, Turns::size, read);
+            if (estimate == 0
+                    && lastSize(Objects.hash(call.connection(), largeValues)).isEmpty()) {
+                return firstValues.run(call, 1, get);
+            }
             return estimate < LARGE_BYTES
                     ? get.get()
                     : (lastSize(request.hashCode()).isPresent() ? largeValues : newValues).run(call, estimate, get);
