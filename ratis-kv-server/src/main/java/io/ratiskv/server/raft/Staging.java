@@ -52,12 +52,16 @@ final class Staging {
 
     /** To be called periodically while the change is in progress. */
     void check() {
+        // All are noted before any is checked, because ending the change can stop the appenders of voters too.
         for (KvLogAppender appender : ((KvStateMachine) division.getStateMachine()).appenders()) {
             if (appender.isRunning()) {
                 appenders.put(appender.getFollowerId(), appender);
-                if (newcomers.contains(appender.getFollowerId())) {
-                    check(appender);
-                }
+            }
+        }
+        for (RaftPeerId newcomer : newcomers) {
+            KvLogAppender appender = appenders.get(newcomer);
+            if (appender != null && appender.isRunning()) {
+                check(appender);
             }
         }
     }

@@ -225,17 +225,21 @@ class StagingIT {
             Set<KvLogAppender> appenders = ((KvStateMachine) leader.division().getStateMachine()).appenders();
             KvLogAppender replaced = appenders.iterator().next();
             replaced.getLeaderState().restart(replaced);
-            await().until(() -> appenders.stream().anyMatch(KvLogAppender::isRunning));
+            String voter = replaced.getFollowerId().toString();
             List<GroupMember> from = leader.group().configuration().members();
             List<GroupMember> to = new ArrayList<>(from);
             to.add(OneMember.at("n3", FreePorts.free()));
 
-            CompletableFuture<Void> change = leader.group().change(from, to);
-            leader.group().cancelChange("cancelled on purpose");
+            // Each round replaces both appenders, whose order in the set is arbitrary.
+            for (int round = 0; round < 12; round++) {
+                await().pollInterval(Duration.ofMillis(10))
+                        .until(() -> appenders.stream().anyMatch(KvLogAppender::isRunning));
+                CompletableFuture<Void> change = leader.group().change(from, to);
+                leader.group().cancelChange("cancelled on purpose");
 
-            assertThat(change).failsWithin(TIMEOUT);
-            assertThat(leader.silences())
-                    .containsOnlyKeys(replaced.getFollowerId().toString());
+                assertThat(change).failsWithin(TIMEOUT);
+                assertThat(leader.silences()).containsOnlyKeys(voter);
+            }
             local.put("after", 10);
         }
     }
