@@ -249,8 +249,19 @@ class MemoryLimitIT {
     private void floodGateway(Pod leader) throws Exception {
         containers.add(leader.startGateway(""));
         byte[] range = Callers.post("/v3/kv/range", Callers.etcdBody("large/1", new byte[0]));
+        byte[] small = Callers.post("/v3/kv/range", Callers.etcdBody("neighbor", new byte[0]));
         try (Callers callers = new Callers()) {
-            for (int i = 0; i < CALLERS; i++) {
+            // Half of the connections have had a small response, so the gateway expects another.
+            List<Socket> sockets = new ArrayList<>();
+            for (int i = 0; i < CALLERS / 2; i++) {
+                sockets.add(callers.connect(leader.gatewayPort));
+                sockets.get(i).getOutputStream().write(small);
+                assertThat(sockets.get(i).getInputStream().read()).isEqualTo('H');
+            }
+            for (Socket socket : sockets) {
+                socket.getOutputStream().write(range);
+            }
+            for (int i = 0; i < CALLERS / 2; i++) {
                 callers.connect(leader.gatewayPort).getOutputStream().write(range);
             }
             awaitSuccess(

@@ -1,5 +1,6 @@
 package io.ratiskv.gateway.call;
 
+import org.jspecify.annotations.Nullable;
 import io.ratiskv.client.KeyValue;
 import io.ratiskv.client.Range;
 import io.ratiskv.client.RangeResult;
@@ -54,6 +55,9 @@ public final class Turns {
 
     /** Nothing tells the size of a connection's first value, and a thousand connections may ask at once. */
     private final Budget firstValues = Budget.ofTurns("first reads of connections", 32);
+
+    /** The large values that have arrived in place of small ones, until their event loops take them. */
+    private final Budget unexpected = new Budget("unexpected values", ESTIMATE_MAX);
 
     /** A client keeps its writes in order, so a small write can overtake only those that wait here. */
     private final Budget largeWrites = Budget.ofTurns("large writes", 2 << 20);
@@ -180,14 +184,13 @@ public final class Turns {
         Object request = List.of(range.keys(), range.limit(), range.order(), range.keysOnly(), range.countOnly());
         if (range.keys().isSingleKey()) {
             long estimate = estimate(call, request, largeValues);
-            Supplier<CompletableFuture<RangeResult>> get = measured(call, request, largeValues, Turns::size, read);
-            if (estimate == 0
-                    && lastSize(Objects.hash(call.connection(), largeValues)).isEmpty()) {
-                return firstValues.run(call, 1, get);
+            if (estimate >= LARGE_BYTES) {
+                return (lastSize(request.hashCode()).isPresent() ? largeValues : newValues)
+                        .run(call, estimate, measured(call, request, largeValues, Turns::size, read));
             }
-            return estimate < LARGE_BYTES
-                    ? get.get()
-                    : (lastSize(request.hashCode()).isPresent() ? largeValues : newValues).run(call, estimate, get);
+            boolean isFirst = estimate == 0
+                    && lastSize(Objects.hash(call.connection(), largeValues)).isEmpty();
+            return readSmall(call, request, isFirst, read);
         }
         if (!isScan(range)) {
             return list(call, request, Turns::size, read);
@@ -202,6 +205,31 @@ public final class Turns {
         Range sample = range.consistency().map(keys::consistency).orElse(keys).withKeysOnly();
         return pages.run(call, 1, () -> call.db().page(sample))
                 .thenCompose(found -> found.more() ? scan.get() : list(call, request, Turns::size, read));
+    }
+
+    /**
+     * Reads a value that is probably small. If it is large, and too many such values wait for their event loops, the
+     * client's thread drops it, and the read starts again in its turn.
+     */
+    private CompletableFuture<RangeResult> readSmall(
+            Call call, Object request, boolean isFirst, Supplier<CompletableFuture<RangeResult>> read) {
+        record Arrival(long bytes, @Nullable RangeResult kept) {}
+        Supplier<CompletableFuture<Arrival>> attempt =
+                measured(call, request, largeValues, Arrival::bytes, () -> read.get()
+                        .thenApply(result -> {
+                            long bytes = Math.min(size(result), ESTIMATE_MAX);
+                            boolean fits = bytes < LARGE_BYTES || unexpected.tryUse(bytes, ESTIMATE_MAX);
+                            return new Arrival(bytes, fits ? result : null);
+                        }));
+        return (isFirst ? firstValues.run(call, 1, attempt) : attempt.get()).thenCompose(arrival -> {
+            RangeResult kept = arrival.kept();
+            if (kept == null) {
+                return largeValues.run(call, arrival.bytes(), read);
+            } else if (arrival.bytes() >= LARGE_BYTES) {
+                unexpected.release(arrival.bytes());
+            }
+            return CompletableFuture.completedFuture(kept);
+        });
     }
 
     /** Returns the size of the last result of this request, or else that of its kind on this connection, or 0. */

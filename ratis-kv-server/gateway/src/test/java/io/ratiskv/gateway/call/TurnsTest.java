@@ -34,6 +34,7 @@ class TurnsTest {
                     "async",
                     FakeCalls.fake(AsyncKvClient.class, (self, method, arguments) -> serve((Range) arguments[0])))));
     private boolean busy;
+    private final List<CompletableFuture<RangeResult>> responses = new ArrayList<>();
 
     @Test
     void light_reads_wait_for_no_scan_page_or_value_of_other_connections() {
@@ -75,6 +76,42 @@ class TurnsTest {
                         .isNotDone());
 
         assertThat(Turns.range(calls.of("", "shared"), Range.key("light"))).isCompleted();
+    }
+
+    @Test
+    void only_some_first_reads_of_new_connections_are_sent_at_once() {
+        busy = true;
+
+        IntStream.range(0, 100)
+                .forEach(connection -> assertThat(Turns.range(calls.of("", connection), Range.key("heavy")))
+                        .isNotDone());
+
+        assertThat(unanswered).hasSize(32);
+    }
+
+    @Test
+    void values_that_are_unexpectedly_large_are_dropped_and_read_again_in_turn_if_many_arrive_at_once() {
+        Range heavy = Range.key("heavy");
+        RangeResult large = result(heavy, 1_000_000, false);
+        IntStream.range(0, 20)
+                .forEach(i -> Turns.range(calls.of("", i), Range.key("light")).join());
+        busy = true;
+        List<CompletableFuture<RangeResult>> reads = IntStream.range(0, 20)
+                .mapToObj(i -> Turns.range(calls.of("", i), heavy))
+                .toList();
+        assertThat(responses).hasSize(20);
+
+        CompletableFuture.runAsync(() -> responses.forEach(response -> response.complete(large)))
+                .join();
+        calls.runTasks();
+
+        assertThat(reads).filteredOn(CompletableFuture::isDone).hasSize(4);
+        assertThat(responses).hasSize(20 + 4);
+        for (int i = 20; i < 20 + 16; i++) {
+            responses.get(i).complete(large);
+            calls.runTasks();
+        }
+        assertThat(reads).allSatisfy(read -> assertThat(read).isCompletedWithValue(large));
     }
 
     @Test
@@ -145,10 +182,14 @@ class TurnsTest {
         boolean hasValues = isHeavy && !range.keysOnly();
         if (busy && hasValues) {
             unanswered.add(range);
-            return new CompletableFuture<>();
+            responses.add(new CompletableFuture<>());
+            return responses.get(responses.size() - 1);
         }
-        KeyValue entry = new KeyValue(range.keys().start(), Bytes.of(new byte[hasValues ? 1_000_000 : 0]), 2, 2, 1, 0);
-        return CompletableFuture.completedFuture(
-                new RangeResult(2, List.of(entry), isHeavy, Optional.empty(), OptionalLong.empty(), Duration.ZERO));
+        return CompletableFuture.completedFuture(result(range, hasValues ? 1_000_000 : 0, isHeavy));
+    }
+
+    private static RangeResult result(Range range, int valueBytes, boolean more) {
+        KeyValue entry = new KeyValue(range.keys().start(), Bytes.of(new byte[valueBytes]), 2, 2, 1, 0);
+        return new RangeResult(2, List.of(entry), more, Optional.empty(), OptionalLong.empty(), Duration.ZERO);
     }
 }
