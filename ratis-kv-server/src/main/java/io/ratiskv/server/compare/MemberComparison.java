@@ -143,7 +143,7 @@ public final class MemberComparison {
                 .filter(difference -> !logged.contains(difference))
                 .forEach(difference -> LOG.error(
                         "The members differ: {}. Keep their data directories, and see 'Members differ' in"
-                                + " docs/operate/operations.md.",
+                                + " docs/operate/corruption.md.",
                         difference.getDescription()));
         if (now.isEmpty() && !logged.isEmpty()) {
             LOG.info("No difference between the members is known any more.");

@@ -116,7 +116,7 @@ final class RowDigester {
             lastFailure = failure.toString();
             LOG.error(
                     "Could not read this member's rows to compare them with those of the others. Check the disk; see"
-                            + " 'Damaged files' in docs/operate/operations.md.",
+                            + " 'Damaged files' in docs/operate/corruption.md.",
                     failure);
         }
     }

@@ -66,16 +66,16 @@ public final class DataAlarms {
         }
         for (String follower : starvedFollowers.get()) {
             alarms.add("its Raft log cannot be read, so " + follower + " cannot catch up. Before you restart it, see"
-                    + " 'Damaged files' in docs/operate/operations.md");
+                    + " 'Damaged files' in docs/operate/corruption.md");
         }
         for (Path kept : contradicting.get()) {
             alarms.add(kept + " may have the only copy of acknowledged writes. Move it out of the data directory, and"
-                    + " see 'A disk has lost writes' in docs/operate/operations.md");
+                    + " see 'A disk has lost writes' in docs/operate/corruption.md");
         }
         for (OtherHistory other : history.otherHistories()) {
             alarms.add(
                     "a member " + other.getMemberId()
-                            + " has another history than this one. See 'Two clusters have one name' in docs/operate/operations.md");
+                            + " has another history than this one. See 'Two clusters have one name' in docs/operate/corruption.md");
         }
         return alarms;
     }

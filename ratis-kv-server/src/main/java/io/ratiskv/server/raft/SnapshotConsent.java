@@ -46,7 +46,7 @@ final class SnapshotConsent {
         if (reason.isPresent() && now - warningDueNanos >= 0) {
             warningDueNanos = now + WARNING_INTERVAL.toNanos();
             LOG.warn(
-                    "{} needs a snapshot and is not sent one: {}. See 'Members differ' in docs/operate/operations.md.",
+                    "{} needs a snapshot and is not sent one: {}. See 'Members differ' in docs/operate/corruption.md.",
                     MemberId.nameOf(follower),
                     reason.get());
         }

@@ -16,7 +16,7 @@ public final class ComparisonFindings {
     /** Matches the alert RatisKvRowsNotCompared. */
     private static final Duration ROWS_AGE_MAX = Duration.ofDays(7);
 
-    private static final String MANUAL = "see 'Members differ' in docs/operate/operations.md";
+    private static final String MANUAL = "see 'Members differ' in docs/operate/corruption.md";
 
     private ComparisonFindings() {}
 

@@ -85,6 +85,6 @@ public final class HistoryFindings {
                 "",
                 "two clusters have one name (" + sides + ")",
                 "stop the members of the wrong one and keep their data directories; see 'Two clusters have one name' in"
-                        + " docs/operate/operations.md"));
+                        + " docs/operate/corruption.md"));
     }
 }

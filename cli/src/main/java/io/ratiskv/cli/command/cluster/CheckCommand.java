@@ -169,7 +169,7 @@ public final class CheckCommand extends SessionCommand {
         if (!equal) {
             session.console()
                     .note("THE MEMBERS DIFFER at index " + index
-                            + ": keep their data directories, and see 'Members differ' in docs/operate/operations.md");
+                            + ": keep their data directories, and see 'Members differ' in docs/operate/corruption.md");
             return ExitCode.NO;
         }
         session.console()
