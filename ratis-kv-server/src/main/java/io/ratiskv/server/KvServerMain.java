@@ -1,5 +1,6 @@
 package io.ratiskv.server;
 
+import io.ratiskv.server.runtime.FreedMemory;
 import io.ratiskv.protocol.memory.MemoryPlan;
 import io.ratiskv.protocol.platform.Platform;
 import io.ratiskv.protocol.settings.ConfigProblems;
@@ -127,6 +128,7 @@ public final class KvServerMain {
             ServerConfig config, ServerParts parts, Optional<ClassArchive> classes, Runnable beforeStop)
             throws InterruptedException {
         GrpcNames.lookUpAtEachConnect();
+        FreedMemory.returnPeriodically();
         HaltOnFault faults = new HaltOnFault();
         Thread.setDefaultUncaughtExceptionHandler(new UncaughtFaults(faults));
         KvServer server;
