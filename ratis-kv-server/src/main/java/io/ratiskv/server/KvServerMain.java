@@ -1,6 +1,5 @@
 package io.ratiskv.server;
 
-import io.ratiskv.server.runtime.FreedMemory;
 import io.ratiskv.protocol.memory.MemoryPlan;
 import io.ratiskv.protocol.platform.Platform;
 import io.ratiskv.protocol.settings.ConfigProblems;
@@ -17,6 +16,7 @@ import io.ratiskv.server.monitoring.JsonLogging;
 import io.ratiskv.server.raft.disk.DataDirectoryException;
 import io.ratiskv.server.runtime.ClassArchive;
 import io.ratiskv.server.runtime.FatalFaultHandler;
+import io.ratiskv.server.runtime.FreedMemory;
 import io.ratiskv.server.runtime.OrderlyStop;
 import io.ratiskv.server.runtime.ProcessExit;
 import io.ratiskv.server.runtime.UncaughtFaults;

@@ -1,6 +1,5 @@
 package io.ratiskv.gateway.call;
 
-import org.jspecify.annotations.Nullable;
 import io.ratiskv.client.KeyValue;
 import io.ratiskv.client.Range;
 import io.ratiskv.client.RangeResult;
@@ -14,6 +13,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Lets callers take turns at the connections to the members, which they share. A request that is estimated to be heavy
@@ -214,13 +214,16 @@ public final class Turns {
     private CompletableFuture<RangeResult> readSmall(
             Call call, Object request, boolean isFirst, Supplier<CompletableFuture<RangeResult>> read) {
         record Arrival(long bytes, @Nullable RangeResult kept) {}
-        Supplier<CompletableFuture<Arrival>> attempt =
-                measured(call, request, largeValues, Arrival::bytes, () -> read.get()
-                        .thenApply(result -> {
-                            long bytes = Math.min(size(result), ESTIMATE_MAX);
-                            boolean fits = bytes < LARGE_BYTES || unexpected.tryUse(bytes, ESTIMATE_MAX);
-                            return new Arrival(bytes, fits ? result : null);
-                        }));
+        Supplier<CompletableFuture<Arrival>> attempt = measured(
+                call,
+                request,
+                largeValues,
+                Arrival::bytes,
+                () -> read.get().thenApply(result -> {
+                    long bytes = Math.min(size(result), ESTIMATE_MAX);
+                    boolean fits = bytes < LARGE_BYTES || unexpected.tryUse(bytes, ESTIMATE_MAX);
+                    return new Arrival(bytes, fits ? result : null);
+                }));
         return (isFirst ? firstValues.run(call, 1, attempt) : attempt.get()).thenCompose(arrival -> {
             RangeResult kept = arrival.kept();
             if (kept == null) {
