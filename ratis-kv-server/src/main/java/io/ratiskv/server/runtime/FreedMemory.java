@@ -22,7 +22,10 @@ public final class FreedMemory {
 
     private FreedMemory() {}
 
-    /** Does so until the process ends, on a thread of its own, because it can take tens of milliseconds. */
+    /**
+     * Does so until the process ends. A garbage collection and native allocations wait for a trim, whose time grows
+     * with the memory that has been freed since the last one, so the interval is short.
+     */
     public static void returnPeriodically() {
         ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(Threads.named("trim"));
         PeriodicTask.every(timer, INTERVAL_MILLIS, "return freed memory", () -> {
