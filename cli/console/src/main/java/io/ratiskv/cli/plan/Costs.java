@@ -13,7 +13,10 @@ package io.ratiskv.cli.plan;
  * @param operations the same factor for each write, read and event
  */
 public record Costs(double rounds, double operations) {
-    /** Members that are warmed up, on processors like those of docs/reference/performance.md. */
+    /** The processor on which the constants were measured. */
+    public static final String PROCESSOR = "AMD EPYC";
+
+    /** Members that are warmed up, on that processor. */
     public static final Costs REFERENCE = new Costs(1, 1);
 
     /** CPU milliseconds per entry on each member; and per follower, on both sides, for request, response and commit. */

@@ -80,6 +80,7 @@ public final class PlanCommand extends SessionCommand {
         } else {
             output.all("figures", prediction.rows(), new Row());
             session.console().note(prediction.assumptions());
+            session.console().note(prediction.processors());
         }
         return prediction.isTooMuch() ? ExitCode.NO : ExitCode.OK;
     }

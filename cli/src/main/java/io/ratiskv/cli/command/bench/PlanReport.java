@@ -3,6 +3,7 @@ package io.ratiskv.cli.command.bench;
 import io.ratiskv.cli.output.Row;
 import io.ratiskv.cli.plan.Bound;
 import io.ratiskv.cli.plan.Cluster;
+import io.ratiskv.cli.plan.Costs;
 import io.ratiskv.cli.plan.Expected;
 import io.ratiskv.cli.plan.LargeStore;
 import io.ratiskv.cli.plan.Load;
@@ -33,6 +34,7 @@ final class PlanReport {
 
     private final Cluster cluster;
     private final Load load;
+    private final Costs costs;
     private final Plan plan;
     private final Expected writes;
     private final Expected reads;
@@ -49,6 +51,7 @@ final class PlanReport {
     PlanReport(Situation situation, Plan plan, double availability) {
         this.cluster = situation.cluster();
         this.load = situation.load();
+        this.costs = situation.costs();
         this.plan = plan;
         this.writes = plan.writes();
         this.reads = plan.reads();
@@ -186,6 +189,17 @@ final class PlanReport {
                 load.data().keys(),
                 load.data().keyBytes(),
                 load.data().valueBytes());
+    }
+
+    /** Says whose processors the predictions assume. This machine's need not be those of the members. */
+    String processors() {
+        return costs.equals(Costs.REFERENCE)
+                ? "CPU times are those of " + Costs.PROCESSOR + " cores; for other processors, use --measure under load"
+                : String.format(
+                        Locale.ROOT,
+                        "CPU times are the leader's: %.1f times those of %s cores",
+                        costs.operations(),
+                        Costs.PROCESSOR);
     }
 
     private static String span(Stream<Double> times) {
