@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
+import java.util.OptionalInt;
 
 /**
  * The stores, scenarios and sizes of a comparison.
@@ -19,6 +20,7 @@ import java.util.Locale;
  * @param keys the number of keys that are written before the workloads start
  * @param loadKeys the number of keys that the {@code load} scenario writes
  * @param trials the number of leader failures in a {@code failover} scenario
+ * @param memoryMebibytes the memory limit of each member, which includes its page cache
  * @param directory the directory for logs and data
  */
 record ComparisonPlan(
@@ -31,6 +33,7 @@ record ComparisonPlan(
         int valueSize,
         int loadKeys,
         int trials,
+        OptionalInt memoryMebibytes,
         Path directory) {
     /** How often the warm-up cycles through the workloads. */
     static final int WARM_UP_PASSES = 3;
@@ -81,6 +84,8 @@ record ComparisonPlan(
                 valueSize,
                 seconds(timing.settle()),
                 seconds(timing.measured())));
+        memoryMebibytes.ifPresent(limit -> lines.add(String.format(
+                Locale.ROOT, "After its start, each member may allocate %,d MiB, including its page cache.", limit)));
         if (timing.measured().toSeconds() < SUSTAINED_SECONDS) {
             lines.add("Measurements of less than " + SUSTAINED_SECONDS + " s can overstate sustained throughput.");
         }
@@ -92,8 +97,8 @@ record ComparisonPlan(
                     FIRST_KEYS));
         }
         for (Store store : stores) {
-            lines.add(store.name() + ": " + store.version() + "; " + seconds(warmUpOf(store)) + " s of warm-up; "
-                    + String.join("; ", store.settings()));
+            lines.add(store.name() + ": " + store.version() + "; at least " + seconds(warmUpOf(store))
+                    + " s of warm-up; " + String.join("; ", store.settings()));
         }
         return lines;
     }

@@ -2,6 +2,7 @@ package io.ratiskv.jepsen.peers;
 
 import io.ratiskv.jepsen.cluster.ShippedPrograms;
 import io.ratiskv.jepsen.peers.harness.Benchmark;
+import io.ratiskv.jepsen.peers.harness.Compilers;
 import io.ratiskv.jepsen.peers.harness.ProcessorTime;
 import io.ratiskv.jepsen.peers.report.Metric;
 import io.ratiskv.jepsen.peers.report.Sample;
@@ -58,8 +59,12 @@ final class LocksCommand extends Benchmark {
             description = "The etcd server binary. Default: etcd on the PATH")
     private @Nullable Path etcd;
 
-    @Option(names = "--warm-up", paramLabel = "SECONDS", description = "Duration of the unmeasured load on a JVM.")
-    private double warmUp = 120;
+    @Option(
+            names = "--warm-up",
+            paramLabel = "SECONDS",
+            description =
+                    "Least duration of the unmeasured load. From 10 s on, it continues until the JIT compilers are idle.")
+    private double warmUp = 45;
 
     @Option(names = "--seconds", paramLabel = "SECONDS", description = "Duration of each measurement.")
     private double seconds = ComparisonPlan.SUSTAINED_SECONDS;
@@ -104,12 +109,12 @@ final class LocksCommand extends Benchmark {
                 Store store = store(name);
                 try (StoreCluster cluster = store.start(directory().resolve(name));
                         Locker locker = cluster.locker()) {
-                    int parts = store.compilesWhileRunning() && warmUp > 0
-                            ? ComparisonPlan.WARM_UP_PASSES * workloads.size()
-                            : 0;
-                    for (int i = 0; i < parts; i++) {
-                        run(locker, workloads.get(i % workloads.size()), warmUp / parts);
-                    }
+                    // The client of etcd is a JVM too.
+                    Compilers.warmUp(duration(store.compilesWhileRunning() ? warmUp : warmUp / 3), time -> {
+                        for (String workload : workloads) {
+                            run(locker, workload, time.toMillis() / 1e3 / workloads.size());
+                        }
+                    });
                     for (String workload : workloads) {
                         samples.add(
                                 logged(StoreComparison.labeled(run(locker, workload, seconds), name, round, workload)));

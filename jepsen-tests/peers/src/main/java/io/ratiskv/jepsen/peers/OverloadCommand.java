@@ -4,6 +4,8 @@ import io.ratiskv.cli.bench.load.Data;
 import io.ratiskv.cli.bench.load.Target;
 import io.ratiskv.jepsen.peers.harness.Benchmark;
 import io.ratiskv.jepsen.peers.harness.ClusterSize;
+import io.ratiskv.jepsen.peers.harness.Compilers;
+import io.ratiskv.jepsen.peers.harness.ProcessorTime;
 import io.ratiskv.jepsen.peers.report.Metric;
 import io.ratiskv.jepsen.peers.report.Sample;
 import io.ratiskv.jepsen.peers.report.Table;
@@ -49,11 +51,15 @@ final class OverloadCommand extends Benchmark {
     @Option(names = "--keys", paramLabel = "N", description = "Number of keys that the neighbor writes and deletes.")
     private int keys = 100_000;
 
-    @Option(names = "--warm-up", paramLabel = "SECONDS", description = "Duration of the unmeasured load on a JVM.")
-    private double warmUp = 60;
+    @Option(
+            names = "--warm-up",
+            paramLabel = "SECONDS",
+            description =
+                    "Least duration of the unmeasured load. From 10 s on, it continues until the JIT compilers are idle.")
+    private double warmUp = 30;
 
     @Option(names = "--seconds", paramLabel = "SECONDS", description = "Duration of each measurement.")
-    private double seconds = 20;
+    private double seconds = ComparisonPlan.SUSTAINED_SECONDS;
 
     /**
      * A closed loop of requests.
@@ -101,11 +107,11 @@ final class OverloadCommand extends Benchmark {
                     new Neighbor("scans", 8, true, lane -> heavy.range(lane, advance(page, PAGE), PAGE)),
                     new Neighbor(
                             "hot key", 64, true, lane -> heavy.transact(lane).thenApply(done -> 1))));
-            if (store.compilesWhileRunning()) {
+            Compilers.warmUp(duration(store.compilesWhileRunning() ? warmUp : warmUp / 3), time -> {
                 for (Neighbor neighbor : neighbors) {
-                    logged(beside(neighbor, service, warmUp / neighbors.size()).labeled("warm-up", neighbor.name()));
+                    beside(neighbor, service, time.toMillis() / 1e3 / neighbors.size());
                 }
-            }
+            });
             BooleanSupplier held = holder.lock("locks/light", LOCK_TTL);
             neighbors.add(new Neighbor(
                     "delete",
@@ -117,16 +123,20 @@ final class OverloadCommand extends Benchmark {
                     })));
             for (Neighbor neighbor : neighbors) {
                 long term = holder.term();
+                ProcessorTime before = ProcessorTime.now();
                 Sample sample = beside(neighbor, service, seconds)
+                        .with(Metric.OTHER_CPU, 100 * ProcessorTime.now().othersSince(before))
                         .labeled("store", name)
                         .labeled("neighbor", neighbor.name());
                 boolean lost = !held.getAsBoolean();
                 if (lost) {
                     held = holder.lock("locks/after " + neighbor.name(), LOCK_TTL);
                 }
+                Optional<String> error = lost ? Optional.of("the lock was lost") : sample.error();
+                // For a peer, failed calls and a lost lock are results.
                 samples.add(logged(sample.with(Metric.LOCKS_LOST, lost ? 1 : 0)
                         .with(Metric.ELECTIONS, (double) (holder.term() - term))
-                        .withError(lost ? Optional.of("the lock was lost") : sample.error())));
+                        .withError(error.filter(any -> !name.equals(StoreOptions.ETCD)))));
             }
         }
     }

@@ -6,10 +6,13 @@ import io.ratiskv.jepsen.cluster.ShippedPrograms;
 import io.ratiskv.jepsen.fault.NativeCode;
 import io.ratiskv.jepsen.peers.harness.Benchmark;
 import io.ratiskv.jepsen.peers.harness.Machine;
+import io.ratiskv.jepsen.peers.harness.MemoryLimits;
 import io.ratiskv.jepsen.peers.harness.Timing;
 import io.ratiskv.jepsen.peers.outbox.OutboxCommand;
+import io.ratiskv.jepsen.peers.page.PageCommand;
 import io.ratiskv.jepsen.peers.report.Sample;
 import io.ratiskv.jepsen.peers.report.Table;
+import io.ratiskv.jepsen.peers.scaling.FsyncCommand;
 import io.ratiskv.jepsen.peers.scaling.KeysCommand;
 import io.ratiskv.jepsen.peers.scaling.MemoryCommand;
 import io.ratiskv.jepsen.peers.scaling.PlanCommand;
@@ -30,6 +33,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -58,7 +62,9 @@ import picocli.CommandLine.ParseResult;
             MemoryCommand.class,
             PlanCommand.class,
             OverloadCommand.class,
-            LocksCommand.class
+            LocksCommand.class,
+            FsyncCommand.class,
+            PageCommand.class
         },
         footer = {
             "",
@@ -122,8 +128,9 @@ public final class PeersCommand extends Benchmark {
             names = "--warm-up",
             paramLabel = "SECONDS",
             description =
-                    "Duration of the load on each new cluster before the first measurement, shared equally among the"
-                            + " workloads. etcd has no JIT compiler and gets at most 15 s.")
+                    "Least duration of the load on each new cluster before the first measurement, shared equally among"
+                            + " the workloads; for etcd, at most 15 s. From 10 s on, it continues until the JIT"
+                            + " compilers are idle.")
     private double warmUp = 30;
 
     @Option(
@@ -174,6 +181,13 @@ public final class PeersCommand extends Benchmark {
     @Option(names = "--heap", paramLabel = "SIZE", description = "Maximum heap of each ratis-kv member.")
     private String heap = "1g";
 
+    @Option(
+            names = "--memory",
+            paramLabel = "MIB",
+            showDefaultValue = CommandLine.Help.Visibility.NEVER,
+            description = "Memory limit of each member, including its page cache. Needs root. Default: none")
+    private @Nullable Integer memory;
+
     @Option(names = "--zookeeper-heap", paramLabel = "SIZE", description = "Maximum heap of each ZooKeeper server.")
     private String zooKeeperHeap = "2g";
 
@@ -223,6 +237,12 @@ public final class PeersCommand extends Benchmark {
         requireAtLeast("--settle", settle, 0);
         requireAtLeast("--seconds", seconds, 0.001);
         requireAtLeast("--first-seconds", firstSeconds, 1);
+        if (memory != null) {
+            requireAtLeast("--memory", memory, 256);
+            MemoryLimits.unavailable().ifPresent(reason -> {
+                throw new IllegalArgumentException("--memory is unavailable: " + reason);
+            });
+        }
         if (!parsedRoundTrips().isEmpty()) {
             Hosts.unavailable().or(Links::unavailable).ifPresent(reason -> {
                 throw new IllegalArgumentException("--round-trip is unavailable: " + reason);
@@ -253,6 +273,7 @@ public final class PeersCommand extends Benchmark {
                 valueSize,
                 loadKeys,
                 trials,
+                memory == null ? OptionalInt.empty() : OptionalInt.of(memory),
                 directory());
         List<Sample> samples = new ArrayList<>();
         EtcdPeaks peaks = new EtcdPeaks();

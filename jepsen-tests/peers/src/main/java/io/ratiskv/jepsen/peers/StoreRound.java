@@ -10,6 +10,9 @@ import io.ratiskv.cli.bench.load.Target;
 import io.ratiskv.cli.bench.load.Workload;
 import io.ratiskv.jepsen.fault.DiskFault;
 import io.ratiskv.jepsen.peers.harness.ClusterSize;
+import io.ratiskv.jepsen.peers.harness.Compilers;
+import io.ratiskv.jepsen.peers.harness.MemoryLimits;
+import io.ratiskv.jepsen.peers.harness.ProcessorTime;
 import io.ratiskv.jepsen.peers.report.Metric;
 import io.ratiskv.jepsen.peers.report.Sample;
 import io.ratiskv.jepsen.peers.store.Store;
@@ -115,7 +118,11 @@ final class StoreRound {
             Store variant = scenarios.stream().anyMatch(Scenario::hasSlowReads)
                     ? store.withSlowReads().orElseThrow()
                     : store;
-            try (StoreCluster cluster = onHosts ? variant.startOnHosts(directory) : variant.start(directory)) {
+            try (MemoryLimits limits = new MemoryLimits();
+                    StoreCluster cluster = onHosts ? variant.startOnHosts(directory) : variant.start(directory)) {
+                if (plan.memoryMebibytes().isPresent()) {
+                    limits.confine(cluster.pids(), plan.memoryMebibytes().getAsInt());
+                }
                 measurement.of(cluster);
             }
         });
@@ -167,10 +174,14 @@ final class StoreRound {
                     report(scenario, withMemory(withSlowReads(cluster, data, scenario, fast), cluster));
                     return;
                 }
-                run(cluster, data, scenario).ifPresent(result -> {
+                ProcessorTime before = ProcessorTime.now();
+                Optional<Result> measured = run(cluster, data, scenario);
+                // The load generator's own figure would count the process that delays packets as another program.
+                double others = 100 * ProcessorTime.now().othersSince(before);
+                measured.ifPresent(result -> {
                     withFastReads.put(result.workload(), result.perSecond());
                     peaks.record(store.name(), result.workload(), result.perSecond());
-                    report(scenario, withMemory(Sample.of(result), cluster));
+                    report(scenario, withMemory(Sample.of(result).with(Metric.OTHER_CPU, others), cluster));
                 });
             });
         }
@@ -227,26 +238,34 @@ final class StoreRound {
     /**
      * Runs every workload for an equal share of the warm-up time, because the JIT compiler optimizes only the code that
      * runs, and a single writer takes other paths than hundreds do. There are several passes, so that the last workload
-     * has no advantage. Watches get all their time in the first pass, since opening 1,000 of them can take a minute.
+     * has no advantage, and further ones until the compilers are idle. Watches get all their time in the first pass,
+     * since opening 1,000 of them can take a minute.
      *
      * @return the scenarios that did not fail
      */
-    private List<Scenario> warmUp(StoreCluster cluster, Data data, List<Scenario> scenarios)
-            throws InterruptedException {
-        Duration share = plan.warmUpOf(store).dividedBy((long) scenarios.size() * ComparisonPlan.WARM_UP_PASSES);
+    private List<Scenario> warmUp(StoreCluster cluster, Data data, List<Scenario> scenarios) throws Exception {
+        Duration pass = plan.warmUpOf(store).dividedBy(ComparisonPlan.WARM_UP_PASSES);
         List<Scenario> working = new ArrayList<>(scenarios);
-        for (int pass = 0; pass < ComparisonPlan.WARM_UP_PASSES && !share.isZero(); pass++) {
-            for (Scenario scenario : List.copyOf(working)) {
-                boolean isWatch = scenario.watchers() > 0;
-                Duration time = isWatch ? share.multipliedBy(ComparisonPlan.WARM_UP_PASSES) : share;
-                if ((pass == 0 || !isWatch)
-                        && peaks.workloadOf(scenario).isPresent()
-                        && !succeeds(List.of(scenario), () -> run(cluster, data, scenario, time, NO_TIME))) {
-                    working.remove(scenario);
-                }
+        for (int i = 0; i < ComparisonPlan.WARM_UP_PASSES && !pass.isZero(); i++) {
+            warmUpPass(cluster, data, working, pass, i == 0);
+        }
+        Compilers.continueUntilIdle(plan.warmUpOf(store), time -> warmUpPass(cluster, data, working, time, false));
+        return working;
+    }
+
+    /** Removes the scenarios that fail. */
+    private void warmUpPass(StoreCluster cluster, Data data, List<Scenario> working, Duration pass, boolean isFirst)
+            throws InterruptedException {
+        Duration share = pass.dividedBy(Math.max(1, working.size()));
+        for (Scenario scenario : List.copyOf(working)) {
+            boolean isWatch = scenario.watchers() > 0;
+            Duration time = isWatch ? share.multipliedBy(ComparisonPlan.WARM_UP_PASSES) : share;
+            if ((isFirst || !isWatch)
+                    && peaks.workloadOf(scenario).isPresent()
+                    && !succeeds(List.of(scenario), () -> run(cluster, data, scenario, time, NO_TIME))) {
+                working.remove(scenario);
             }
         }
-        return working;
     }
 
     private static void restartDeadMembers(StoreCluster cluster) {

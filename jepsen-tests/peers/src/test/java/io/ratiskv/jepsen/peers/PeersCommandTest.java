@@ -34,6 +34,7 @@ class PeersCommandTest {
                 "--round-trip=2ms,10        | --round-trip accepts times",
                 "--workloads=txn@8,txn:half | name etcd first",
                 "--stores=etcd --workloads=put@8,txn:half | such as txn@256",
+                "--memory=1                 | --memory must be at least 256",
                 "-o xml                     | --output",
                 "keyz                       | Unmatched argument",
                 "keys --keys=1000000,1      | --keys must be at least 1,000",

@@ -34,7 +34,8 @@ class QuickRunIT {
         "keys --quick, store MiB/member",
         "memory --quick, heap bytes each",
         "plan --quick, predicted ops/s",
-        "overload --stores=ours --keys=1000 --warm-up=0 --seconds=1, lock lost"
+        "overload --stores=ours --keys=1000 --warm-up=0 --seconds=1, lock lost",
+        "page --quick, Ratio to etcd"
     })
     void a_benchmark_prints_its_table(String command, String column) {
         StringWriter output = new StringWriter();

@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import org.junit.jupiter.api.Test;
 
 class ScenarioTest {
@@ -87,6 +88,7 @@ class ScenarioTest {
                 256,
                 1_000,
                 1,
+                OptionalInt.empty(),
                 Path.of("."));
         assertThat(plan.order(1)).extracting(Store::name).containsExactly("ours", "limit", "zookeeper");
         assertThat(plan.order(2)).extracting(Store::name).containsExactly("limit", "zookeeper", "ours");

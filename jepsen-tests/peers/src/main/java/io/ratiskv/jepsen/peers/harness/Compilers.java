@@ -24,17 +24,23 @@ public final class Compilers {
 
     private Compilers() {}
 
-    /** Runs the load for the given time, and then until the compilers are idle. A few seconds are not extended. */
+    /** Runs the load for the given time, and then until the compilers are idle. */
     public static void warmUp(Duration least, Load load) throws Exception {
-        long began = System.nanoTime();
         load.run(least);
-        while (least.compareTo(WINDOW) >= 0) {
+        continueUntilIdle(least, load);
+    }
+
+    /** Continues a warm-up that has taken this long until the compilers are idle. A few seconds are not extended. */
+    public static void continueUntilIdle(Duration soFar, Load load) throws Exception {
+        long began = System.nanoTime() - soFar.toNanos();
+        while (soFar.compareTo(WINDOW) >= 0) {
             Map<Long, Double> before = secondsByThread();
+            long windowBegan = System.nanoTime();
             load.run(WINDOW);
             double seconds = secondsByThread().entrySet().stream()
                     .mapToDouble(thread -> thread.getValue() - before.getOrDefault(thread.getKey(), 0.0))
                     .sum();
-            if (seconds < IDLE_SHARE * WINDOW.toSeconds()) {
+            if (seconds < IDLE_SHARE * (System.nanoTime() - windowBegan) / 1e9) {
                 return;
             }
             if (System.nanoTime() - began > WARM_UP_MAX.toNanos()) {

@@ -14,7 +14,8 @@ public final class Machine {
 
     private Machine() {}
 
-    static String describe(Path data) {
+    /** Returns the hardware, the file system of this directory, the operating system and the JDK. */
+    public static String describe(Path data) {
         return String.join(
                 ", ",
                 Runtime.getRuntime().availableProcessors() + " cores",

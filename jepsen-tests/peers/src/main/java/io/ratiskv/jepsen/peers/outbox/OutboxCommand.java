@@ -206,15 +206,19 @@ public final class OutboxCommand extends ClusterBenchmark {
     }
 
     private void compareLatency(AccountDatabase database, KvClient store) throws Exception {
-        Timing timing =
-                new Timing(Duration.ZERO, timing().settle(), timing().measured().dividedBy(4));
         // No consumer has run during the throughput rounds, so the first sender would be measured with cold code.
         try (Sender sender = open(Variant.OURS, database, store)) {
-            HandlerLatency.measure(sender, store.queues(), LATENCY_WARM_UP_RATE, timing);
+            Compilers.warmUp(
+                    timing().warmUp().dividedBy(THROUGHPUT_VARIANTS.size()),
+                    duration -> HandlerLatency.measure(
+                            sender,
+                            store.queues(),
+                            LATENCY_WARM_UP_RATE,
+                            new Timing(Duration.ZERO, Duration.ZERO, duration)));
         }
         for (Variant variant : LATENCY_VARIANTS) {
             try (Sender sender = open(variant, database, store)) {
-                Sample sample = HandlerLatency.measure(sender, store.queues(), rate, timing);
+                Sample sample = HandlerLatency.measure(sender, store.queues(), rate, timing());
                 latency.add(logged(labeled(sample, database, variant)));
             }
         }

@@ -88,7 +88,7 @@ public enum Metric {
     }
 
     /** Returns the name in JSON, such as {@code per_second}. */
-    String key() {
+    public String key() {
         return name().toLowerCase(Locale.ROOT);
     }
 

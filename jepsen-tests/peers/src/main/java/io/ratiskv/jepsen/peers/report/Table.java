@@ -3,6 +3,7 @@ package io.ratiskv.jepsen.peers.report;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -72,12 +73,17 @@ public record Table(
     }
 
     String markdown() {
-        List<String> lines = new ArrayList<>(List.of(title, ""));
+        return title + "\n\n" + markdownCells()
+                + footer().stream().map(line -> "\n" + line + "\n").collect(Collectors.joining());
+    }
+
+    /** Returns the heading and the rows, without the title and the notes. */
+    public String markdownCells() {
+        List<String> lines = new ArrayList<>();
         cells.forEach(row -> lines.add("| " + String.join(" | ", row) + " |"));
         lines.add(
-                3,
+                1,
                 "|" + "---|".repeat(labelColumns) + "---:|".repeat(cells.get(0).size() - labelColumns));
-        footer().forEach(line -> lines.add("\n" + line));
         return String.join("\n", lines) + "\n";
     }
 

@@ -1,8 +1,10 @@
 package io.ratiskv.jepsen.peers.sets;
 
 import io.ratiskv.client.KvClient;
+import io.ratiskv.jepsen.cluster.ClusterSpec;
 import io.ratiskv.jepsen.peers.harness.BenchCluster;
 import io.ratiskv.jepsen.peers.harness.ClusterBenchmark;
+import io.ratiskv.jepsen.peers.harness.Compilers;
 import io.ratiskv.jepsen.peers.harness.Machine;
 import io.ratiskv.jepsen.peers.outbox.AccountDatabase;
 import io.ratiskv.jepsen.peers.outbox.AccountDatabase.Engine;
@@ -16,7 +18,6 @@ import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
-import java.util.function.UnaryOperator;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -92,7 +93,7 @@ public final class SetsCommand extends ClusterBenchmark {
 
     @Override
     protected List<Table> measure() throws Exception {
-        try (BenchCluster cluster = start("sets", defaultSize(), UnaryOperator.identity());
+        try (BenchCluster cluster = start("sets", defaultSize(), ClusterSpec::ownSessions);
                 KvClient store = KvClient.builder()
                         .endpoints(cluster.cluster().endpoints().split(",", -1))
                         .build()) {
@@ -103,7 +104,9 @@ public final class SetsCommand extends ClusterBenchmark {
                         CopiedShop single = new CopiedShop(server, engine, CopiedShop.Jobs.SINGLE_TABLES, writers)) {
                     for (Measurement measurement : measurements) {
                         if (measurement == Measurement.LATENCY) {
-                            latency.add(logged(measureLatency(set, store).labeled(DATABASE, engine)));
+                            latency.add(logged(measureLatency(set, store)
+                                    .labeled(DATABASE, engine)
+                                    .labeled("jobs", set.jobs())));
                         } else {
                             compareThroughput(engine, measurement, set, single, store);
                         }
@@ -117,9 +120,9 @@ public final class SetsCommand extends ClusterBenchmark {
 
     private Sample measureLatency(CopiedShop set, KvClient store) throws Exception {
         try (TableSync sync = set.startJobs(store)) {
-            WaitLatency.measure(set, sync, LATENCY_WARM_UP_RATE, timing().warmUp());
+            Compilers.warmUp(timing().warmUp(), time -> WaitLatency.measure(set, sync, LATENCY_WARM_UP_RATE, time));
             WaitLatency.measure(set, sync, rate, timing().settle());
-            return WaitLatency.measure(set, sync, rate, timing().measured().multipliedBy(4));
+            return WaitLatency.measure(set, sync, rate, timing().measured());
         }
     }
 
@@ -128,7 +131,7 @@ public final class SetsCommand extends ClusterBenchmark {
             throws Exception {
         // Small transactions run the same code, and fill the tables as the rounds do.
         for (CopiedShop shop : List.of(set, single)) {
-            copy(Measurement.SMALL, shop, store, timing().warmUp().dividedBy(2));
+            Compilers.warmUp(timing().warmUp().dividedBy(2), time -> copy(Measurement.SMALL, shop, store, time));
         }
         List<Sample> ofSet = new ArrayList<>();
         List<Sample> ofSingle = new ArrayList<>();

@@ -3,6 +3,7 @@ package io.ratiskv.jepsen.peers.tpcc;
 import io.ratiskv.jepsen.cluster.ClusterSpec;
 import io.ratiskv.jepsen.cluster.LocalCluster;
 import io.ratiskv.jepsen.peers.harness.Benchmark;
+import io.ratiskv.jepsen.peers.harness.Compilers;
 import io.ratiskv.jepsen.peers.harness.Machine;
 import io.ratiskv.jepsen.peers.harness.ProcessorTime;
 import io.ratiskv.jepsen.peers.report.Metric;
@@ -86,7 +87,9 @@ public final class TpccCommand extends Benchmark {
     @Option(
             names = "--warm-up",
             paramLabel = "SECONDS",
-            description = "Duration of the load before the first measurement. PostgreSQL gets a sixth of it.")
+            description =
+                    "Least duration of the load before the first measurement. PostgreSQL gets a sixth of it. From 10 s on,"
+                            + " it continues until the JIT compilers are idle.")
     private double warmUpSeconds = 90;
 
     @Option(names = "--seconds", paramLabel = "SECONDS", description = "Duration of each measurement.")
@@ -195,6 +198,7 @@ public final class TpccCommand extends Benchmark {
         int most = Collections.max(threads);
         List<Call> all = new ArrayList<>(terminals.run(Math.min(4, most), warmUp.dividedBy(2)));
         all.addAll(terminals.run(most, warmUp.dividedBy(2)));
+        Compilers.continueUntilIdle(warmUp, time -> all.addAll(terminals.run(most, time)));
 
         Sample named = Sample.EMPTY.labeled("store", store);
         Map<Integer, List<Sample>> byThreads = new TreeMap<>();
