@@ -8,7 +8,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** A real etcd with one member: the one on the PATH, of release 3.4 or 3.5. */
+/** A real etcd with one member: the one on the PATH, of release 3.4 or later. */
 final class EtcdProcess implements AutoCloseable {
     private final ServerProcess process;
     private final int port;

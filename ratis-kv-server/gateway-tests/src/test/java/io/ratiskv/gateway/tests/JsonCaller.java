@@ -47,6 +47,10 @@ final class JsonCaller {
         try {
             JsonNode json = JSON.readTree(response.body());
             json.findValues("header").forEach(header -> ((ObjectNode) header).retain("revision"));
+            // Builds of etcd differ in whether they repeat the message.
+            if (json instanceof ObjectNode object && object.path("error").equals(object.path("message"))) {
+                object.remove("error");
+            }
             boolean isMalformed = json.path("code").asInt() == INVALID_ARGUMENT
                     && !json.path("message").asText().matches("(etcdserver|ratis-kv): .*");
             return new Outcome(response.statusCode(), isMalformed ? NullNode.getInstance() : json);

@@ -9,16 +9,14 @@ import java.util.Base64;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 
 /**
  * Writes a request as JSON in a random one of its valid spellings, and replaces some values with mistakes. It avoids
- * what docs/reference/etcd-api.md lists as differences.
+ * what docs/reference/etcd-api.md lists as differences, and the spellings that depend on the JSON library with which
+ * etcd was built. {@code JsonRequestsTest} covers both.
  */
 final class JsonSpellings {
     private final Random random;
@@ -53,14 +51,7 @@ final class JsonSpellings {
             FieldDescriptor field = entry.getKey();
             String value =
                     field.isRepeated() ? array(field, (List<?>) entry.getValue()) : value(field, entry.getValue());
-            String member = quoted(any(field.getName(), field.getJsonName())) + ":" + value;
-            if (random.nextInt(10) == 0 && !field.getName().equals(field.getJsonName())) {
-                // The name in camel case counts, in either order.
-                members.add(quoted(field.getName()) + ":null");
-                members.add(quoted(field.getJsonName()) + ":" + value);
-            } else {
-                members.add(random.nextInt(10) == 0 ? quoted(field.getName()) + ":null," + member : member);
-            }
+            members.add(quoted(any(field.getName(), field.getJsonName())) + ":" + value);
         }
         if (random.nextInt(3) == 0) {
             members.add(any("\"other\":1", "\"KEY\":\"*\"", "\"other\":{\"key\":[null,1.5]}", "\"\":null"));
@@ -80,8 +71,8 @@ final class JsonSpellings {
         boolean isMistake = mistaken.contains(values++);
         String right = switch (field.getJavaType()) {
             case MESSAGE -> object((Message) value);
-            case BYTE_STRING -> bytes((ByteString) value);
-            case LONG -> any(value.toString(), quoted(value), quoted(" " + value + " "));
+            case BYTE_STRING -> quoted(Base64.getEncoder().encodeToString(((ByteString) value).toByteArray()));
+            case LONG -> any(value.toString(), quoted(value));
             case ENUM ->
                 any(quoted(((EnumValueDescriptor) value).getName()), "" + ((EnumValueDescriptor) value).getNumber());
             case BOOLEAN -> value.toString();
@@ -93,7 +84,6 @@ final class JsonSpellings {
         return switch (field.getJavaType()) {
             case BYTE_STRING ->
                 any(
-                        "\"key\"",
                         "\"YQ=\"",
                         "\"YQ== \"",
                         "\"YQ==YQ==\"",
@@ -111,35 +101,14 @@ final class JsonSpellings {
                         value + ".5",
                         quoted(""),
                         quoted("0x1"),
-                        quoted("\\u0031"),
                         quoted("1\\n"),
                         "[" + value + "]",
                         "true",
                         "9223372036854775808");
-            case ENUM ->
-                any(
-                        quoted(value.toString().toLowerCase(Locale.ROOT)),
-                        quoted(value + "S"),
-                        quoted("1"),
-                        quoted(""),
-                        "1.0",
-                        "true",
-                        "[" + right + "]",
-                        "2147483648");
+            case ENUM -> any("true", "[" + right + "]", "2147483648");
             case BOOLEAN -> any("\"yes\"", "1", "[true]", "True");
             case MESSAGE, STRING, INT, FLOAT, DOUBLE -> any("[" + right + "]", "\"\"", "1", "false");
         };
-    }
-
-    private String bytes(ByteString bytes) {
-        if (random.nextInt(8) == 0) {
-            return IntStream.range(0, bytes.size())
-                    .mapToObj(i -> Integer.toString(Byte.toUnsignedInt(bytes.byteAt(i))))
-                    .collect(Collectors.joining(",", "[", "]"));
-        }
-        StringBuilder text = new StringBuilder(Base64.getEncoder().encodeToString(bytes.toByteArray()));
-        text.insert(random.nextInt(text.length() + 1), any("", "", "\\n", "\\r\\n"));
-        return quoted(text);
     }
 
     private static String quoted(Object text) {

@@ -35,6 +35,28 @@ class JsonRequestsTest {
     }
 
     @Test
+    void of_a_repeated_field_the_last_counts_and_the_name_in_camel_case_takes_precedence() {
+        assertThat(List.of(
+                        "{'lease':null,'lease':7,'prev_kv':true}",
+                        "{'lease':' 7 ','prev_kv':null,'prevKv':true}",
+                        "{'lease':1,'lease':'7','prevKv':true,'prev_kv':null}"))
+                .map(json -> parse(json, PUT))
+                .containsOnly(PUT.toBuilder().setLease(7).setPrevKv(true).build());
+    }
+
+    @Test
+    void a_constant_is_its_exact_name_or_an_integer() {
+        Compare compare = Compare.getDefaultInstance();
+
+        assertThat(List.of("'MOD'", "2"))
+                .map(target -> parse("{'target':" + target + "}", compare))
+                .containsOnly(compare.toBuilder().setTargetValue(2).build());
+        assertThat(List.of("'mod'", "'MODS'", "'2'", "''", "2.0"))
+                .allSatisfy(target -> assertThatThrownBy(() -> parse("{'target':" + target + "}", compare))
+                        .hasMessageContaining("target must be one of"));
+    }
+
+    @Test
     void a_value_of_another_type_is_not_converted() {
         assertThat(List.of(
                         "'key':'key'",
@@ -45,6 +67,7 @@ class JsonRequestsTest {
                         "'key':[256]",
                         "'lease':[7]",
                         "'lease':7.5",
+                        "'lease':'\\u0031'",
                         "'lease':'7e99'",
                         "'lease':9223372036854775808",
                         "'ignore_value':1"))
