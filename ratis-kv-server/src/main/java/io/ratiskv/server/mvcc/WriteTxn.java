@@ -39,14 +39,14 @@ public final class WriteTxn {
      */
     public static final long READ_BYTES_MAX = 64 * 1024 * 1024;
 
-    /** Changed keys and rows are here, in this entry's batch while that grows, and in the store's backlog. */
-    private static final int COPIES = 5;
+    /** A deleted key is here and in three rows of the batch. Its value is here and in one row. */
+    private static final int COPIES = 4;
 
     /** The heap's reserve has room for the copies of this much. */
     private static final long CHANGED_BYTES_RESERVED = 8 * 1024 * 1024;
 
     /** The objects for each changed key, divided by {@link #COPIES}. */
-    private static final int CHANGE_BYTES = 100;
+    private static final int CHANGE_BYTES = 125;
 
     private static final long NEWEST = VersionScanner.NEWEST;
 

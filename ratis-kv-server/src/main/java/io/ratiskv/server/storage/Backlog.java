@@ -92,10 +92,6 @@ final class Backlog {
         try {
             added.incrementAndGet();
             change.run();
-            if (batch.sizeBytes() > bytesMax) {
-                // Growing in steps would need the heap for two such buffers.
-                waiting.ensure(Math.toIntExact(batch.sizeBytes() + deferred.sizeBytes()));
-            }
             waiting.append(batch);
             if (waiting.sizeBytes() + deferred.sizeBytes() >= bytesMax) {
                 Write full = handOver();

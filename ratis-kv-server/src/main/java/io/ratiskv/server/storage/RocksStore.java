@@ -188,7 +188,7 @@ public final class RocksStore implements StoreReader, AutoCloseable {
     private void writeNow(StoreBatch batch) {
         throttle.pass(batch.sizeBytes());
         enter();
-        try (WriteBatch nativeBatch = new WriteBatch(batch.encoded())) {
+        try (WriteBatch nativeBatch = batch.toNative(this::handleWithId)) {
             database.write(writeOptions, nativeBatch);
         } catch (RocksDBException e) {
             throw fault("write", e);
@@ -398,6 +398,14 @@ public final class RocksStore implements StoreReader, AutoCloseable {
 
     Collection<ColumnFamilyHandle> handles() {
         return families.values();
+    }
+
+    private ColumnFamilyHandle handleWithId(int id) {
+        return families.entrySet().stream()
+                .filter(family -> familyIds[family.getKey().position()] == id)
+                .findFirst()
+                .orElseThrow()
+                .getValue();
     }
 
     ColumnFamilyHandle handle(Family family) {

@@ -1,9 +1,18 @@
 package io.ratiskv.server.storage;
 
+import com.google.protobuf.CodedInputStream;
+import java.io.IOException;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
+import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
+import java.util.function.IntFunction;
+import org.rocksdb.ColumnFamilyHandle;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.WriteBatch;
 
 /**
  * A set of changes that are written atomically. It is encoded in RocksDB's own format, so that the whole batch needs
@@ -12,6 +21,9 @@ import java.util.Arrays;
  * <p>The format (RocksDB's {@code write_batch.cc}) is a sequence number (8 bytes, filled in by RocksDB) and a count (4
  * bytes, little-endian), followed for each record by a tag, the column family's number unless it is 0, and
  * length-prefixed parts.
+ *
+ * <p>A very large batch, such as that of a delete of many keys, continues in small chunks instead. The collector cannot
+ * move large arrays, so a heap that has room for such a batch may not have it in one piece.
  */
 public final class StoreBatch {
     private static final VarHandle INT = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.LITTLE_ENDIAN);
@@ -35,7 +47,17 @@ public final class StoreBatch {
 
     private static final int LARGE_BYTES = 1024 * 1024;
 
+    /** The size beyond which a buffer does not grow. */
+    static final int CONTIGUOUS_BYTES_MAX = 16 * 1024 * 1024;
+
+    /** Four chunks with their headers fill the smallest region of the heap. */
+    private static final int CHUNK_BYTES = 256 * 1024 - 64;
+
     private final int[] familyIds;
+    /** The whole records that precede those in {@link #bytes}. */
+    private final List<ByteBuffer> chunks = new ArrayList<>();
+
+    private int chunkBytes;
     private byte[] bytes;
     private int size = HEADER_BYTES;
     private int count;
@@ -81,6 +103,11 @@ public final class StoreBatch {
 
     /** Puts in everything that another batch holds, after what is here. */
     void append(StoreBatch other) {
+        if (!other.chunks.isEmpty()) {
+            beginChunk(0);
+            chunks.addAll(other.chunks);
+            chunkBytes = Math.addExact(chunkBytes, other.chunkBytes);
+        }
         int more = other.size - HEADER_BYTES;
         ensure(more);
         System.arraycopy(other.bytes, HEADER_BYTES, bytes, size, more);
@@ -100,11 +127,13 @@ public final class StoreBatch {
         Arrays.fill(bytes, 0, HEADER_BYTES, (byte) 0);
         size = HEADER_BYTES;
         count = 0;
+        chunks.clear();
+        chunkBytes = 0;
     }
 
     /** Bytes that the batch has now. */
     public int sizeBytes() {
-        return size;
+        return Math.addExact(chunkBytes, size);
     }
 
     /** The buffer, which the batch must not be used with any more. */
@@ -113,7 +142,50 @@ public final class StoreBatch {
     }
 
     /**
-     * The whole batch in RocksDB's format. A large one is not copied, but padded with a record that RocksDB skips. The
+     * Copies the batch into native memory. The caller closes the result.
+     *
+     * @param families the column families by their numbers
+     */
+    WriteBatch toNative(IntFunction<ColumnFamilyHandle> families) throws RocksDBException {
+        if (chunks.isEmpty()) {
+            return new WriteBatch(encoded());
+        }
+        WriteBatch copy = new WriteBatch(sizeBytes());
+        try {
+            for (ByteBuffer chunk : chunks) {
+                copyRecords(chunk, copy, families);
+            }
+            copyRecords(records(), copy, families);
+            return copy;
+        } catch (RocksDBException | RuntimeException e) {
+            copy.close();
+            throw e;
+        }
+    }
+
+    private static void copyRecords(ByteBuffer records, WriteBatch to, IntFunction<ColumnFamilyHandle> families)
+            throws RocksDBException {
+        CodedInputStream in = CodedInputStream.newInstance(records);
+        try {
+            while (!in.isAtEnd()) {
+                byte tag = in.readRawByte();
+                boolean isDefault = tag == VALUE || tag == DELETION || tag == RANGE_DELETION;
+                ColumnFamilyHandle family = families.apply(isDefault ? 0 : in.readRawVarint32());
+                switch (tag) {
+                    case VALUE, FAMILY_VALUE -> to.put(family, in.readByteArray(), in.readByteArray());
+                    case DELETION, FAMILY_DELETION -> to.delete(family, in.readByteArray());
+                    case RANGE_DELETION, FAMILY_RANGE_DELETION ->
+                        to.deleteRange(family, in.readByteArray(), in.readByteArray());
+                    default -> throw new IllegalStateException("a batch has a record with the tag " + tag);
+                }
+            }
+        } catch (IOException e) {
+            throw new IllegalStateException("a batch ends within a record", e);
+        }
+    }
+
+    /**
+     * A batch without chunks in RocksDB's format. A large one is not copied, but padded with a record that RocksDB skips. The
      * result is then the buffer itself, and is valid until the batch changes.
      */
     byte[] encoded() {
@@ -173,13 +245,29 @@ public final class StoreBatch {
         bytes[size++] = (byte) rest;
     }
 
-    /** Makes room for this many more bytes. */
-    void ensure(int more) {
+    /** Makes room for this many more bytes, which must begin with a record. */
+    private void ensure(int more) {
         int needed = Math.addExact(size, more);
-        if (needed > bytes.length) {
-            // A large buffer grows only a little, so that recurring batches nearly fill it; see encoded().
-            long grown = bytes.length + (long) bytes.length / (bytes.length < LARGE_BYTES ? 1 : FILLED_PART);
-            bytes = Arrays.copyOf(bytes, (int) Math.max(needed, Math.min(grown, Integer.MAX_VALUE - 64)));
+        if (needed <= bytes.length) {
+            return;
         }
+        if (needed > CONTIGUOUS_BYTES_MAX || !chunks.isEmpty()) {
+            beginChunk(more);
+        } else {
+            // A large buffer grows only a little, so that recurring batches nearly fill it; see encoded().
+            int grown = bytes.length + bytes.length / (bytes.length < LARGE_BYTES ? 1 : FILLED_PART);
+            bytes = Arrays.copyOf(bytes, Math.max(needed, Math.min(grown, CONTIGUOUS_BYTES_MAX)));
+        }
+    }
+
+    private void beginChunk(int bytesMin) {
+        chunks.add(records());
+        chunkBytes = Math.addExact(chunkBytes, size - HEADER_BYTES);
+        bytes = new byte[Math.max(CHUNK_BYTES, HEADER_BYTES + bytesMin)];
+        size = HEADER_BYTES;
+    }
+
+    private ByteBuffer records() {
+        return ByteBuffer.wrap(bytes, HEADER_BYTES, size - HEADER_BYTES);
     }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Arrays;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -47,6 +48,57 @@ class StoreBatchTest {
             store.write(batch);
 
             assertThat(store.get(Family.CHANGES, key(1))).isEqualTo(bytes("head tail"));
+        }
+    }
+
+    @Test
+    void a_very_large_batch_keeps_the_order_of_its_records_without_a_large_buffer() {
+        int rows = 3 * StoreBatch.CONTIGUOUS_BYTES_MAX / ROW_BYTES;
+        Family[] families = Family.values();
+        try (RocksStore store = RocksStore.open(parent.resolve("db"), SMALL)) {
+            StoreBatch earlier = store.newBatch();
+            StoreBatch large = store.newBatch();
+            for (Family family : families) {
+                earlier.put(family, bytes("deleted"), bytes("earlier"));
+                earlier.put(family, bytes("kept"), bytes("earlier"));
+                large.put(family, bytes("in a range"), bytes("first"));
+            }
+            for (int i = 0; i < rows; i++) {
+                large.put(families[i % families.length], key(i), Arrays.copyOf(key(i), ROW_BYTES));
+            }
+            for (Family family : families) {
+                large.delete(family, bytes("deleted"));
+                large.deleteRange(family, bytes("in"), bytes("io"));
+                large.put(family, bytes("wider than a chunk"), new byte[1 << 20]);
+                large.put(family, bytes("last"), bytes("row"));
+            }
+            assertThat(large.buffer().length).isLessThan(StoreBatch.CONTIGUOUS_BYTES_MAX);
+            assertThat(large.sizeBytes()).isGreaterThan(rows * ROW_BYTES);
+
+            store.writeLater(earlier, () -> {});
+            store.writeLater(large, () -> {});
+            store.settle();
+
+            for (Family family : families) {
+                assertThat(store.get(family, bytes("deleted"))).isNull();
+                assertThat(store.get(family, bytes("in a range"))).isNull();
+                assertThat(store.get(family, bytes("kept"))).isEqualTo(bytes("earlier"));
+                assertThat(store.get(family, bytes("wider than a chunk"))).hasSize(1 << 20);
+                assertThat(store.get(family, bytes("last"))).isEqualTo(bytes("row"));
+            }
+            for (int i = 0; i < rows; i++) {
+                assertThat(store.get(families[i % families.length], key(i)))
+                        .isEqualTo(Arrays.copyOf(key(i), ROW_BYTES));
+            }
+
+            // The backlog reuses both of its batches, which must not write the chunks again.
+            for (int i = 0; i < 3; i++) {
+                StoreBatch later = store.newBatch();
+                later.delete(families[i], key(i));
+                store.writeLater(later, () -> {});
+                store.settle();
+                assertThat(store.get(families[0], key(0))).isNull();
+            }
         }
     }
 

@@ -129,14 +129,14 @@ class MemoryLimitIT {
      */
     @ParameterizedTest(name = "{0} MiB")
     @MethodSource("limits")
-    void a_member_with_a_full_cache_survives_a_delete_of_many_long_keys(long mebibytes) throws Exception {
-        int keys = 4_000;
-        String padding = "k".repeat(14_000);
+    void a_member_with_a_full_cache_survives_a_delete_of_many_long_keys_and_values(long mebibytes) throws Exception {
+        int keys = 99_000;
+        String padding = "k".repeat(620);
         try (Pod leader = new Pod(image, directory, mebibytes * MIB, null, Map.of());
                 KvClient client = leader.client()) {
             leader.start("");
             leader.awaitReady();
-            Callers.run(keys, 128, i -> client.async().put("long/" + i + padding, ""));
+            Callers.run(keys, 128, i -> client.async().put("long/" + i + padding, padding));
             fillCache(leader, client, MemoryPlan.ofContainer(mebibytes * MIB));
 
             assertThat(client.delete(Delete.prefix("long/")).deleted()).isEqualTo(keys);
