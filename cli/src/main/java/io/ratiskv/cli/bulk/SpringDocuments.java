@@ -3,6 +3,8 @@ package io.ratiskv.cli.bulk;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -10,7 +12,9 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
+import java.util.function.UnaryOperator;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -30,6 +34,7 @@ final class SpringDocuments {
     private static final String DEFAULT = "spring.profiles.default";
     private static final String INCLUDE = "spring.profiles.include";
     private static final String GROUP = "spring.profiles.group.";
+    private static final Pattern OUTSIDE_BRACKETS = Pattern.compile("(?:^|])[^\\[]+");
 
     private final String separator;
     private final Set<String> given;
@@ -64,6 +69,8 @@ final class SpringDocuments {
             return documents.get(0);
         }
         Set<String> active = hasConditions() ? activeProfiles() : Set.of();
+        // Only a condition shows that the file is Spring's.
+        UnaryOperator<String> identity = hasConditions() ? this::relaxed : UnaryOperator.identity();
         Set<String> leftOut = new LinkedHashSet<>();
         List<Setting> settings = new ArrayList<>();
         for (List<Setting> document : documents) {
@@ -74,7 +81,7 @@ final class SpringDocuments {
             }
             if (applies) {
                 requireEvaluated(document, !expressions.isEmpty());
-                removeOverriddenLists(settings, document);
+                override(settings, document, identity);
                 document.stream().filter(setting -> !isCondition(setting)).forEach(settings::add);
             } else {
                 leftOut.addAll(expressions);
@@ -200,12 +207,38 @@ final class SpringDocuments {
         return profile.contains("${") || profile.matches("@.+@");
     }
 
-    /** A later document replaces a list as a whole, as in Spring Boot. */
-    private static void removeOverriddenLists(List<Setting> earlier, List<Setting> document) {
-        Set<String> roots = document.stream().map(Setting::root).collect(Collectors.toSet());
-        Set<String> lists =
-                document.stream().filter(Setting::isInList).map(Setting::root).collect(Collectors.toSet());
-        earlier.removeIf(setting -> (setting.isInList() ? roots : lists).contains(setting.root()));
+    /**
+     * A later document replaces a list as a whole, as in Spring Boot. Another spelling of a setting keeps its key, by
+     * which it may be read, but gets the later value.
+     */
+    private static void override(List<Setting> earlier, List<Setting> document, UnaryOperator<String> identity) {
+        Set<String> lists = new HashSet<>();
+        Map<String, Setting> singles = new HashMap<>();
+        for (Setting setting : document) {
+            if (setting.isInList()) {
+                lists.add(identity.apply(setting.root()));
+            } else {
+                singles.put(identity.apply(setting.name()), setting);
+            }
+        }
+        earlier.removeIf(setting -> {
+            String root = identity.apply(setting.root());
+            return lists.contains(root) || (setting.isInList() && singles.containsKey(root));
+        });
+        earlier.replaceAll(setting -> {
+            Setting later = singles.getOrDefault(identity.apply(setting.name()), setting);
+            return later.name().equals(setting.name())
+                    ? setting
+                    : new Setting(setting.name(), later.value(), later.line());
+        });
+    }
+
+    /** Spring ignores case, hyphens and underscores, except in brackets. */
+    private String relaxed(String name) {
+        return OUTSIDE_BRACKETS
+                .matcher(name.replace(separator, "."))
+                .replaceAll(part -> Matcher.quoteReplacement(
+                        part.group().toLowerCase(Locale.ROOT).replace("-", "").replace("_", "")));
     }
 
     private boolean isCondition(Setting setting) {
@@ -213,10 +246,10 @@ final class SpringDocuments {
         return name.startsWith(CONDITIONS) || name.equals(PROFILES);
     }
 
-    /** Returns the name without an index. Spring ignores case, hyphens and underscores, except in a group's name. */
+    /** Returns the relaxed name without an index. The name of a group keeps its spelling. */
     private String canonical(Setting setting) {
         String name = setting.root().replace("[]", "").replace(separator, ".");
-        String relaxed = name.toLowerCase(Locale.ROOT).replace("-", "").replace("_", "");
+        String relaxed = relaxed(name);
         return relaxed.startsWith(GROUP) ? GROUP + name.split("\\.", 4)[3] : relaxed;
     }
 }

@@ -87,6 +87,10 @@ final class SpringComparisonTest {
         String text = IntStream.range(0, documents.size())
                 .mapToObj(number -> documents.get(number).text(format, number))
                 .collect(joining());
+        if (!text.contains("activate")) {
+            // Without a condition, the file need not be Spring's, so different spellings remain different settings.
+            text = text.replace("poolSize", "pool-size").replace("allHosts", "all-hosts");
+        }
         Path file = Files.createTempFile("settings", "." + format.name().toLowerCase(Locale.ROOT));
         try {
             Files.writeString(file, text);
@@ -170,12 +174,13 @@ final class SpringComparisonTest {
 
     private static Arbitrary<List<Entry>> values() {
         Arbitrary<String> value = Arbitraries.of("a", "b c", "#alerts", "${HOME}", "${port:1}", "x=y", "010", "");
-        Arbitrary<Entry> single = combine(Arbitraries.of("port", "db.url"), value)
+        Arbitrary<Entry> single = combine(Arbitraries.of("port", "db.pool-size", "db.poolSize"), value)
                 .as((name, text) -> new Entry(name, List.of(text), false));
-        return frequencyOf(Tuple.of(1, single), Tuple.of(1, entries(just("hosts"), Arbitraries.of("a", "b", "${c}"))))
+        Arbitrary<Entry> list = entries(Arbitraries.of("all-hosts", "allHosts"), Arbitraries.of("a", "b", "${c}"));
+        return frequencyOf(Tuple.of(1, single), Tuple.of(1, list))
                 .list()
                 .ofMaxSize(3)
-                .uniqueElements(Entry::name);
+                .uniqueElements(entry -> entry.name().replace("-", "").toLowerCase(Locale.ROOT));
     }
 
     /** Lists in both of Spring's forms: with numbered elements, or as one value with commas. */
@@ -240,10 +245,10 @@ final class SpringComparisonTest {
                 .mapToObj(number -> "document" + number)
                 .toList();
         Map<String, Object> settings = new TreeMap<>();
-        for (String name : concat(markers, List.of("port", "db.url", "long"))) {
+        for (String name : concat(markers, List.of("port", "db.pool-size", "long"))) {
             binder.bind(name, String.class).ifBound(value -> settings.put(name, value));
         }
-        binder.bind("hosts", Bindable.listOf(String.class)).ifBound(hosts -> settings.put("hosts", hosts));
+        binder.bind("all-hosts", Bindable.listOf(String.class)).ifBound(hosts -> settings.put("hosts", hosts));
         return settings;
     }
 
