@@ -75,16 +75,28 @@ public final class DumpCommand extends SessionCommand {
     }
 
     private void toFile(Iterator<RangeResult> pages, Path path) throws IOException {
+        if (Files.isDirectory(path)) {
+            throw new UsageException("--to must name a file, but " + file + " is a directory");
+        }
+        if (Files.exists(path) && !Files.isRegularFile(path)) {
+            // A pipe or a device must not be replaced.
+            writeTo(pages, path);
+            return;
+        }
         // Values may be secrets. On POSIX systems only its owner can read a temporary file, from its creation on.
         Path draft = Files.createTempFile(path.toAbsolutePath().getParent(), path.getFileName() + ".", ".part");
         try {
-            try (OutputStream bytes = new BufferedOutputStream(Files.newOutputStream(draft));
-                    PrintStream out = new PrintStream(bytes, false, StandardCharsets.UTF_8)) {
-                write(pages, out);
-            }
+            writeTo(pages, draft);
             Files.move(draft, path, StandardCopyOption.REPLACE_EXISTING);
         } finally {
             Files.deleteIfExists(draft);
+        }
+    }
+
+    private void writeTo(Iterator<RangeResult> pages, Path path) throws IOException {
+        try (OutputStream bytes = new BufferedOutputStream(Files.newOutputStream(path));
+                PrintStream out = new PrintStream(bytes, false, StandardCharsets.UTF_8)) {
+            write(pages, out);
         }
     }
 
