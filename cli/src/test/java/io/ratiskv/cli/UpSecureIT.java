@@ -265,6 +265,11 @@ final class UpSecureIT {
                         .post("login", "{'certificate':'stranger'}")
                         .body())
                 .contains("stranger is no user of this cluster");
+        RealKvctl.Run doctor = kvctl.here(
+                "doctor",
+                "--certificates",
+                certificates.resolve("users/stranger").toString());
+        assertThat(doctor.out()).contains("stranger is no user of this cluster").doesNotContain("no member responds");
     }
 
     /** The secret appears only in its own file: not in logs, audit logs, responses, command lines or stored data. */

@@ -53,7 +53,7 @@ public final class Doctor {
                     Severity.CRITICAL,
                     report.member(),
                     "is running at " + report.endpoint() + ", but the login failed: " + report.problem(),
-                    "renew your token or certificate; if other members accept it, compare their security settings");
+                    MemberView.loginAdvice(report.detail()));
             return;
         }
         if (report.isLate()) {
@@ -65,12 +65,15 @@ public final class Doctor {
             return;
         }
         if (!report.answers()) {
+            boolean isNoMember = report.member().equals("?") && reports.stream().anyMatch(MemberReport::leads);
             found(
                     Severity.CRITICAL,
                     report.member(),
                     "does not respond at " + report.endpoint() + ": " + report.problem(),
-                    "check that its process is running; if not, read the end of its log for the cause and"
-                            + " restart it");
+                    isNoMember
+                            ? "no member advertises this address; if it is outdated, remove it from your endpoints"
+                            : "check that its process is running; if not, read the end of its log for the cause and"
+                                    + " restart it");
             return;
         }
         report.alarms()

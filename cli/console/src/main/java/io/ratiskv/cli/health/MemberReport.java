@@ -28,6 +28,7 @@ import java.util.Optional;
  * @param clockErrorSeconds the uncertainty of that offset
  * @param historyId empty if unknown
  * @param otherHistories the members of other clusters of this name that it has met
+ * @param isDenied whether it is running but denied this user's request
  */
 public record MemberReport(
         String member,
@@ -48,7 +49,8 @@ public record MemberReport(
         double clockErrorSeconds,
         String historyId,
         List<OtherHistory> otherHistories,
-        ErrorDetail detail) {
+        ErrorDetail detail,
+        boolean isDenied) {
     /**
      * Combines a member's status and scrape.
      *
@@ -76,7 +78,8 @@ public record MemberReport(
                 scrape.clockErrorSeconds(),
                 status.map(s -> s.history().id()).orElse(""),
                 status.map(MemberStatus::otherHistories).orElse(List.of()),
-                view.detail());
+                view.detail(),
+                view.isDenied());
     }
 
     /** Returns the member whose metrics were received instead of this one's, if any. */
@@ -87,6 +90,6 @@ public record MemberReport(
     }
 
     boolean refusesLogin() {
-        return MemberView.isOfLogin(detail);
+        return isDenied || MemberView.isOfLogin(detail);
     }
 }

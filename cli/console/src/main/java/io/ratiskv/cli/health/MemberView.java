@@ -58,9 +58,25 @@ public record MemberView(
         return status.isPresent() ? "yes" : isLate ? "late" : "no";
     }
 
-    /** Returns whether the member is running, but has not accepted the user's token or certificate. */
+    /** Returns whether the member is running, but has not accepted the user, or the user's token or certificate. */
     public boolean refusesLogin() {
-        return isOfLogin(detail);
+        return isDenied || isOfLogin(detail);
+    }
+
+    /** Returns the reasons for which members refuse the login, each once. */
+    public static List<String> refusals(List<MemberView> views) {
+        return views.stream()
+                .filter(MemberView::refusesLogin)
+                .map(view -> "the login failed: " + view.problem())
+                .distinct()
+                .toList();
+    }
+
+    /** Returns what to do about a refused login. */
+    public static String loginAdvice(ErrorDetail detail) {
+        return isOfLogin(detail)
+                ? "renew your token or certificate; if other members accept it, compare their security settings"
+                : "check your user's name and password, or ask an administrator to add or enable it";
     }
 
     static boolean isOfLogin(ErrorDetail detail) {

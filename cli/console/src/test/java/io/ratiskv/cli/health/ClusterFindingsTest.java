@@ -85,7 +85,8 @@ final class ClusterFindingsTest {
                 0,
                 historyId,
                 List.of(),
-                ErrorDetail.NONE);
+                ErrorDetail.NONE,
+                false);
     }
 
     private static List<String> findings(MemberReport... exams) {
@@ -129,6 +130,7 @@ final class ClusterFindingsTest {
                 0,
                 "",
                 List.of(),
-                ErrorDetail.NONE);
+                ErrorDetail.NONE,
+                false);
     }
 }

@@ -59,6 +59,27 @@ class DoctorTest {
     }
 
     @Test
+    void an_address_that_no_member_has_is_not_to_be_restarted() {
+        MemberView outdated = new MemberView("h:7", "?", Optional.empty(), "refused", false, false, ErrorDetail.NONE);
+        MemberReport report = MemberReport.of(outdated, "", Scrape.NONE);
+
+        assertThat(Doctor.diagnose(List.of(member("n1", true), member("n2", false), member("n3", false), report)))
+                .map(Finding::advice)
+                .singleElement()
+                .asString()
+                .contains("remove it from your endpoints");
+        assertThat(Doctor.diagnose(List.of(report))).map(Finding::advice).anyMatch(text -> text.contains("restart"));
+    }
+
+    @Test
+    void a_user_that_the_members_reject_is_not_reported_as_an_outage() {
+        MemberView denied = new MemberView("h:7", "?", Optional.empty(), "no user", false, true, ErrorDetail.NONE);
+
+        assertThat(sentences(Doctor.diagnose(List.of(MemberReport.of(denied, "", Scrape.NONE)))))
+                .containsExactly("CRITICAL ?: is running at h:7, but the login failed: no user");
+    }
+
+    @Test
     void a_member_whose_certificate_has_expired_is_not_reported_as_stopped() {
         MemberReport refused = silent(
                 "any text",
@@ -253,7 +274,8 @@ class DoctorTest {
                 0,
                 "",
                 List.of(),
-                ErrorDetail.NONE);
+                ErrorDetail.NONE,
+                false);
         assertThat(sentences(Doctor.diagnose(List.of(member("n1", true), other, member("n3", false)))))
                 .containsExactly("WARNING : members run different versions: 0.1.0, 0.2.0");
     }
@@ -321,7 +343,8 @@ class DoctorTest {
                 0,
                 "",
                 List.of(),
-                ErrorDetail.NONE);
+                ErrorDetail.NONE,
+                false);
         List<Finding> findings = Doctor.diagnose(List.of(dark, member("n2", false), member("n3", false)));
         assertThat(findings).singleElement().satisfies(finding -> {
             assertThat(finding.severity()).isEqualTo(Severity.NOTE);
@@ -430,7 +453,8 @@ class DoctorTest {
                 0,
                 "",
                 List.of(),
-                detail);
+                detail,
+                false);
     }
 
     private static MemberReport clock(String id, boolean leads, double ahead, double error) {
@@ -464,7 +488,8 @@ class DoctorTest {
                 error,
                 "",
                 List.of(),
-                ErrorDetail.NONE);
+                ErrorDetail.NONE,
+                false);
     }
 
     private static List<String> sentences(List<Finding> findings) {

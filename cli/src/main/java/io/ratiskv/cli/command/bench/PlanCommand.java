@@ -94,6 +94,7 @@ public final class PlanCommand extends SessionCommand {
     }
 
     private Situation measured(List<MemberView> views, MemberScraper scraper) throws InterruptedException {
+        MemberView.refusals(views).forEach(session.console()::note);
         List<String> addresses = scraper.addresses(views);
         List<MetricsText> before = scrape(scraper, views);
         report(scraper, addresses, before);

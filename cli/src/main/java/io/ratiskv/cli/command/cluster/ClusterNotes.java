@@ -61,8 +61,10 @@ final class ClusterNotes {
         twoClusters(views).ifPresent(notes::add);
         HistoryFindings.unacceptedRestore(views).ifPresent(open -> notes.add(open.what() + ": " + open.advice()));
         MemberView.differences(views).forEach(known -> notes.add(known.description() + "; run 'kvctl doctor'"));
-        if (views.stream().anyMatch(MemberView::refusesLogin)) {
-            notes.add("renew your token or certificate; if other members accept it, compare their security settings");
+        Optional<MemberView> refusing =
+                views.stream().filter(MemberView::refusesLogin).findFirst();
+        if (refusing.isPresent()) {
+            notes.add(MemberView.loginAdvice(refusing.get().detail()));
         } else if (views.stream().allMatch(view -> view.status().isEmpty())) {
             notes.add(noResponse());
         } else if (MemberView.leader(views).isEmpty()) {

@@ -60,14 +60,18 @@ public final class TopCommand extends SessionCommand {
             sample(members, MemberView.ask(db, endpoints));
             while (!session.console().out().checkError()) {
                 Thread.sleep(interval.toMillis());
-                List<Row> rows = sample(members, MemberView.ask(db, endpoints));
+                List<MemberView> views = MemberView.ask(db, endpoints);
+                List<Row> rows = sample(members, views);
                 Output output = session.output(Format.TABLE);
                 if (!once && session.console().outIsTerminal()) {
                     session.console().out().print("\033[H\033[J");
                 }
                 output.all("members", rows, new Row().number("intervalMs", interval.toMillis()));
                 session.console().out().flush();
-                if (last.isEmpty()) {
+                MemberView.refusals(views).forEach(session.console()::note);
+                if (views.stream().allMatch(MemberView::isLate)) {
+                    session.console().note("no member responded in time; try a longer --timeout");
+                } else if (last.isEmpty()) {
                     session.console()
                             .note("no member has shown its metrics; if roles are enforced, this requires"
                                     + " 'observe', and otherwise 'kvctl doctor' explains why");
