@@ -1,5 +1,6 @@
 package io.ratiskv.cli;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ratiskv.client.Range;
@@ -8,6 +9,7 @@ import io.ratiskv.client.UnavailableException;
 import io.ratiskv.client.memory.MemoryKv;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -36,6 +38,25 @@ final class DumpFileTest {
         assertThat(file).content().contains("secret");
         assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
                 .isEqualTo("rw-------");
+    }
+
+    @Test
+    @DisabledOnOs(OS.WINDOWS)
+    void a_dump_is_written_into_a_named_pipe_instead_of_replacing_it() throws Exception {
+        Path pipe = directory.resolve("all.dump");
+        assertThat(new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor())
+                .isZero();
+        MemoryKv db = new MemoryKv();
+        db.put("color", "green");
+
+        // Open for writing too, so that neither end of the pipe waits for the other.
+        try (RandomAccessFile reader = new RandomAccessFile(pipe.toFile(), "rw")) {
+            assertThat(dump(db)).isZero();
+
+            assertThat(Files.isRegularFile(pipe)).isFalse();
+            byte[] received = new byte[4096];
+            assertThat(new String(received, 0, reader.read(received), UTF_8)).contains("green");
+        }
     }
 
     @Test
