@@ -1,7 +1,5 @@
 package io.ratiskv.server.storage;
 
-import com.google.protobuf.CodedInputStream;
-import java.io.IOException;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
@@ -165,28 +163,40 @@ public final class StoreBatch {
 
     private static void copyRecords(ByteBuffer records, WriteBatch to, IntFunction<ColumnFamilyHandle> families)
             throws RocksDBException {
-        CodedInputStream in = CodedInputStream.newInstance(records);
-        try {
-            while (!in.isAtEnd()) {
-                byte tag = in.readRawByte();
-                boolean isDefault = tag == VALUE || tag == DELETION || tag == RANGE_DELETION;
-                ColumnFamilyHandle family = families.apply(isDefault ? 0 : in.readRawVarint32());
-                switch (tag) {
-                    case VALUE, FAMILY_VALUE -> to.put(family, in.readByteArray(), in.readByteArray());
-                    case DELETION, FAMILY_DELETION -> to.delete(family, in.readByteArray());
-                    case RANGE_DELETION, FAMILY_RANGE_DELETION ->
-                        to.deleteRange(family, in.readByteArray(), in.readByteArray());
-                    default -> throw new IllegalStateException("a batch has a record with the tag " + tag);
-                }
+        ByteBuffer in = records.duplicate();
+        while (in.hasRemaining()) {
+            byte tag = in.get();
+            boolean isDefault = tag == VALUE || tag == DELETION || tag == RANGE_DELETION;
+            ColumnFamilyHandle family = families.apply(isDefault ? 0 : readVarint(in));
+            switch (tag) {
+                case VALUE, FAMILY_VALUE -> to.put(family, readPart(in), readPart(in));
+                case DELETION, FAMILY_DELETION -> to.delete(family, readPart(in));
+                case RANGE_DELETION, FAMILY_RANGE_DELETION -> to.deleteRange(family, readPart(in), readPart(in));
+                default -> throw new IllegalStateException("a batch has a record with the tag " + tag);
             }
-        } catch (IOException e) {
-            throw new IllegalStateException("a batch ends within a record", e);
+        }
+    }
+
+    private static byte[] readPart(ByteBuffer in) {
+        byte[] part = new byte[readVarint(in)];
+        in.get(part);
+        return part;
+    }
+
+    private static int readVarint(ByteBuffer in) {
+        int value = 0;
+        for (int shift = 0; ; shift += 7) {
+            byte next = in.get();
+            value |= (next & 0x7F) << shift;
+            if (next >= 0) {
+                return value;
+            }
         }
     }
 
     /**
-     * A batch without chunks in RocksDB's format. A large one is not copied, but padded with a record that RocksDB skips. The
-     * result is then the buffer itself, and is valid until the batch changes.
+     * A batch without chunks in RocksDB's format. A large one is not copied, but padded with a record that RocksDB
+     * skips. The result is then the buffer itself, and is valid until the batch changes.
      */
     byte[] encoded() {
         INT.set(bytes, COUNT_OFFSET, count);
