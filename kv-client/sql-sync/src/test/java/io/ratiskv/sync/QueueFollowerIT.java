@@ -108,6 +108,24 @@ final class QueueFollowerIT {
         assertThat(reasons.get("{'amount':1}")).contains("once");
     }
 
+    @OnEachDialect
+    void a_batch_of_several_megabytes_is_inserted_once_and_without_its_rejected_message(Engine engine)
+            throws Exception {
+        SyncedTables tables =
+                SyncedTables.on(fixture, engine, "CREATE TABLE copies (n INT NOT NULL CHECK (n <> 70), words TEXT)");
+        Follow follow = follow(tables);
+        for (int n = 1; n <= 80; n++) {
+            send(follow, "{'n':" + n + ",'words':'" + "x".repeat(50_000) + "'}");
+        }
+
+        tables.sync().run(follow);
+        awaitEmpty(follow);
+
+        assertThat(tables.database().rows("SELECT count(*), count(DISTINCT n), min(length(words)) FROM copies"))
+                .containsExactly("79|79|50000");
+        assertThat(deadLetters(follow).keySet()).singleElement().asString().startsWith("{'n':70,");
+    }
+
     @Test
     void a_deferred_constraint_rejects_only_its_message() throws Exception {
         SyncedTables tables = SyncedTables.on(

@@ -26,6 +26,9 @@ import java.util.stream.Collectors;
  * user no privilege to read it, so the numbers that the database would round are found in advance.
  */
 record MessageTargetTable(TableName name, RowValues values, FieldMapping mapping) {
+    /** Rows are written when their messages reach this size, so that a batch is never in memory twice. */
+    private static final int DECODED_BYTES_MAX = 1 << 20;
+
     /** A double keeps any number of up to 15 digits. */
     private static final Pattern LONG_NUMBER = Pattern.compile("[\\d.]{16}|\\d[eE][+-]?\\d");
 
@@ -49,12 +52,30 @@ record MessageTargetTable(TableName name, RowValues values, FieldMapping mapping
     }
 
     /**
-     * Inserts the rows in their order. Consecutive rows with the same columns take one statement, so a missing field
-     * becomes NULL where that is its default.
+     * Inserts a row for each body, in their order.
      *
-     * @throws IllegalArgumentException if the database would round a number
+     * @throws IllegalArgumentException if a body does not fit the table, or the database would round a number
      */
-    void insert(Session session, List<Map<Column, Session.Value>> rows) throws SQLException {
+    void insert(Session session, List<Bytes> bodies) throws SQLException {
+        List<Map<Column, Session.Value>> rows = new ArrayList<>();
+        long bytes = 0;
+        for (Bytes body : bodies) {
+            rows.add(decode(body));
+            bytes += body.length();
+            if (bytes >= DECODED_BYTES_MAX) {
+                insertRows(session, rows);
+                rows.clear();
+                bytes = 0;
+            }
+        }
+        insertRows(session, rows);
+    }
+
+    /**
+     * Consecutive rows with the same columns take one statement, so a missing field becomes NULL where that is its
+     * default.
+     */
+    private void insertRows(Session session, List<Map<Column, Session.Value>> rows) throws SQLException {
         Set<Column> used = rows.stream().flatMap(row -> row.keySet().stream()).collect(Collectors.toSet());
         List<Column> columns = List.of();
         List<List<Object>> run = new ArrayList<>();

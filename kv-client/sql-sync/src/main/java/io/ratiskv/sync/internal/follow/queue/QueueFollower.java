@@ -1,6 +1,5 @@
 package io.ratiskv.sync.internal.follow.queue;
 
-import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElseGet;
 
 import io.ratiskv.client.Consume;
@@ -46,9 +45,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
@@ -64,7 +61,9 @@ public final class QueueFollower implements Worker {
     private static final TableRef INBOX = new TableRef("", "kv_sync_inbox");
 
     private static final List<String> INBOX_PRIVILEGES = List.of("SELECT", "INSERT", "DELETE");
-    private static final int BATCH_MAX = 100;
+
+    /** A batch takes about 18 round trips. A larger one would be faster, but all its messages are in memory. */
+    private static final int BATCH_MAX = 200;
 
     /** Release 0.4 records no gaps. Its new clusters start at revision 1, and its restored ones above this. */
     private static final long RESTORED_REVISION_MIN = 1_000_000_000;
@@ -264,11 +263,9 @@ public final class QueueFollower implements Worker {
             return read;
         });
         List<ReceivedMessage> unique = messages.stream().map(this::withUniqueId).toList();
-        Map<Long, Map<Column, Session.Value>> rows = new HashMap<>();
         try {
-            for (ReceivedMessage message : unique) {
-                rows.put(message.id(), target.decode(message.body()));
-            }
+            // A malformed message is rejected before anything is written. The rows are not kept, because of their size.
+            messages.forEach(message -> target.decode(message.body()));
         } catch (IllegalArgumentException e) {
             return Optional.of(rejection(target, String.valueOf(e.getMessage())));
         }
@@ -282,11 +279,7 @@ public final class QueueFollower implements Worker {
                 inboxTable.renewOrigins(session, unique);
                 List<ReceivedMessage> fresh = inbox.receiveAll(session.connection(), unique);
                 isReceiving.set(false);
-                target.insert(
-                        session,
-                        fresh.stream()
-                                .map(message -> requireNonNull(rows.get(message.id())))
-                                .toList());
+                target.insert(session, fresh.stream().map(ReceivedMessage::body).toList());
                 requireIntact(session, target.name(), inboxTable);
                 // The process that inserted the duplicates may have died before it acknowledged them.
                 return fresh.isEmpty()
@@ -304,9 +297,9 @@ public final class QueueFollower implements Worker {
             if (isReceiving.get() || !Dialect.isDataError(e)) {
                 throw e;
             }
-            Optional<String> column = rows.size() == 1
+            Optional<String> column = messages.size() == 1
                     ? RowValues.explain(
-                            database, rows.values().iterator().next().values())
+                            database, target.decode(messages.get(0).body()).values())
                     : Optional.empty();
             return Optional.of(rejection(target, column.orElse(Dialect.message(e))));
         }
