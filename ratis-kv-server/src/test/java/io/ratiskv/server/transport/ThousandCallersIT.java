@@ -227,9 +227,12 @@ class ThousandCallersIT {
     }
 
     private void fillQueue() throws IOException {
-        call(request()
+        // A new member refuses a queue as unavailable until it has determined its log format.
+        Response defined = neighbor.askUntilAvailable(request()
+                .setDeadlineMs(15_000)
                 .setQueue(QueueRequest.newBuilder()
                         .setDefine(QueueSpec.newBuilder().setName("q"))));
+        assertThat(defined.hasError()).as(defined.getError().getMessage()).isFalse();
         SendRequest.Builder send =
                 SendRequest.newBuilder().setQueue("q").setBody(ByteString.copyFrom(new byte[1_000_000]));
         for (int i = 0; i < 2; i++) {
