@@ -26,7 +26,7 @@ final class DumpFileTest {
     Path directory;
 
     @Test
-    @DisabledOnOs(OS.WINDOWS)
+    @DisabledOnOs(OS.WINDOWS) // The permissions are those of POSIX.
     void only_the_owner_can_read_a_dump_even_if_it_replaces_a_public_file() throws IOException {
         Path file = Files.writeString(directory.resolve("all.dump"), "old");
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r--r--"));
@@ -41,7 +41,7 @@ final class DumpFileTest {
     }
 
     @Test
-    @DisabledOnOs(OS.WINDOWS)
+    @DisabledOnOs(OS.WINDOWS) // It has no mkfifo.
     void a_dump_is_written_into_a_named_pipe_instead_of_replacing_it() throws Exception {
         Path pipe = directory.resolve("all.dump");
         assertThat(new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor())
