@@ -40,6 +40,9 @@ public final class Turns {
     /** No estimate exceeds a budget, which could then never serve it. */
     private static final int ESTIMATE_MAX = 4 << 20;
 
+    /** A read of this many single keys takes its turn like that of one. Its result has about 1 MiB at most. */
+    private static final int FEW_KEYS = 8;
+
     private static final int SCANS_MAX = 4;
     private static final int SIZES_BITS = 14;
 
@@ -136,7 +139,12 @@ public final class Turns {
             return turns.scans.run(call, 1, () -> turns.pages.run(call, 1, read));
         }
         Object request = ranges.stream().map(Range::keys).toList();
-        return list(call, request, all -> all.stream().mapToLong(Turns::size).sum(), read);
+        ToLongFunction<List<RangeResult>> size =
+                all -> all.stream().mapToLong(Turns::size).sum();
+        return ranges.size() <= FEW_KEYS
+                        && ranges.stream().allMatch(range -> range.keys().isSingleKey())
+                ? turns.readValues(call, request, size, read)
+                : list(call, request, size, read);
     }
 
     /** Returns whether the member may have to read far more keys than it returns. */
@@ -183,14 +191,7 @@ public final class Turns {
     private CompletableFuture<RangeResult> read(Call call, Range range, Supplier<CompletableFuture<RangeResult>> read) {
         Object request = List.of(range.keys(), range.limit(), range.order(), range.keysOnly(), range.countOnly());
         if (range.keys().isSingleKey()) {
-            long estimate = estimate(call, request, largeValues);
-            if (estimate >= LARGE_BYTES) {
-                return (lastSize(request.hashCode()).isPresent() ? largeValues : newValues)
-                        .run(call, estimate, measured(call, request, largeValues, Turns::size, read));
-            }
-            boolean isFirst = estimate == 0
-                    && lastSize(Objects.hash(call.connection(), largeValues)).isEmpty();
-            return readSmall(call, request, isFirst, read);
+            return readValues(call, request, Turns::size, read);
         }
         if (!isScan(range)) {
             return list(call, request, Turns::size, read);
@@ -207,25 +208,37 @@ public final class Turns {
                 .thenCompose(found -> found.more() ? scan.get() : list(call, request, Turns::size, read));
     }
 
+    private <T> CompletableFuture<T> readValues(
+            Call call, Object request, ToLongFunction<T> size, Supplier<CompletableFuture<T>> read) {
+        long estimate = estimate(call, request, largeValues);
+        if (estimate >= LARGE_BYTES) {
+            return (lastSize(request.hashCode()).isPresent() ? largeValues : newValues)
+                    .run(call, estimate, measured(call, request, largeValues, size, read));
+        }
+        boolean isFirst = estimate == 0
+                && lastSize(Objects.hash(call.connection(), largeValues)).isEmpty();
+        return readSmall(call, request, isFirst, size, read);
+    }
+
     /**
      * Reads a value that is probably small. If it is large, and too many such values wait for their event loops, the
      * client's thread drops it, and the read starts again in its turn.
      */
-    private CompletableFuture<RangeResult> readSmall(
-            Call call, Object request, boolean isFirst, Supplier<CompletableFuture<RangeResult>> read) {
-        record Arrival(long bytes, @Nullable RangeResult kept) {}
-        Supplier<CompletableFuture<Arrival>> attempt = measured(
+    private <T> CompletableFuture<T> readSmall(
+            Call call, Object request, boolean isFirst, ToLongFunction<T> size, Supplier<CompletableFuture<T>> read) {
+        record Arrival<R>(long bytes, @Nullable R kept) {}
+        Supplier<CompletableFuture<Arrival<T>>> attempt = measured(
                 call,
                 request,
                 largeValues,
                 Arrival::bytes,
                 () -> read.get().thenApply(result -> {
-                    long bytes = Math.min(size(result), ESTIMATE_MAX);
+                    long bytes = Math.min(size.applyAsLong(result), ESTIMATE_MAX);
                     boolean fits = bytes < LARGE_BYTES || unexpected.tryUse(bytes, ESTIMATE_MAX);
-                    return new Arrival(bytes, fits ? result : null);
+                    return new Arrival<T>(bytes, fits ? result : null);
                 }));
         return (isFirst ? firstValues.run(call, 1, attempt) : attempt.get()).thenCompose(arrival -> {
-            RangeResult kept = arrival.kept();
+            T kept = arrival.kept();
             if (kept == null) {
                 return largeValues.run(call, arrival.bytes(), read);
             } else if (arrival.bytes() >= LARGE_BYTES) {

@@ -10,6 +10,7 @@ import io.ratiskv.client.Range;
 import io.ratiskv.client.RangeResult;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -32,7 +33,11 @@ class TurnsTest {
             KvClient.class,
             Map.of(
                     "async",
-                    FakeCalls.fake(AsyncKvClient.class, (self, method, arguments) -> serve((Range) arguments[0])))));
+                    FakeCalls.fake(
+                            AsyncKvClient.class,
+                            (_, _, arguments) -> arguments[0] instanceof List<?> ranges
+                                    ? serve((Range) ranges.getFirst()).thenApply(List::of)
+                                    : serve((Range) arguments[0])))));
     private boolean busy;
     private final List<CompletableFuture<RangeResult>> responses = new ArrayList<>();
 
@@ -51,6 +56,23 @@ class TurnsTest {
         assertThat(Stream.of(Range.key("light"), LIGHT, LIGHT.withCountOnly(), LIGHT.modifiedBetween(1, 2)))
                 .allSatisfy(
                         range -> assertThat(Turns.range(calls.of(""), range)).isCompleted());
+    }
+
+    @Test
+    void a_read_of_a_few_keys_waits_for_no_page_of_its_connection_unless_its_values_are_large() {
+        List<Range> large = List.of(Range.key("heavy"), Range.key("light"));
+        List<Range> small = List.of(Range.key("light"), Range.key("light too"));
+        Turns.batch(calls.of(""), large).join();
+        Turns.batch(calls.of(""), small).join();
+        busy = true;
+        IntStream.range(0, 20).forEach(_ -> Turns.page(calls.of(""), HEAVY));
+        assertThat(unanswered).as("all pages").hasSize(8);
+
+        assertThat(Turns.batch(calls.of(""), small)).isCompleted();
+        assertThat(Turns.batch(calls.of(""), Collections.nCopies(9, Range.key("light"))))
+                .isNotDone();
+        IntStream.range(0, 20).forEach(_ -> Turns.batch(calls.of(""), large));
+        assertThat(unanswered).as("the pages and 4 MiB of values").hasSize(8 + 4);
     }
 
     @Test

@@ -62,6 +62,7 @@ class PairsIT {
             "MEMBER large put on one connection",
             "ETCD count on one connection",
             "ETCD limit on many connections",
+            "ETCD old revision on one connection",
             "ETCD stalled watch on one connection",
             "ETCD txn that reads a large value on one connection",
             "HTTP list of queues on one connection");
@@ -190,6 +191,7 @@ class PairsIT {
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("phases")
+    @SuppressWarnings("DistinctVarargsChecker") // Each call has its own result.
     void no_request_fails_and_light_ones_wait_for_a_bounded_number_of_heavy_turns(Phase phase) throws Exception {
         Heavy heavy = phase.heavy();
         List<Light> lights = Light.ALL.stream()
