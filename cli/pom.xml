@@ -213,7 +213,7 @@
                 <dependency>
                     <groupId>org.webjars.npm</groupId>
                     <artifactId>moment-timezone</artifactId>
-                    <version>0.6.0</version>
+                    <version>0.6.6</version>
                     <scope>test</scope>
                     <exclusions>
                         <exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion>

@@ -30,7 +30,7 @@
         <dependency><groupId>io.fabric8</groupId><artifactId>kubernetes-model-policy</artifactId><scope>test</scope></dependency>
         <dependency><groupId>io.fabric8</groupId><artifactId>kubernetes-model-networking</artifactId><scope>test</scope></dependency>
         <dependency><groupId>io.fabric8</groupId><artifactId>openshift-model-monitoring</artifactId><scope>test</scope></dependency>
-        <dependency><groupId>io.fabric8</groupId><artifactId>certmanager-model</artifactId><version>7.5.2</version><scope>test</scope></dependency>
+        <dependency><groupId>io.fabric8</groupId><artifactId>certmanager-model</artifactId><version>8.0.0</version><scope>test</scope></dependency>
         <dependency><groupId>io.kubernetes</groupId><artifactId>client-java-api</artifactId><scope>test</scope></dependency>
     </dependencies>
 

@@ -13,11 +13,10 @@ permissions:
 
 jobs:
   test:
-    name: ${{ matrix.command }} on JDK ${{ matrix.java }}
+    name: ${{ matrix.command }}
     strategy:
       fail-fast: false
       matrix:
-        java: [17, 25]
         # A push or pull request runs the basic and the extended tier. The schedule and a manual start continue the soak tier.
         command: >-
           ${{ fromJSON(contains(fromJSON('["push", "pull_request"]'), github.event_name)
@@ -42,7 +41,10 @@ jobs:
       - uses: actions/setup-java@v4
         with:
           distribution: temurin
-          java-version: ${{ matrix.java }}
+          java-version: 25
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 26
       # For MySQL, SeaweedFS, Helm and Kustomize, which Debian does not package.
       - uses: mamba-org/setup-micromamba@v2
         with:
@@ -51,8 +53,8 @@ jobs:
         if: matrix.command != '.ci/run'
         with:
           path: .ci/soak-results.tsv
-          key: soak-${{ matrix.java }}-${{ github.run_id }}
-          restore-keys: soak-${{ matrix.java }}-
+          key: soak-${{ github.run_id }}
+          restore-keys: soak-
       # Maven ignores the HOME that the runner sets, and the scripts use it to find Maven's repository.
       - run: mkdir -p "$HOME/.m2" && ln -s "$HOME/.m2" ~root/.m2
       - run: ${{ matrix.command }}
@@ -60,7 +62,7 @@ jobs:
         if: always() && matrix.command != '.ci/run'
         with:
           path: .ci/soak-results.tsv
-          key: soak-${{ matrix.java }}-${{ github.run_id }}
+          key: soak-${{ github.run_id }}
       - uses: actions/upload-artifact@v4
         if: failure()
         with:

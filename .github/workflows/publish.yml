@@ -24,7 +24,7 @@ jobs:
       - uses: actions/setup-java@v4
         with:
           distribution: temurin
-          java-version: 17
+          java-version: 25
       - run: ./mvnw -B verify
       - run: deploy/release/publish build "$GITHUB_REF_NAME"
         env:

@@ -216,7 +216,7 @@ start_writer() {
     if [[ ! -f "$work/writer.jar" ]]; then
         # This builds the jars if necessary.
         "$checkout/bin/kvctl" --version > /dev/null
-        javac --release 17 -proc:none -cp "$checkout/cli/target/lib/*" -d "$work/classes" \
+        javac --release 25 -proc:none -cp "$checkout/cli/target/lib/*" -d "$work/classes" \
             "$checkout/deploy/src/test/java/io/ratiskv/deploy/SteadyWriter.java"
         jar --create --file "$work/writer.jar" -C "$work/classes" .
         in_apps create configmap writer --from-file="$work/writer.jar"

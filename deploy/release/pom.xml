@@ -52,7 +52,7 @@
         <dependency><groupId>org.junit.platform</groupId><artifactId>junit-platform-launcher</artifactId><scope>provided</scope></dependency>
         <!-- Manual pages: from kvctl's own declarations to AsciiDoc, and from there to man. -->
         <dependency><groupId>info.picocli</groupId><artifactId>picocli-codegen</artifactId><version>${picocli.version}</version><scope>provided</scope></dependency>
-        <dependency><groupId>org.asciidoctor</groupId><artifactId>asciidoctorj</artifactId><version>3.0.1</version><scope>provided</scope></dependency>
+        <dependency><groupId>org.asciidoctor</groupId><artifactId>asciidoctorj</artifactId><version>3.1.0</version><scope>provided</scope></dependency>
     </dependencies>
 
     <build>
@@ -101,7 +101,7 @@
             <plugin>
                 <groupId>org.codehaus.mojo</groupId>
                 <artifactId>exec-maven-plugin</artifactId>
-                <version>3.6.3</version>
+                <version>3.8.1</version>
                 <executions>
                     <execution>
                         <id>lay-out</id>

@@ -14,12 +14,12 @@
     <description>Two Spring services and a secured cluster under the procedures of the manual.</description>
 
     <properties>
-        <spring-boot.version>4.2.0</spring-boot.version>
+        <spring-boot.version>4.2.1</spring-boot.version>
         <!-- The versions that this Spring Boot manages; the parent's would override its BOM. -->
-        <netty.version>4.2.20.Final</netty.version>
+        <netty.version>4.2.22.Final</netty.version>
         <slf4j.version>2.0.20</slf4j.version>
-        <logback.version>1.6.6</logback.version>
-        <micrometer.version>1.18.0</micrometer.version>
+        <logback.version>1.6.8</logback.version>
+        <micrometer.version>1.18.1</micrometer.version>
     </properties>
 
     <dependencyManagement>

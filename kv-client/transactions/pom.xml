@@ -14,9 +14,10 @@
     <description>Transactions across services and their databases: two-phase commit, TCC and sagas.</description>
     <properties>
         <maven.deploy.skip>false</maven.deploy.skip>
+        <maven.compiler.release>${libraries.release}</maven.compiler.release>
         <!-- An ordinary application, for tests. -->
-        <spring.version>7.1.0</spring.version>
-        <hibernate.version>7.4.17.Final</hibernate.version>
+        <spring.version>7.1.1</spring.version>
+        <hibernate.version>7.4.18.Final</hibernate.version>
     </properties>
     <dependencies>
         <dependency><groupId>io.ratiskv</groupId><artifactId>kv-client</artifactId></dependency>
@@ -40,7 +41,7 @@
         <dependency><groupId>org.springframework</groupId><artifactId>spring-orm</artifactId><version>${spring.version}</version><scope>test</scope></dependency>
         <dependency><groupId>org.hibernate.orm</groupId><artifactId>hibernate-core</artifactId><version>${hibernate.version}</version><scope>test</scope></dependency>
         <dependency><groupId>com.zaxxer</groupId><artifactId>HikariCP</artifactId><version>${hikaricp.version}</version><scope>test</scope></dependency>
-        <dependency><groupId>com.alibaba</groupId><artifactId>druid</artifactId><version>1.2.27</version><scope>test</scope></dependency>
+        <dependency><groupId>com.alibaba</groupId><artifactId>druid</artifactId><version>1.2.28</version><scope>test</scope></dependency>
     </dependencies>
 
     <build>

@@ -13,7 +13,7 @@
     <name>gateway-tests</name>
     <description>Tests of the gateway with real clients and against a real etcd. A separate module, to isolate their dependencies.</description>
     <properties>
-        <jetcd.version>0.8.6</jetcd.version>
+        <jetcd.version>0.8.7</jetcd.version>
     </properties>
     <dependencies>
         <!-- Starts members and gateways as processes. -->

@@ -1,6 +1,6 @@
 # The image of ratis-kv. The build context is an unpacked release; see docs/operate/kubernetes.md.
-# Another base needs Java 17 or newer in JAVA_HOME and on the PATH, glibc, libstdc++, bash, grep and coreutils.
-ARG BASE=eclipse-temurin:17-jre-noble
+# Another base needs Java 25 or newer in JAVA_HOME and on the PATH, glibc, libstdc++, bash, grep and coreutils.
+ARG BASE=eclipse-temurin:25-jre-noble
 
 # This comes first, because older versions of Buildah apply the platform of a stage to all later ones.
 FROM $BASE AS base

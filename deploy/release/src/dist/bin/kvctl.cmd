@@ -12,8 +12,8 @@ if not defined JAVA_HOME goto check_java
 set "_java=%JAVA_HOME:"=%"
 set "_java=%_java%\bin\java.exe"
 :check_java
-rem Earlier versions than 17 do not have this JVM option.
-"%_java%" -XX:AsyncLogBufferSize=1m -version >nul 2>&1
+rem Earlier versions than 25 do not have this JVM option.
+"%_java%" -Xlog:aot=off -version >nul 2>&1
 if errorlevel 1 goto no_java
 
 if not defined HOME set "HOME=%USERPROFILE%"
@@ -21,7 +21,7 @@ rem Java receives variables in Unicode, but arguments in the system's code page.
 set KVCTL_COMMAND_LINE=%*
 rem The class path includes the members' logger, which must stay silent.
 set "_quiet=-Dslf4j.provider=org.slf4j.helpers.NOP_FallbackServiceProvider -Dslf4j.internal.verbosity=ERROR"
-"%_java%" %_quiet% -Dio.ratiskv.client.internal.netty.machineId=00:00:00:00:00:01 "-Dkvctl.server.classpath=@%_jars%\member.classpath" "-Dkvctl.gateway.classpath=@%_jars%\gateway.classpath" %KVCTL_JAVA_OPTS% -cp "%_jars%\*;%_jars%\lib\*" io.ratiskv.cli.Kvctl %*
+"%_java%" --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow %_quiet% -Dio.ratiskv.client.internal.netty.machineId=00:00:00:00:00:01 "-Dkvctl.server.classpath=@%_jars%\member.classpath" "-Dkvctl.gateway.classpath=@%_jars%\gateway.classpath" %KVCTL_JAVA_OPTS% -cp "%_jars%\*;%_jars%\lib\*" io.ratiskv.cli.Kvctl %*
 exit /b %ERRORLEVEL%
 
 :incomplete
@@ -29,5 +29,5 @@ exit /b %ERRORLEVEL%
 exit /b 6
 
 :no_java
->&2 echo kvctl: there is no Java 17 or newer at "%_java%": install one, or set JAVA_HOME
+>&2 echo kvctl: there is no Java 25 or newer at "%_java%": install one, or set JAVA_HOME
 exit /b 6

@@ -11,14 +11,14 @@ find_java() {
     [[ "$OSTYPE" != msys* && "$OSTYPE" != cygwin* ]] || fail 'on Windows, run bin\kvctl.cmd or mvnw.cmd in PowerShell or cmd'
     if [[ -n "${JAVA_HOME:-}" ]]; then
         java="$JAVA_HOME/bin/java"
-        [[ -x "$java" ]] || fail "JAVA_HOME is $JAVA_HOME, where there is no bin/java: set it to a Java 17 or newer, or unset it"
+        [[ -x "$java" ]] || fail "JAVA_HOME is $JAVA_HOME, where there is no bin/java: set it to a Java 25 or newer, or unset it"
     else
         java="$(command -v java || true)"
         # On macOS, /usr/bin/java is a stub that exists even without a JDK.
         if [[ "$java" == /usr/bin/java && -x /usr/libexec/java_home ]]; then
             java="$(/usr/libexec/java_home 2>/dev/null || true)/bin/java"
         fi
-        [[ -x "$java" ]] || fail "there is no Java: install Java 17 or newer (Debian and Ubuntu: apt install default-jre-headless), or set JAVA_HOME"
+        [[ -x "$java" ]] || fail "there is no Java: install Java 25 or newer (Debian and Ubuntu: apt install openjdk-25-jre-headless), or set JAVA_HOME"
     fi
     java_home="$(dirname "$(dirname "$(readlink -f "$java")")")"
     local about="" number='(1\.)?([0-9]+)'
@@ -26,10 +26,10 @@ find_java() {
     [[ ! -r "$java_home/release" ]] || about="$(<"$java_home/release")"
     if [[ ! "$about" =~ JAVA_VERSION=\"$number ]]; then
         about="$("$java" -version 2>&1 || true)"
-        [[ "$about" =~ version\ \"$number ]] || fail "$java does not run: set JAVA_HOME to a Java 17 or newer; it says: ${about%%$'\n'*}"
+        [[ "$about" =~ version\ \"$number ]] || fail "$java does not run: set JAVA_HOME to a Java 25 or newer; it says: ${about%%$'\n'*}"
     fi
     java_version="${BASH_REMATCH[2]}"
-    ((java_version >= 17)) || fail "$java is Java $java_version, which is too old: install Java 17 or newer, or set JAVA_HOME to one"
+    ((java_version >= 25)) || fail "$java is Java $java_version, which is too old: install Java 25 or newer, or set JAVA_HOME to one"
 }
 
 # class_path DIRECTORY NAME [JAR]: prints JAR and the jars listed in NAME.classpath, relative to DIRECTORY. In a
@@ -57,7 +57,6 @@ server_options() {
     options=("@$root/lib/$1.options")
     # Makes G1 the default also with one CPU or less than 2 GiB, without selecting it. Java 26 deprecates the option.
     ((java_version >= 26)) || options+=(-XX:+AlwaysActAsServerClassMachine)
-    ((java_version < 24)) || options+=(--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow)
     # By default, the initial heap is 1/64 of the machine's memory, and the JVM fills it before it collects old objects.
     options+=(-Xms192m "-Xmx$2")
 }

@@ -265,7 +265,7 @@ final class DisasterRecoveryIT {
                     "--client.listen=" + second.endpoint());
             try {
                 Admin admin = shop.db().admin();
-                var unused = CompletableFuture.runAsync(
+                var _ = CompletableFuture.runAsync(
                         () -> admin.change(MembershipChange.add("n2", raft, second.endpoint())));
                 await().until(() -> isJoint(first.get()));
                 shop.stop();

@@ -44,6 +44,7 @@ class EveryPowerCutIT {
     private final Path directory = ClusterSpec.runs().resolve("every-power-cut");
 
     @Test
+    @SuppressWarnings("ReferenceEquality") // Identity is meant.
     void a_member_recovers_its_durable_state_after_a_power_cut_before_any_sync() throws Exception {
         RequiredTools.require(NativeCode.unavailable());
         ServerProcess.endLeftOver(directory);

@@ -51,6 +51,6 @@ class ManyWritesTest {
                 .filter(each -> each.getName().equals(threadName))
                 .findAny()
                 .orElseThrow();
-        return Duration.ofNanos(ManagementFactory.getThreadMXBean().getThreadCpuTime(thread.getId()));
+        return Duration.ofNanos(ManagementFactory.getThreadMXBean().getThreadCpuTime(thread.threadId()));
     }
 }

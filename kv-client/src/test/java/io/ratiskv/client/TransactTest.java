@@ -229,23 +229,29 @@ class TransactTest {
             for (int call = 0; call < 4; call++) {
                 long number = random.nextInt(7) - 3L;
                 int kind = random.nextInt(8);
-                if (kind == 0) {
-                    calls.add(tx -> tx.put(key, "" + number));
-                    value = Optional.of(number);
-                } else if (kind == 1) {
-                    calls.add(tx -> tx.delete(key));
-                    value = Optional.empty();
-                } else if (kind == 2) {
-                    Optional<Long> seen = value;
-                    calls.add(
-                            tx -> assertThat(tx.view(Codec.TEXT, Codec.DECIMAL).get(key))
-                                    .isEqualTo(seen));
-                } else {
-                    Add add = Add.of(key, number).atLeast(-random.nextInt(5)).atMost(random.nextInt(5));
-                    calls.add(tx -> tx.add(add));
-                    long sum = value.orElse(0L) + number;
-                    withinBounds &= sum >= add.min() && sum <= add.max();
-                    value = Optional.of(sum);
+                switch (kind) {
+                    case 0 -> {
+                        calls.add(tx -> tx.put(key, "" + number));
+                        value = Optional.of(number);
+                    }
+                    case 1 -> {
+                        calls.add(tx -> tx.delete(key));
+                        value = Optional.empty();
+                    }
+                    case 2 -> {
+                        Optional<Long> seen = value;
+                        calls.add(tx -> assertThat(
+                                        tx.view(Codec.TEXT, Codec.DECIMAL).get(key))
+                                .isEqualTo(seen));
+                    }
+                    default -> {
+                        Add add =
+                                Add.of(key, number).atLeast(-random.nextInt(5)).atMost(random.nextInt(5));
+                        calls.add(tx -> tx.add(add));
+                        long sum = value.orElse(0L) + number;
+                        withinBounds &= sum >= add.min() && sum <= add.max();
+                        value = Optional.of(sum);
+                    }
                 }
             }
             if (withinBounds) {

@@ -12,21 +12,16 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledForJreRange;
-import org.junit.jupiter.api.condition.JRE;
 
 @Tag("extended")
 class VirtualThreadsTest {
     @Test
-    @EnabledForJreRange(min = JRE.JAVA_21)
     void virtual_threads_beyond_the_in_flight_limit_wait_and_all_succeed() throws Exception {
         FakeStore store = new FakeStore();
         try (FakeMember member = FakeMember.start(store);
                 KvClient db = untimed(member).inFlightMax(16).build()) {
 
-            // By reflection: this compiles for Java 17.
-            ExecutorService threads = (ExecutorService)
-                    Executors.class.getMethod("newVirtualThreadPerTaskExecutor").invoke(null);
+            ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
             List<Future<PutResult>> puts = new ArrayList<>();
             for (int i = 0; i < 2_000; i++) {
                 puts.add(threads.submit(() -> db.put("a", "1")));

@@ -117,24 +117,23 @@ class WatchFaultsTest {
 
         void take(WatchItem item) {
             assertThat(item.revision()).isGreaterThanOrEqualTo(Math.max(revision, partRevision));
-            if (item instanceof WatchItem.Snapshot part) {
-                part(part.revision(), part.entries(), part.last());
-            } else if (item instanceof WatchItem.Reset part) {
-                part(part.revision(), part.entries(), part.last());
-            } else if (item instanceof WatchItem.Changes changed) {
-                assertThat(changed.revision()).isGreaterThan(revision);
-                changes.add(changed.revision());
-                changed.events().forEach(event -> {
-                    assertThat(event.revision()).isEqualTo(changed.revision());
-                    if (event.isPut()) {
-                        state.put(event.key(), event.keyValue().value());
-                    } else {
-                        assertThat(state.remove(event.key())).isNotNull();
-                    }
-                });
-                revision = changed.revision();
-            } else {
-                revision = item.revision();
+            switch (item) {
+                case WatchItem.Snapshot part -> part(part.revision(), part.entries(), part.last());
+                case WatchItem.Reset part -> part(part.revision(), part.entries(), part.last());
+                case WatchItem.Changes changed -> {
+                    assertThat(changed.revision()).isGreaterThan(revision);
+                    changes.add(changed.revision());
+                    changed.events().forEach(event -> {
+                        assertThat(event.revision()).isEqualTo(changed.revision());
+                        if (event.isPut()) {
+                            state.put(event.key(), event.keyValue().value());
+                        } else {
+                            assertThat(state.remove(event.key())).isNotNull();
+                        }
+                    });
+                    revision = changed.revision();
+                }
+                default -> revision = item.revision();
             }
         }
 

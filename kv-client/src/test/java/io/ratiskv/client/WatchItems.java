@@ -40,20 +40,21 @@ final class WatchItems {
     }
 
     static String text(WatchItem item) {
-        if (item instanceof WatchItem.Changes changes) {
-            return changes.revision() + ":"
-                    + changes.events().stream()
-                            .map(event -> event.isPut()
-                                    ? event.key() + "=" + event.keyValue().valueText()
-                                    : event.key() + "-")
-                            .toList();
-        } else if (item instanceof WatchItem.Snapshot snapshot) {
-            return "snapshot " + snapshot.revision() + keys(snapshot.entries()) + (snapshot.last() ? "." : "…");
-        } else if (item instanceof WatchItem.Reset reset) {
-            return "reset " + reset.revision() + keys(reset.entries())
-                    + (reset.last() ? "-" + reset.removed() + reset.removedKnown() : "…");
-        }
-        return "progress " + item.revision();
+        return switch (item) {
+            case WatchItem.Changes changes ->
+                changes.revision() + ":"
+                        + changes.events().stream()
+                                .map(event -> event.isPut()
+                                        ? event.key() + "=" + event.keyValue().valueText()
+                                        : event.key() + "-")
+                                .toList();
+            case WatchItem.Snapshot snapshot ->
+                "snapshot " + snapshot.revision() + keys(snapshot.entries()) + (snapshot.last() ? "." : "…");
+            case WatchItem.Reset reset ->
+                "reset " + reset.revision() + keys(reset.entries())
+                        + (reset.last() ? "-" + reset.removed() + reset.removedKnown() : "…");
+            default -> "progress " + item.revision();
+        };
     }
 
     private static List<Bytes> keys(List<KeyValue> entries) {

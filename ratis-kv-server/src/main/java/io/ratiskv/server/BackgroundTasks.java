@@ -266,7 +266,7 @@ final class BackgroundTasks {
 
             @Override
             public void requestEntry() {
-                var unused = writing.writes().passTime();
+                var _ = writing.writes().passTime();
             }
 
             @Override

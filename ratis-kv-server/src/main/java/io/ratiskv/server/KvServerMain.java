@@ -16,7 +16,6 @@ import io.ratiskv.server.monitoring.JsonLogging;
 import io.ratiskv.server.raft.disk.DataDirectoryException;
 import io.ratiskv.server.runtime.ClassArchive;
 import io.ratiskv.server.runtime.FatalFaultHandler;
-import io.ratiskv.server.runtime.FreedMemory;
 import io.ratiskv.server.runtime.OrderlyStop;
 import io.ratiskv.server.runtime.ProcessExit;
 import io.ratiskv.server.runtime.UncaughtFaults;
@@ -128,7 +127,6 @@ public final class KvServerMain {
             ServerConfig config, ServerParts parts, Optional<ClassArchive> classes, Runnable beforeStop)
             throws InterruptedException {
         GrpcNames.lookUpAtEachConnect();
-        FreedMemory.returnPeriodically();
         HaltOnFault faults = new HaltOnFault();
         Thread.setDefaultUncaughtExceptionHandler(new UncaughtFaults(faults));
         KvServer server;

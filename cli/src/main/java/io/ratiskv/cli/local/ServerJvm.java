@@ -130,10 +130,6 @@ public record ServerJvm(String classPath, String heap, List<String> javaOptions,
         if (Platform.CURRENT.hasKernelFiles()) {
             line.addAll(hugePages(HUGE_PAGES));
         }
-        if (Runtime.version().feature() >= 24) {
-            line.add("--enable-native-access=ALL-UNNAMED");
-            line.add("--sun-misc-unsafe-memory-access=allow");
-        }
         line.addAll(flags);
         line.addAll(javaOptions);
         line.add("-cp");

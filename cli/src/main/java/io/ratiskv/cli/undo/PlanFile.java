@@ -72,7 +72,7 @@ public final class PlanFile implements AutoCloseable {
         }
         DataInputStream in =
                 new DataInputStream(new BufferedInputStream(Channels.newInputStream(file.position(0)), BUFFER_BYTES));
-        return LongStream.range(0, steps).mapToObj(unused -> readStep(in)).iterator();
+        return LongStream.range(0, steps).mapToObj(_ -> readStep(in)).iterator();
     }
 
     private IOException notWritten(IOException cause) {

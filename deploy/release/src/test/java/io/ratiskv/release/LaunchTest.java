@@ -44,7 +44,7 @@ class LaunchTest {
         Files.writeString(root.resolve("lib/kvctl.classpath"), "a.jar\n10\n");
         Files.writeString(root.resolve("lib/member.classpath"), "a.jar:b.jar\n10\n");
         Files.writeString(root.resolve("lib/gateway.classpath"), "b.jar\n5\n");
-        java = java("17.0.15");
+        java = java("25.0.3");
     }
 
     @Test
@@ -130,11 +130,11 @@ class LaunchTest {
     void a_missing_outdated_or_broken_java_is_reported_with_the_reason() throws Exception {
         java = directory;
         assertThat(refusal()).startsWith("JAVA_HOME is " + directory + ", where there is no bin/java: set it to");
-        java = java("11.0.2");
+        java = java("21.0.2");
         assertThat(refusal())
                 .isEqualTo(
                         java
-                                + "/bin/java is Java 11, which is too old: install Java 17 or newer, or set JAVA_HOME to one\n");
+                                + "/bin/java is Java 21, which is too old: install Java 25 or newer, or set JAVA_HOME to one\n");
         java = java("1.8.0_392");
         assertThat(refusal()).contains("is Java 8, which is too old");
         Files.delete(java.resolve("release"));

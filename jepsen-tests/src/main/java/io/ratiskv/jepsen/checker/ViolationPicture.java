@@ -235,6 +235,7 @@ public final class ViolationPicture {
                 .append("</text>");
     }
 
+    @SuppressWarnings("AnnotateFormatMethod") // The annotation is not on the class path.
     private static String format(String format, Object... values) {
         return String.format(Locale.ROOT, format, values);
     }

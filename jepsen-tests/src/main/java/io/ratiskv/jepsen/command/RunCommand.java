@@ -183,7 +183,7 @@ final class RunCommand implements Callable<Integer> {
         }
         return outcomes.stream()
                 .map(RunOutcome::status)
-                .max(Comparator.comparing(RunOutcome.Status::weight))
+                .max(Comparator.comparingInt(RunOutcome.Status::weight))
                 .orElseThrow()
                 .exitCode();
     }

@@ -27,7 +27,7 @@ public final class FileDamage {
         try (Stream<Path> tree = Files.walk(directory)) {
             return tree.filter(Files::isRegularFile)
                     .filter(path -> path.getFileName().toString().matches(nameRegex))
-                    .sorted(Comparator.comparing(FileDamage::modified).thenComparing(Comparator.naturalOrder()))
+                    .sorted(Comparator.comparingLong(FileDamage::modified).thenComparing(Comparator.naturalOrder()))
                     .toList();
         } catch (IOException e) {
             throw new UncheckedIOException(e);

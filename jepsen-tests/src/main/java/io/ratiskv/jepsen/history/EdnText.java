@@ -37,41 +37,40 @@ public final class EdnText {
     }
 
     private static void append(StringBuilder out, @Nullable Object value) {
-        if (value == null) {
-            out.append("nil");
-        } else if (value instanceof Keyword keyword) {
-            out.append(':').append(keyword.name());
-        } else if (value instanceof Number || value instanceof Boolean) {
-            out.append(value);
-        } else if (value instanceof String string) {
-            out.append('"')
-                    .append(string.replace("\\", "\\\\")
-                            .replace("\"", "\\\"")
-                            .replace("\n", "\\n")
-                            .replace("\r", "\\r")
-                            .replace("\t", "\\t"))
-                    .append('"');
-        } else if (value instanceof Map<?, ?> map) {
-            String between = "{";
-            for (Map.Entry<?, ?> entry : map.entrySet()) {
-                out.append(between);
-                append(out, entry.getKey());
-                out.append(' ');
-                append(out, entry.getValue());
-                between = ", ";
+        switch (value) {
+            case Keyword keyword -> out.append(':').append(keyword.name());
+            case Number _, Boolean _ -> out.append(value);
+            case String string ->
+                out.append('"')
+                        .append(string.replace("\\", "\\\\")
+                                .replace("\"", "\\\"")
+                                .replace("\n", "\\n")
+                                .replace("\r", "\\r")
+                                .replace("\t", "\\t"))
+                        .append('"');
+            case Map<?, ?> map -> {
+                String between = "{";
+                for (Map.Entry<?, ?> entry : map.entrySet()) {
+                    out.append(between);
+                    append(out, entry.getKey());
+                    out.append(' ');
+                    append(out, entry.getValue());
+                    between = ", ";
+                }
+                out.append(map.isEmpty() ? "{}" : "}");
             }
-            out.append(map.isEmpty() ? "{}" : "}");
-        } else if (value instanceof Collection<?> items) {
-            String between = value instanceof Set<?> ? "#{" : "[";
-            out.append(items.isEmpty() ? between : "");
-            for (Object item : items) {
-                out.append(between);
-                append(out, item);
-                between = " ";
+            case Collection<?> items -> {
+                String between = value instanceof Set<?> ? "#{" : "[";
+                out.append(items.isEmpty() ? between : "");
+                for (Object item : items) {
+                    out.append(between);
+                    append(out, item);
+                    between = " ";
+                }
+                out.append(value instanceof Set<?> ? '}' : ']');
             }
-            out.append(value instanceof Set<?> ? '}' : ']');
-        } else {
-            throw new IllegalArgumentException("no EDN for " + value.getClass());
+            case null -> out.append("nil");
+            default -> throw new IllegalArgumentException("no EDN for " + value.getClass());
         }
     }
 

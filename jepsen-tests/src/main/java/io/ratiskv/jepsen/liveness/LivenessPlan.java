@@ -187,15 +187,17 @@ public record LivenessPlan(
             String leader = oldest ? running.get(0) : pick(random, running);
             Change change = permanent && random.nextBoolean() ? Change.NONE : change(permanent);
             String subject = change == Change.ADD ? "n" + ++named : oldest ? leader : pick(random, running);
-            if (change == Change.ADD) {
-                members.add(subject);
-                running.add(subject);
-            } else if (change == Change.REMOVE) {
-                members.remove(subject);
-            } else if (change == Change.MOVE_LEADER) {
-                subject = pick(
-                        random,
-                        running.stream().filter(id -> !id.equals(leader)).toList());
+            switch (change) {
+                case Change.ADD -> {
+                    members.add(subject);
+                    running.add(subject);
+                }
+                case Change.REMOVE -> members.remove(subject);
+                case Change.MOVE_LEADER ->
+                    subject = pick(
+                            random,
+                            running.stream().filter(id -> !id.equals(leader)).toList());
+                default -> {}
             }
             int minority = (Math.min(sizeBefore, members.size()) - 1) / 2;
             int victims = permanent ? minority : Math.min(1, random.nextInt(4));

@@ -43,14 +43,14 @@ final class RejectingPartition implements Nemesis {
         Member victim = members.get(random.nextInt(members.size()));
         List<Member> others =
                 members.stream().filter(member -> member != victim).toList();
-        switch (random.nextInt(3)) {
+        return switch (random.nextInt(3)) {
             case 0 -> {
                 others.forEach(other -> reject(victim, other));
-                return "the connections of " + victim.id() + " to all others are refused";
+                yield "the connections of " + victim.id() + " to all others are refused";
             }
             case 1 -> {
                 others.forEach(other -> reject(other, victim));
-                return victim.id() + " refuses the connections of all others";
+                yield victim.id() + " refuses the connections of all others";
             }
             default -> {
                 Member other = Processes.leader(cluster, random).stream()
@@ -59,9 +59,9 @@ final class RejectingPartition implements Nemesis {
                         .orElse(others.get(0));
                 reject(victim, other);
                 reject(other, victim);
-                return victim.id() + " and " + other.id() + " refuse each other's connections";
+                yield victim.id() + " and " + other.id() + " refuse each other's connections";
             }
-        }
+        };
     }
 
     private void reject(Member from, Member to) {

@@ -187,6 +187,7 @@ public final class Schedule implements AutoCloseable {
         end(fault);
     }
 
+    @SuppressWarnings("ReferenceEquality") // Identity is meant.
     private boolean mayBegin(Plan.Step step) {
         Nemesis nemesis = kind(step);
         boolean lonely = running.stream().anyMatch(r -> r.nemesis.alone()) || nemesis.alone();

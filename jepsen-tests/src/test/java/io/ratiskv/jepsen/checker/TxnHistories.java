@@ -49,7 +49,7 @@ final class TxnHistories {
             if (random.nextInt(3) == 0 && begun < calls && !idle.isEmpty()) {
                 begun++;
                 List<Mop> mops = mops(keys);
-                int process = idle.remove(random.nextInt(idle.size()));
+                int process = idle.remove(/* index */ random.nextInt(idle.size()));
                 open.add(new Open(process, mops, recorder.begin(process, "txn", mops)));
             } else if (!open.isEmpty()) {
                 Open call = open.get(random.nextInt(open.size()));

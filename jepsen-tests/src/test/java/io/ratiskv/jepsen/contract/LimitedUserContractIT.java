@@ -58,6 +58,7 @@ class LimitedUserContractIT extends KvContract {
     @Test
     @Disabled("a client with TLS cannot flood the member in this JVM")
     @Override
+    @SuppressWarnings("JUnitMethodInvoked") // It runs the inherited test.
     public void writes_that_overload_the_members_are_rejected_with_a_retry_delay() {
         super.writes_that_overload_the_members_are_rejected_with_a_retry_delay();
     }

@@ -101,7 +101,10 @@ class FrameworksIT extends SharedCluster {
     private static final String JDBC = "jdbc";
     private static final String NOTES = "note";
     private static final Table<?> NOTE = table(NOTES);
+
+    @SuppressWarnings("removal") // The jOOQ of Spring Boot 3 has no replacement.
     private static final Field<Long> ID = field("id", SQLDataType.BIGINT.identity(true));
+
     private static final Field<String> LABEL = field("label", String.class);
 
     private static @Nullable DatabaseServer server;

@@ -267,6 +267,7 @@ class StarterIT extends SharedCluster {
 
         /** Behaves like a Mockito mock: every method returns null. */
         @Bean
+        @SuppressWarnings("ReferenceEquality") // Identity is meant.
         KvClient mock() {
             return (KvClient) Proxy.newProxyInstance(
                     getClass().getClassLoader(),

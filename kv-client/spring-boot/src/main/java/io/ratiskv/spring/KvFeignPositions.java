@@ -32,6 +32,7 @@ public final class KvFeignPositions implements Capability {
 
     /** A circuit breaker is an invocation handler that runs the method handlers on threads of its own. */
     @Override
+    @SuppressWarnings("ReferenceEquality") // Identity is meant.
     public InvocationHandlerFactory enrich(InvocationHandlerFactory factory) {
         return (target, methods) -> {
             InvocationHandler plain = factory.create(target, methods);

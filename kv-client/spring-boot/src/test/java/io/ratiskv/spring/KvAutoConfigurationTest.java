@@ -51,6 +51,7 @@ class KvAutoConfigurationTest {
     }
 
     /** Behaves like a Mockito mock: every method returns null. */
+    @SuppressWarnings("ReferenceEquality") // Identity is meant.
     private static KvClient mock() {
         return (KvClient) Proxy.newProxyInstance(
                 KvClient.class.getClassLoader(),

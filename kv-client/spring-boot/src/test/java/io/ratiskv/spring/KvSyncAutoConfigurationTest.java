@@ -78,6 +78,7 @@ class KvSyncAutoConfigurationTest {
             return context;
         }
 
+        @SuppressWarnings("ReferenceEquality") // Identity is meant.
         private static DataSource unavailablePool() {
             return (DataSource) Proxy.newProxyInstance(
                     Start.class.getClassLoader(), new Class<?>[] {DataSource.class}, (self, method, args) -> {

@@ -85,26 +85,31 @@ class StarterCompatibilityTest {
     }
 
     private static void add(Surface properties, String name, Type type) throws NoSuchMethodException {
-        if (type instanceof ParameterizedType generic && generic.getRawType().equals(Map.class)) {
-            add(properties, name + ".*", generic.getActualTypeArguments()[1]);
-        } else if (type instanceof ParameterizedType list) {
-            add(properties, name + "[]", list.getActualTypeArguments()[0]);
-        } else if (type instanceof Class<?> group && group.isRecord()) {
-            RecordComponent[] components = group.getRecordComponents();
-            Class<?>[] types =
-                    Stream.of(components).map(RecordComponent::getType).toArray(Class<?>[]::new);
-            Parameter[] parameters = group.getDeclaredConstructor(types).getParameters();
-            for (int i = 0; i < components.length; i++) {
-                Name renamed = parameters[i].getAnnotation(Name.class);
-                String bound = renamed == null ? components[i].getName() : renamed.value();
-                String word = bound.replaceAll("([A-Z])", "-$1").toLowerCase(Locale.ROOT);
-                add(properties, name + "." + word, components[i].getGenericType());
+        switch (type) {
+            case ParameterizedType generic
+            when generic.getRawType().equals(Map.class) ->
+                add(properties, name + ".*", generic.getActualTypeArguments()[1]);
+            case ParameterizedType list -> add(properties, name + "[]", list.getActualTypeArguments()[0]);
+            case Class<?> group
+            when group.isRecord() -> {
+                RecordComponent[] components = group.getRecordComponents();
+                Class<?>[] types =
+                        Stream.of(components).map(RecordComponent::getType).toArray(Class<?>[]::new);
+                Parameter[] parameters = group.getDeclaredConstructor(types).getParameters();
+                for (int i = 0; i < components.length; i++) {
+                    Name renamed = parameters[i].getAnnotation(Name.class);
+                    String bound = renamed == null ? components[i].getName() : renamed.value();
+                    String word = bound.replaceAll("([A-Z])", "-$1").toLowerCase(Locale.ROOT);
+                    add(properties, name + "." + word, components[i].getGenericType());
+                }
             }
-        } else if (type instanceof Class<?> choice && choice.isEnum()) {
-            Stream.of(choice.getEnumConstants()).forEach(constant -> properties.add(name + " accepts " + constant));
-        } else {
-            properties.add(name + " accepts "
-                    + ClassUtils.resolvePrimitiveIfNecessary((Class<?>) type).getSimpleName());
+            case Class<?> choice
+            when choice.isEnum() ->
+                Stream.of(choice.getEnumConstants()).forEach(constant -> properties.add(name + " accepts " + constant));
+            default ->
+                properties.add(name + " accepts "
+                        + ClassUtils.resolvePrimitiveIfNecessary((Class<?>) type)
+                                .getSimpleName());
         }
     }
 }

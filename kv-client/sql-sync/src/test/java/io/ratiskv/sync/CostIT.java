@@ -103,7 +103,7 @@ final class CostIT {
             before.run();
             costs.add(meter.measure(1, work));
         }
-        costs.sort(Comparator.comparing(Cost::pages));
+        costs.sort(Comparator.comparingDouble(Cost::pages));
         return costs.get(costs.size() / 2);
     }
 

@@ -346,6 +346,7 @@ public final class FakeMember implements AutoCloseable {
     }
 
     /** Returns the member that serves the connection from now on. */
+    @SuppressWarnings("ReferenceEquality") // Identity is meant.
     private FakeMember tunnel(Request request, DataOutputStream out) throws IOException {
         seen.add(request);
         FakeMember other = others.get(request.getTunnel().getClientAddress());

@@ -93,6 +93,7 @@ public final class FakeWatches {
         FakeMember.start(one::run, "fake-watch");
     }
 
+    @SuppressWarnings("ReferenceEquality") // Identity is meant.
     Response control(WatchControlRequest control, DataOutputStream out) {
         boolean found = false;
         for (Open one : open) {
@@ -126,6 +127,7 @@ public final class FakeWatches {
     }
 
     /** The connection is over. */
+    @SuppressWarnings("ReferenceEquality") // Identity is meant.
     void left(DataOutputStream out) {
         open.stream().filter(one -> one.out == out).forEach(one -> one.watch.cancel());
     }

@@ -291,18 +291,13 @@ public final class MemoryStore {
         boolean succeeded = txn.compares().stream().allMatch(compare -> holds(compare, before));
         List<OpResult> results = new ArrayList<>();
         for (Op op : succeeded ? txn.success() : txn.failure()) {
-            if (op instanceof Put put) {
-                results.add(put(command, put));
-            } else if (op instanceof Add add) {
-                results.add(add(command, add));
-            } else if (op instanceof Delete delete) {
-                results.add(delete(command, delete));
-            } else if (op instanceof Range range) {
-                results.add(range(range, command.revision()));
-            } else if (op instanceof Txn nested) {
-                results.add(txn(command, nested, before));
-            } else {
-                throw new UnsupportedOperationException("queue operations in transactions");
+            switch (op) {
+                case Put put -> results.add(put(command, put));
+                case Add add -> results.add(add(command, add));
+                case Delete delete -> results.add(delete(command, delete));
+                case Range range -> results.add(range(range, command.revision()));
+                case Txn nested -> results.add(txn(command, nested, before));
+                default -> throw new UnsupportedOperationException("queue operations in transactions");
             }
         }
         return new TxnResult(command.revision(), succeeded, results);

@@ -63,7 +63,7 @@ class TransactionCostIT extends DatabaseFixture {
                         Databases.add(stock, 1);
                     })));
         }
-        costs.sort(Comparator.comparing(Cost::pages));
+        costs.sort(Comparator.comparingDouble(Cost::pages));
         System.out.println(target + ", branch, " + condition + ": " + costs.get(TRANSACTIONS / 2));
         return costs.get(TRANSACTIONS / 2);
     }

@@ -23,7 +23,6 @@ import org.jspecify.annotations.Nullable;
  * A certificate chain, key, CAs and revocation lists that were read together and checked against each other. Immutable.
  */
 public final class CertificateSet {
-    /** TLS 1.3 has one curve of each size. */
     /**
      * What a member needs, in addition to what a client has, to tell members from users.
      *

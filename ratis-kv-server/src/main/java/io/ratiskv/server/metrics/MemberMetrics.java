@@ -50,7 +50,7 @@ public final class MemberMetrics {
                 "Whether a restore waits for 'kvctl restore accept'.");
         sources.config.gauge(
                 "ratiskv_member_wall_clock_seconds",
-                unused -> System.currentTimeMillis() / 1000.0,
+                _ -> System.currentTimeMillis() / 1000.0,
                 "Unix time according to this machine's clock. Correctness does not depend on it; 'kvctl"
                         + " doctor' compares it across members.");
         sources.config.gauge(

@@ -380,6 +380,7 @@ final class MemberConnection {
         }
 
         @Override
+        @SuppressWarnings("ReferenceEquality") // Identity is meant.
         public void channelInactive(ChannelHandlerContext ctx) {
             frames.end();
             if (ctx.channel() == channel) {
@@ -412,6 +413,7 @@ final class MemberConnection {
             giveUp("does not use the ratis-kv protocol");
         }
 
+        @SuppressWarnings("ReferenceEquality") // Identity is meant.
         private void giveUp(String why) {
             ChannelHandlerContext ctx = context;
             if (ctx != null && ctx.channel() == channel) {

@@ -151,6 +151,7 @@ final class ColdRows {
         return store != null;
     }
 
+    @SuppressWarnings("ReferenceEquality") // Identity is meant.
     byte @Nullable [] get(byte[] key) {
         byte[] row = unsaved.get(key);
         if (row == null) {
@@ -180,6 +181,7 @@ final class ColdRows {
     }
 
     /** Whether the row was deleted since the last {@link #save}. */
+    @SuppressWarnings("ReferenceEquality") // Identity is meant.
     boolean isDeleted(byte[] key) {
         return unsaved.get(key) == DELETED;
     }
@@ -323,6 +325,7 @@ final class ColdRows {
     }
 
     /** The first rows in [from, to). */
+    @SuppressWarnings("ReferenceEquality") // Identity is meant.
     private NavigableMap<byte[], byte[]> read(byte[] from, byte[] to, int limit) {
         NavigableMap<byte[], byte[]> rows = sorted();
         try (StoreCursor cursor = Objects.requireNonNull(store).cursor(Family.LEASES, from, to)) {
@@ -375,6 +378,7 @@ final class ColdRows {
     }
 
     /** Puts the changes into the batch, which must be written before the next read. */
+    @SuppressWarnings("ReferenceEquality") // Identity is meant.
     void save(StoreBatch batch) {
         unsaved.forEach((key, row) -> {
             if (row == DELETED) {

@@ -177,7 +177,7 @@ public final class LeadershipTransfer {
         return successors(division.getInfo().getRoleInfoProto(), silenceMillis).stream()
                 .filter(id -> voters.contains(id) && isEligible.test(id.toString()))
                 .sorted(Comparator.comparing((RaftPeerId id) -> !isPreferred.test(id.toString()))
-                        .thenComparing(id -> -stored.getOrDefault(id, -1L)))
+                        .thenComparingLong(id -> -stored.getOrDefault(id, -1L)))
                 .toList();
     }
 

@@ -52,6 +52,7 @@ final class IndexWaits {
     /**
      * Completes {@code read} with an index that covers every write acknowledged before this call, or with a failure.
      */
+    @SuppressWarnings("ReferenceEquality") // Identity is meant.
     void await(long deadlineNanos, Read read) {
         CompletableFuture<Long> index = source.readIndex();
         Wait wait = new Wait(deadlineNanos, read);

@@ -162,17 +162,16 @@ final class MemberRequests {
                 return;
             }
             Throwable cause = Futures.cause(failure);
-            if (cause instanceof NotAppendedException) {
-                reply.refused(Refusal.ofFailure(cause, services.status().get(), limits.retryAfter()));
-            } else if (cause instanceof MembershipRefused refused) {
-                reply.refused(refused.refusal());
-            } else if (cause instanceof BackupRefused refused) {
-                reply.refused(refused.refusal());
-            } else if (cause instanceof RejectedExecutionException) {
-                reply.refused(overloaded(limits));
-            } else {
-                LOG.error("a request failed", cause);
-                reply.refused(Refusal.of(ErrorCode.INTERNAL, "the request failed on this member: " + cause));
+            switch (cause) {
+                case NotAppendedException _ ->
+                    reply.refused(Refusal.ofFailure(cause, services.status().get(), limits.retryAfter()));
+                case MembershipRefused refused -> reply.refused(refused.refusal());
+                case BackupRefused refused -> reply.refused(refused.refusal());
+                case RejectedExecutionException _ -> reply.refused(overloaded(limits));
+                default -> {
+                    LOG.error("a request failed", cause);
+                    reply.refused(Refusal.of(ErrorCode.INTERNAL, "the request failed on this member: " + cause));
+                }
             }
         });
     }

@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
  * pause once the sender has closed its side, and because many tunnels may stall together.
  *
  * <p>While the budget for buffers is exhausted, the bytes wait on the heap and are sent in uncharged slices, one at a
- * time, as responses are. A tunnel has two pipes and takes two connection slots, so {@link FrontEndLimits#buffersOf}
+ * time, as responses are. A tunnel has two pipes and takes two connection slots, so the memory plan
  * covers those. While either budget is low, a pipe whose receiver has stalled is broken.
  *
  * <p>Thread: the event loop that both channels share.

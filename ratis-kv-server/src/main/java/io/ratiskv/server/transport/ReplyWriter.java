@@ -387,6 +387,7 @@ final class ReplyWriter {
      * completed, the task is deferred until that loop has finished those reads or a chunk is full. Otherwise the
      * channel's loop would wake up for the first of many responses and send them a few at a time.
      */
+    @SuppressWarnings("ReferenceEquality") // Identity is meant.
     private void onLoop(Runnable task) {
         EventLoop own = channel.eventLoop();
         EventExecutor calling = NetLoops.calling(own);

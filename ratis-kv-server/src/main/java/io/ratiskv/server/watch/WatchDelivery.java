@@ -166,19 +166,16 @@ final class WatchDelivery {
     }
 
     private void read(Watcher watcher, Outcome outcome) {
-        if (outcome instanceof Outcome.Events events) {
-            readEvents(watcher, events);
-        } else if (outcome instanceof Outcome.State state) {
-            readState(watcher, state);
-        } else if (outcome instanceof Outcome.Compacted compacted) {
-            reset(watcher, compacted.oldestReadable());
-        } else if (outcome instanceof Outcome.Failed failed) {
-            watches.refused(
-                    watcher, Refusal.of(ErrorCode.INTERNAL, "reading history failed on this member: " + failed.why()));
-        } else if (outcome instanceof Outcome.Postponed) {
-            advance(watcher);
-        } else {
-            retry.add(watcher);
+        switch (outcome) {
+            case Outcome.Events events -> readEvents(watcher, events);
+            case Outcome.State state -> readState(watcher, state);
+            case Outcome.Compacted compacted -> reset(watcher, compacted.oldestReadable());
+            case Outcome.Failed failed ->
+                watches.refused(
+                        watcher,
+                        Refusal.of(ErrorCode.INTERNAL, "reading history failed on this member: " + failed.why()));
+            case Outcome.Postponed _ -> advance(watcher);
+            default -> retry.add(watcher);
         }
     }
 

@@ -141,9 +141,9 @@ final class PlainKeys {
     private static Comparator<KeyValue> order(RangeRequest request) {
         Comparator<KeyValue> byKey = Comparator.comparing(KeyValue::getKey, ORDER);
         Comparator<KeyValue> order = switch (request.getSortTarget()) {
-            case VERSION -> Comparator.comparing(KeyValue::getVersion);
-            case CREATE -> Comparator.comparing(KeyValue::getCreateRevision);
-            case MOD -> Comparator.comparing(KeyValue::getModRevision);
+            case VERSION -> Comparator.comparingLong(KeyValue::getVersion);
+            case CREATE -> Comparator.comparingLong(KeyValue::getCreateRevision);
+            case MOD -> Comparator.comparingLong(KeyValue::getModRevision);
             case VALUE -> Comparator.comparing(KeyValue::getValue, ORDER);
             default -> byKey;
         };

@@ -21,7 +21,7 @@ final class PlainLeases {
     List<Long> due(long now) {
         return leases.entrySet().stream()
                 .filter(lease -> lease.getValue().deadline <= now)
-                .sorted(Comparator.comparing((Map.Entry<Long, PlainLease> lease) -> lease.getValue().deadline)
+                .sorted(Comparator.comparingLong((Map.Entry<Long, PlainLease> lease) -> lease.getValue().deadline)
                         .thenComparing(Map.Entry::getKey))
                 .map(Map.Entry::getKey)
                 .toList();

@@ -156,33 +156,22 @@ class QueueStateTest {
     }
 
     private static Command any(Random random, ReplicatedState state) {
-        switch (random.nextInt(9)) {
-            case 0 -> {
-                return consumer("orders", random.nextInt(4));
-            }
-            case 1 -> {
-                return lease();
-            }
-            case 2 -> {
-                return put("key" + random.nextInt(9), "v".repeat(random.nextInt(300)));
-            }
-            case 3, 4 -> {
-                return commit(send("orders", "group" + random.nextInt(3)));
-            }
-            case 5 -> {
-                return commit(Operation.newBuilder()
+        return switch (random.nextInt(9)) {
+            case 0 -> consumer("orders", random.nextInt(4));
+            case 1 -> lease();
+            case 2 -> put("key" + random.nextInt(9), "v".repeat(random.nextInt(300)));
+            case 3, 4 -> commit(send("orders", "group" + random.nextInt(3)));
+            case 5 ->
+                commit(Operation.newBuilder()
                         .setSend(SendRequest.newBuilder()
                                 .setTopic("news")
                                 .setDelayMs(random.nextInt(500))
                                 .setTimeToLiveMs(1 + random.nextInt(9_000)))
                         .build());
-            }
-            case 6 -> {
-                return administer(random);
-            }
+            case 6 -> administer(random);
             default -> {
                 List<DeliveredMessage> held = take(state).getMessagesList();
-                return held.isEmpty()
+                yield held.isEmpty()
                         ? put("idle", "")
                         : commit(Operation.newBuilder()
                                 .setSettle(SettleRequest.newBuilder()
@@ -192,7 +181,7 @@ class QueueStateTest {
                                         .setKindValue(random.nextInt(5)))
                                 .build());
             }
-        }
+        };
     }
 
     private static Command administer(Random random) {

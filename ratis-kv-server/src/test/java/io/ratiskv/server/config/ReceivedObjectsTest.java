@@ -15,7 +15,7 @@ import java.io.ObjectOutputStream;
 import java.io.Serializable;
 import java.math.BigInteger;
 import java.net.ConnectException;
-import java.net.URL;
+import java.net.URI;
 import java.nio.channels.ClosedChannelException;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -76,7 +76,7 @@ class ReceivedObjectsTest {
                 new HashMap<>(Map.of("a", 1)),
                 new HashSet<>(Set.of("a")),
                 new PriorityQueue<>(List.of(1)),
-                new URL("http", "nowhere.invalid", "/"),
+                URI.create("http://nowhere.invalid/").toURL(),
                 new javax.management.BadAttributeValueExpException("x"));
     }
 

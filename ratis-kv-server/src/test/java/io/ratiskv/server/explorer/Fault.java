@@ -44,7 +44,7 @@ final class Fault {
     void block(long millis) {
         long nanos = Math.min(TimeUnit.MILLISECONDS.toNanos(millis), deadlineNanos - System.nanoTime());
         try {
-            boolean unused = ended.await(nanos, TimeUnit.NANOSECONDS);
+            var _ = ended.await(nanos, TimeUnit.NANOSECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

@@ -71,16 +71,14 @@ final class FaultyPort extends RequesteeGuard {
     }
 
     private static Message describe(Object request) {
-        if (request instanceof AppendEntriesRequestProto append) {
-            return message(append.getServerRequest(), append.getEntriesCount() == 0 ? Kind.HEARTBEAT : Kind.ENTRIES);
-        } else if (request instanceof InstallSnapshotRequestProto chunk) {
-            return message(chunk.getServerRequest(), Kind.SNAPSHOT);
-        } else if (request instanceof RequestVoteRequestProto vote) {
-            return message(vote.getServerRequest(), Kind.VOTE);
-        } else if (request instanceof StartLeaderElectionRequestProto election) {
-            return message(election.getServerRequest(), Kind.VOTE);
-        }
-        throw new IllegalArgumentException("members do not send " + request.getClass());
+        return switch (request) {
+            case AppendEntriesRequestProto append ->
+                message(append.getServerRequest(), append.getEntriesCount() == 0 ? Kind.HEARTBEAT : Kind.ENTRIES);
+            case InstallSnapshotRequestProto chunk -> message(chunk.getServerRequest(), Kind.SNAPSHOT);
+            case RequestVoteRequestProto vote -> message(vote.getServerRequest(), Kind.VOTE);
+            case StartLeaderElectionRequestProto election -> message(election.getServerRequest(), Kind.VOTE);
+            default -> throw new IllegalArgumentException("members do not send " + request.getClass());
+        };
     }
 
     private static Message message(RaftRpcRequestProto request, Kind kind) {

@@ -187,20 +187,16 @@ class QueuePropertiesTest {
     private String step(Random random) {
         String queue = QUEUES.get(random.nextInt(QUEUES.size()));
         long id = 1L + random.nextInt(4);
-        switch (random.nextInt(12)) {
-            case 0, 1, 2, 3, 4, 5, 6 -> {
-                return commit(random);
-            }
-            case 7 -> {
-                return open(id, random.nextInt(5) == 0 ? DEAD : queue, random.nextInt(5), 1 + random.nextInt(3));
-            }
+        return switch (random.nextInt(12)) {
+            case 0, 1, 2, 3, 4, 5, 6 -> commit(random);
+            case 7 -> open(id, random.nextInt(5) == 0 ? DEAD : queue, random.nextInt(5), 1 + random.nextInt(3));
             case 8 -> {
                 PlainQueues.Taker taker = plain.takers.get(id);
                 if (taker != null) {
                     plain.ends(taker, 0, now);
                 }
                 table.close(id, now);
-                return "close " + id;
+                yield "close " + id;
             }
             case 9 -> {
                 long lease = random.nextInt(2);
@@ -210,18 +206,16 @@ class QueuePropertiesTest {
                     }
                 }
                 table.leaseEnded(lease, now);
-                return "lease " + lease + " ends";
+                yield "lease " + lease + " ends";
             }
             case 10 -> {
                 now += random.nextInt(4_000);
                 plain.expire(now);
                 table.expire(now);
-                return "time is " + now;
+                yield "time is " + now;
             }
-            default -> {
-                return administer(queue, random);
-            }
-        }
+            default -> administer(queue, random);
+        };
     }
 
     private String open(long id, String queue, int prefetch, int workers) {
@@ -246,27 +240,27 @@ class QueuePropertiesTest {
         long last = random.nextInt(3) == 0 ? first + random.nextInt(50) : 0;
         boolean exists = plain.queues.containsKey(queue);
         String pattern = isFormat5 ? PATTERNS.get(random.nextInt(PATTERNS.size())) : "";
-        switch (random.nextInt(11)) {
+        return switch (random.nextInt(11)) {
             case 0, 1 -> {
                 if (plain.queues.containsKey(DEAD)) {
                     plain.redrive(DEAD, first, last == 0 ? Long.MAX_VALUE : last, now);
                     table.redrive(DEAD, first, last, now);
                 }
-                return "redrive " + first + " to " + last;
+                yield "redrive " + first + " to " + last;
             }
             case 2 -> {
                 if (exists) {
                     plain.purge(queue, first, last == 0 ? Long.MAX_VALUE : last);
                     table.purge(queue, first, last);
                 }
-                return "purge " + queue + " " + first + " to " + last;
+                yield "purge " + queue + " " + first + " to " + last;
             }
             case 3 -> {
                 if (exists) {
                     plain.paused.add(queue);
                     table.pause(queue, true);
                 }
-                return "pause " + queue;
+                yield "pause " + queue;
             }
             case 4 -> {
                 String gone = random.nextBoolean() ? queue : DEAD;
@@ -274,7 +268,7 @@ class QueuePropertiesTest {
                     plain.delete(gone);
                     table.delete(gone, true, false);
                 }
-                return "delete " + gone;
+                yield "delete " + gone;
             }
             case 5, 7, 8 -> {
                 if (exists) {
@@ -283,7 +277,7 @@ class QueuePropertiesTest {
                     assertThat(table.bind(TOPIC, queue, pattern, BindingOwner.UNKNOWN))
                             .isEqualTo(isNew);
                 }
-                return "bind " + queue;
+                yield "bind " + queue;
             }
             case 6 -> {
                 if (exists) {
@@ -291,15 +285,15 @@ class QueuePropertiesTest {
                             && (pattern.isEmpty() || binding.pattern().equals(pattern)));
                     table.unbind(TOPIC, queue, pattern);
                 }
-                return "unbind " + queue;
+                yield "unbind " + queue;
             }
             default -> {
                 plain.paused.clear();
                 plain.queues.keySet().forEach(name -> table.pause(name, false));
                 define(queue, random);
-                return "resume, define " + queue;
+                yield "resume, define " + queue;
             }
-        }
+        };
     }
 
     /** Some messages and some settlements, together. */

@@ -81,7 +81,7 @@ class DamagedSnapshotIT {
                 if (!from.contains(added)) {
                     List<GroupMember> to =
                             Stream.concat(from.stream(), Stream.of(added)).toList();
-                    var unused = leader.change(from, to);
+                    var _ = leader.change(from, to);
                 }
                 return from.contains(added);
             });

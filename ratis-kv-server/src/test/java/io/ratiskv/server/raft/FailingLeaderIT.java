@@ -194,7 +194,7 @@ class FailingLeaderIT {
                 await().until(() -> leader.ownWork(true).contains(committed));
 
                 slow.set(true);
-                var unused = group.propose("slow", 1);
+                var _ = group.propose("slow", 1);
                 await().pollDelay(Duration.ofMillis(300))
                         .until(() -> leader.ownWork(true).isEmpty());
 
@@ -225,7 +225,7 @@ class FailingLeaderIT {
                 RatisMember leader = group.member(first);
                 Long committed = leader.log().status().commitIndex();
                 loss.sender = first;
-                var unused = group.propose("lost", 1);
+                var _ = group.propose("lost", 1);
                 await().during(LocalGroup.ELECTION_TIMEOUT)
                         .until(() -> leader.ownWork(false).contains(committed));
 
@@ -287,7 +287,7 @@ class FailingLeaderIT {
 
     private static void beginAdding(RatisMember leader, GroupMember added) {
         List<GroupMember> members = leader.group().configuration().members();
-        var unused = leader.group()
+        var _ = leader.group()
                 .change(
                         members,
                         Stream.concat(members.stream(), Stream.of(added)).toList());

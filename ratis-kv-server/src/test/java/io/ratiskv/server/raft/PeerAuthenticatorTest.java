@@ -253,7 +253,7 @@ class PeerAuthenticatorTest {
                     ctx.writeAndFlush(Unpooled.buffer().writeByte(ANSWER));
                 }
 
-                /** The entrance has counted it. */
+                /* The entrance has counted it. */
                 @Override
                 public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
                     ctx.close();

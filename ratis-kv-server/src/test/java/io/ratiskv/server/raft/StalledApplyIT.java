@@ -31,7 +31,7 @@ class StalledApplyIT {
                 blocked = group.leader();
                 RatisMember stalled = group.member(blocked);
                 RatisMember healthy = group.member(blocked.equals("n1") ? "n2" : "n1");
-                var unused = group.propose("blocks", 1);
+                var _ = group.propose("blocks", 1);
                 await().until(() -> stalled.log().status().commitIndex()
                         > stalled.log().status().appliedIndex());
                 assertThat(stalled.handOver().to(id -> false))

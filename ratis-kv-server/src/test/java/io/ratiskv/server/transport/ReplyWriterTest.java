@@ -47,6 +47,7 @@ class ReplyWriterTest {
         }
     }
 
+    @SuppressWarnings("ReferenceEquality") // Identity is meant.
     private static EventLoop another(NetLoops loops, EventLoop than) {
         EventLoop next = loops.group().next();
         return next == than ? loops.group().next() : next;

@@ -72,7 +72,7 @@ final class PagesInBrowserIT {
             return MEMBER.client().accessControl();
         }
 
-        /** Starts a watch that reports no changes. */
+        /* Starts a watch that reports no changes. */
         @Override
         public Flow.Publisher<WatchItem> publish(Watch watch) {
             return page -> {

@@ -49,29 +49,36 @@ final class WatchPrinter {
      * before each run of the program.
      */
     boolean show(WatchItem item, long eventsMax, BooleanSupplier stopRequested) throws InterruptedException {
-        if (item instanceof WatchItem.Changes changes) {
-            for (Event event : changes.events()) {
-                if (events >= eventsMax || stops(stopRequested)) {
+        switch (item) {
+            case WatchItem.Changes changes -> {
+                for (Event event : changes.events()) {
+                    if (events >= eventsMax || stops(stopRequested)) {
+                        return false;
+                    }
+                    event(event.type().name(), event.keyValue(), event.previous(), event.expired());
+                    events++;
+                }
+                revision = changes.revision();
+            }
+            case WatchItem.Snapshot part -> {
+                if (!state("SNAPSHOT", part.revision(), part.entries(), stopRequested)) {
                     return false;
                 }
-                event(event.type().name(), event.keyValue(), event.previous(), event.expired());
-                events++;
+                if (part.last()) {
+                    mark(
+                            new Row().number("revision", part.revision()).text("type", "SNAPSHOT_END"),
+                            format == Format.JSON);
+                    stateRevision = 0;
+                    revision = part.revision();
+                }
             }
-            revision = changes.revision();
-        } else if (item instanceof WatchItem.Snapshot part) {
-            if (!state("SNAPSHOT", part.revision(), part.entries(), stopRequested)) {
-                return false;
+            case WatchItem.Reset part -> {
+                return reset(part, stopRequested) && events < eventsMax;
             }
-            if (part.last()) {
-                mark(new Row().number("revision", part.revision()).text("type", "SNAPSHOT_END"), format == Format.JSON);
-                stateRevision = 0;
-                revision = part.revision();
+            default -> {
+                mark(new Row().number("revision", item.revision()).text("type", "PROGRESS"), withProgress);
+                revision = item.revision();
             }
-        } else if (item instanceof WatchItem.Reset part) {
-            return reset(part, stopRequested) && events < eventsMax;
-        } else {
-            mark(new Row().number("revision", item.revision()).text("type", "PROGRESS"), withProgress);
-            revision = item.revision();
         }
         return events < eventsMax;
     }

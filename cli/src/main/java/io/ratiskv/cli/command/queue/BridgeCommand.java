@@ -170,7 +170,7 @@ public final class BridgeCommand extends CommandGroup {
             try (ShutdownSignal shutdown = new ShutdownSignal(ended::countDown);
                     KvClient db = session.connect();
                     RabbitBridge bridge = RabbitBridge.start(db, broker, wanted);
-                    MetricsPort unused =
+                    MetricsPort _ =
                             metricsAddress == null ? null : new MetricsPort(metricsAddress, meters(bridge)::scrape)) {
                 RowSink shown = session.output(Format.SIMPLE).live();
                 List<Optional<String>> problems = new ArrayList<>();

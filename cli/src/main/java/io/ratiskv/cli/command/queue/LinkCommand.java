@@ -151,7 +151,7 @@ public final class LinkCommand extends CommandGroup {
                     KvClient target = session.clients().connect(targetAccess)) {
                 int exitCode;
                 try (QueueLink link = QueueLink.start(source, target, routes);
-                        MetricsPort unused = metricsAddress == null
+                        MetricsPort _ = metricsAddress == null
                                 ? null
                                 : new MetricsPort(metricsAddress, () -> LinkMetrics.page(link.status()))) {
                     exitCode = watch(link, shown, ended);

@@ -67,7 +67,7 @@ final class SyncRunCommand extends SessionCommand {
         try (ShutdownSignal shutdown = new ShutdownSignal(ended::countDown);
                 SelectedJobs pools = new SelectedJobs(session, selected, false);
                 KvClient db = session.connect();
-                MetricsPort unused = address == null ? null : new MetricsPort(address, registry::scrape);
+                MetricsPort _ = address == null ? null : new MetricsPort(address, registry::scrape);
                 TableSync sync = TableSync.of(db, read.definitions())) {
             read.defaultsNotice().ifPresent(session.console()::note);
             for (FileJob job : selected) {

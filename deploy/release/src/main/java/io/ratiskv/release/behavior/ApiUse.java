@@ -235,7 +235,7 @@ final class ApiUse {
     }
 
     private Source source(Path file) {
-        return sources.computeIfAbsent(file, unused -> new Source());
+        return sources.computeIfAbsent(file, _ -> new Source());
     }
 
     private static Path fileOf(CompilationUnitTree unit) {

@@ -31,7 +31,7 @@ final class Callers implements AutoCloseable {
         AtomicReference<Throwable> failure = new AtomicReference<>();
         for (int i = 0; i < calls && failure.get() == null; i++) {
             free.acquire();
-            CompletableFuture<?> unused = call.apply(i).whenComplete((result, error) -> {
+            CompletableFuture<?> _ = call.apply(i).whenComplete((result, error) -> {
                 failure.compareAndSet(null, error);
                 free.release();
             });

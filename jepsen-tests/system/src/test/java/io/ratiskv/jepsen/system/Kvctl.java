@@ -77,7 +77,7 @@ record Kvctl(Release release, Path directory, Map<String, String> environment, J
     private Result execute(String input, String... arguments) {
         String command = "kvctl " + String.join(" ", arguments);
         journal.note(command + "\n" + input);
-        Path files = directory.resolve("kvctl-" + Thread.currentThread().getId());
+        Path files = directory.resolve("kvctl-" + Thread.currentThread().threadId());
         Path out = files.resolve("out");
         Path err = files.resolve("err");
         try {

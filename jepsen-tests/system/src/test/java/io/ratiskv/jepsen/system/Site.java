@@ -39,7 +39,7 @@ final class Site implements Judge.Subject, AutoCloseable {
     void start(int members) {
         cluster.install(members);
         application.start();
-        var unused = webLoad.scheduleWithFixedDelay(this::callGateway, 0, 2, TimeUnit.SECONDS);
+        var _ = webLoad.scheduleWithFixedDelay(this::callGateway, 0, 2, TimeUnit.SECONDS);
     }
 
     private void callGateway() {

@@ -29,6 +29,7 @@ public abstract class PollingSubscription<T> implements Flow.Subscription {
     private volatile boolean subscribed;
     private volatile boolean done;
 
+    @SuppressWarnings("this-escape") // The task does not run before the subscription has started.
     protected PollingSubscription(Executor executor, Flow.Subscriber<? super T> subscriber) {
         this.subscriber = requireNonNull(subscriber, "subscriber");
         this.signalling = new SerialTask(executor, this::signal);

@@ -32,34 +32,30 @@ class ConsumerLeaseTest {
                 if (method.getName().equals("call") && arguments[0] instanceof Rpc.Write<?, ?> write) {
                     write.body().accept(request);
                 }
-                switch (method.getName().equals("call") ? request.getBodyCase().name() : method.getName()) {
+                return switch (method.getName().equals("call")
+                        ? request.getBodyCase().name()
+                        : method.getName()) {
                     case "LEASE_GRANT" -> {
                         granted++;
                         // The first lease expires before any consumer gets it.
                         Duration ttl = granted == 1 ? Duration.ofNanos(1) : ConsumerLease.TTL;
-                        return answered(new GrantResult(granted, ttl, granted));
+                        yield answered(new GrantResult(granted, ttl, granted));
                     }
                     case "CONSUMER" -> {
                         long lease = request.getConsumer().getLease();
                         leases.add(lease);
-                        return lease == 1 ? refused() : answered(new QueueChangeResult(false, 0, 0));
+                        yield lease == 1 ? refused() : answered(new QueueChangeResult(false, 0, 0));
                     }
                     case "after" -> {
                         if ((long) arguments[0] == 0) {
                             ((Runnable) arguments[1]).run();
                         }
-                        return null;
+                        yield null;
                     }
-                    case "scheduler" -> {
-                        return new SimulatedThread(1);
-                    }
-                    case "callbacks" -> {
-                        return (Executor) Runnable::run;
-                    }
-                    default -> {
-                        return new Call<>();
-                    }
-                }
+                    case "scheduler" -> new SimulatedThread(1);
+                    case "callbacks" -> (Executor) Runnable::run;
+                    default -> new Call<>();
+                };
             });
 
     private static <T> Call<T> answered(T answer) {

@@ -207,16 +207,16 @@ final class TlsCaller implements AutoCloseable {
     }
 
     private static Object plain(Object value) {
-        if (value instanceof Message message) {
-            Map<String, Object> fields = new LinkedHashMap<>();
-            message.getAllFields().forEach((field, content) -> fields.put(field.getName(), plain(content)));
-            return fields;
-        } else if (value instanceof List<?> list) {
-            return list.stream().map(TlsCaller::plain).toList();
-        } else if (value instanceof ByteString bytes) {
-            return Base64.getEncoder().encodeToString(bytes.toByteArray());
-        }
-        return value instanceof Long || value instanceof EnumValueDescriptor ? value.toString() : value;
+        return switch (value) {
+            case Message message -> {
+                Map<String, Object> fields = new LinkedHashMap<>();
+                message.getAllFields().forEach((field, content) -> fields.put(field.getName(), plain(content)));
+                yield fields;
+            }
+            case List<?> list -> list.stream().map(TlsCaller::plain).toList();
+            case ByteString bytes -> Base64.getEncoder().encodeToString(bytes.toByteArray());
+            default -> value instanceof Long || value instanceof EnumValueDescriptor ? value.toString() : value;
+        };
     }
 
     @Override

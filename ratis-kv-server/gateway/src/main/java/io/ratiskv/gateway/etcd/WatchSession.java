@@ -416,14 +416,15 @@ final class WatchSession implements RequestListener<WatchRequest>, Watcher.Owner
 
     /** Returns null if the failure is not about this one watch. */
     private static @Nullable String cancelReason(Throwable failure) {
-        if (failure instanceof PermissionDeniedException) {
-            return "rpc error: code = PermissionDenied desc = " + EtcdError.PERMISSION_DENIED.text();
-        } else if (failure instanceof LimitReachedException || failure instanceof BusyException) {
-            return EtcdError.TOO_MANY_REQUESTS.text() + ": " + failure.getMessage();
-        } else if (failure instanceof RpcException error && error.text().equals(EtcdError.REQUEST_TOO_LARGE.text())) {
-            return error.text() + ": " + error.detail();
-        }
-        return failure instanceof InvalidRequestException ? "ratis-kv: " + failure.getMessage() : null;
+        return switch (failure) {
+            case PermissionDeniedException _ ->
+                "rpc error: code = PermissionDenied desc = " + EtcdError.PERMISSION_DENIED.text();
+            case LimitReachedException _, BusyException _ ->
+                EtcdError.TOO_MANY_REQUESTS.text() + ": " + failure.getMessage();
+            case RpcException error
+            when error.text().equals(EtcdError.REQUEST_TOO_LARGE.text()) -> error.text() + ": " + error.detail();
+            default -> failure instanceof InvalidRequestException ? "ratis-kv: " + failure.getMessage() : null;
+        };
     }
 
     /** Memory that other calls release causes no write on this stream, so it also retries by a timer. */

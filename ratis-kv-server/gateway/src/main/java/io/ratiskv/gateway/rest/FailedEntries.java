@@ -44,40 +44,40 @@ final class FailedEntries {
     private OptionalInt find(RejectedException rejected, ErrorDetail detail) {
         String subject = detail.subject().utf8();
         // Of two operations that exclude each other, the second is the cause.
-        if (rejected instanceof DeliveryGoneException) {
-            return matching(op -> op instanceof Settlement one && subject.equals(Long.toString(one.token())))
-                    .max();
-        } else if (rejected instanceof DuplicateKeyException duplicate) {
-            return matching(op -> writes(op, duplicate.key())).max();
-        } else if (rejected instanceof DuplicateMessageException duplicate) {
-            return sendTo(duplicate.queue(), sent -> subject.equals(sent.messageId()));
-        } else if (rejected instanceof QueueFullException full) {
-            return sendTo(full.queue(), any -> true);
-        } else if (rejected instanceof QueueNotFoundException missing) {
-            return matching(op -> op instanceof Message sent && sent.queue().equals(missing.queue()))
-                    .min();
-        } else if (rejected instanceof NoBindingException unrouted) {
-            return matching(op -> op instanceof Message sent
-                            && sent.topic().equals(unrouted.topic())
-                            && (detail.kind() != Kind.UNMATCHED_ROUTING_KEY || subject.equals(sent.routingKey())))
-                    .min();
-        } else if (rejected instanceof LeaseNotFoundException) {
-            return matching(op -> op instanceof Put put && subject.equals(Long.toString(put.lease())))
-                    .min();
-        } else if (rejected instanceof FenceException fenced) {
-            return matching(op -> writes(op, fenced.key())).min();
-        } else if (rejected instanceof KeyNotFoundException missing) {
-            return matching(op -> writes(op, missing.key())).min();
-        } else if (rejected instanceof OutOfBoundsException outside) {
-            return matching(op -> writes(op, outside.key())).min();
-        } else if (rejected instanceof NotANumberException other) {
-            return matching(op -> writes(op, other.key())).min();
-        } else if (rejected instanceof OverflowException overflow) {
-            return matching(op -> writes(op, overflow.key())).min();
-        } else if (rejected instanceof PermissionDeniedException) {
-            return matching(op -> isDenied(op, detail)).min();
-        }
-        return OptionalInt.empty();
+        return switch (rejected) {
+            case DeliveryGoneException _ ->
+                matching(op -> op instanceof Settlement one && subject.equals(Long.toString(one.token())))
+                        .max();
+            case DuplicateKeyException duplicate ->
+                matching(op -> writes(op, duplicate.key())).max();
+            case DuplicateMessageException duplicate ->
+                sendTo(duplicate.queue(), sent -> subject.equals(sent.messageId()));
+            case QueueFullException full -> sendTo(full.queue(), any -> true);
+            case QueueNotFoundException missing ->
+                matching(op -> op instanceof Message sent && sent.queue().equals(missing.queue()))
+                        .min();
+            case NoBindingException unrouted ->
+                matching(op -> op instanceof Message sent
+                                && sent.topic().equals(unrouted.topic())
+                                && (detail.kind() != Kind.UNMATCHED_ROUTING_KEY || subject.equals(sent.routingKey())))
+                        .min();
+            case LeaseNotFoundException _ ->
+                matching(op -> op instanceof Put put && subject.equals(Long.toString(put.lease())))
+                        .min();
+            case FenceException fenced ->
+                matching(op -> writes(op, fenced.key())).min();
+            case KeyNotFoundException missing ->
+                matching(op -> writes(op, missing.key())).min();
+            case OutOfBoundsException outside ->
+                matching(op -> writes(op, outside.key())).min();
+            case NotANumberException other ->
+                matching(op -> writes(op, other.key())).min();
+            case OverflowException overflow ->
+                matching(op -> writes(op, overflow.key())).min();
+            case PermissionDeniedException _ ->
+                matching(op -> isDenied(op, detail)).min();
+            default -> OptionalInt.empty();
+        };
     }
 
     /** A send to a topic is the cause only if no other topic could have reached the queue. */

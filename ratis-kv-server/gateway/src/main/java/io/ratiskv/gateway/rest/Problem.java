@@ -124,38 +124,25 @@ final class Problem extends RuntimeException {
     }
 
     private static ProblemType typeOfRejection(RejectedException rejected) {
-        if (rejected instanceof PermissionDeniedException) {
-            return ProblemType.PERMISSION_DENIED;
-        } else if (rejected instanceof QueueNotFoundException) {
-            return ProblemType.QUEUE_NOT_FOUND;
-        } else if (rejected instanceof NoBindingException) {
-            return ProblemType.NO_BINDING;
-        } else if (rejected instanceof LeaseNotFoundException) {
-            return ProblemType.LEASE_NOT_FOUND;
-        } else if (rejected instanceof KeyNotFoundException) {
-            return ProblemType.KEY_NOT_FOUND;
-        } else if (rejected instanceof OutOfBoundsException) {
-            return ProblemType.OUT_OF_BOUNDS;
-        } else if (rejected instanceof NotANumberException) {
-            return ProblemType.NOT_A_NUMBER;
-        } else if (rejected instanceof OverflowException) {
-            return ProblemType.OVERFLOW;
-        } else if (rejected instanceof DuplicateMessageException) {
-            return ProblemType.DUPLICATE_MESSAGE;
-        } else if (rejected instanceof QueueNotEmptyException) {
-            return ProblemType.QUEUE_NOT_EMPTY;
-        } else if (rejected instanceof FenceException) {
-            return ProblemType.FENCED;
-        } else if (rejected instanceof DeliveryGoneException) {
-            return ProblemType.DELIVERY_GONE;
-        } else if (rejected instanceof CompactedException) {
-            return ProblemType.COMPACTED;
-        } else if (rejected instanceof QueueFullException) {
-            return ProblemType.QUEUE_FULL;
-        } else if (rejected instanceof LimitReachedException limit) {
-            return limit.isLasting() ? ProblemType.LIMIT_REACHED : ProblemType.TOO_MANY_REQUESTS;
-        }
-        return ProblemType.INVALID_REQUEST;
+        return switch (rejected) {
+            case PermissionDeniedException _ -> ProblemType.PERMISSION_DENIED;
+            case QueueNotFoundException _ -> ProblemType.QUEUE_NOT_FOUND;
+            case NoBindingException _ -> ProblemType.NO_BINDING;
+            case LeaseNotFoundException _ -> ProblemType.LEASE_NOT_FOUND;
+            case KeyNotFoundException _ -> ProblemType.KEY_NOT_FOUND;
+            case OutOfBoundsException _ -> ProblemType.OUT_OF_BOUNDS;
+            case NotANumberException _ -> ProblemType.NOT_A_NUMBER;
+            case OverflowException _ -> ProblemType.OVERFLOW;
+            case DuplicateMessageException _ -> ProblemType.DUPLICATE_MESSAGE;
+            case QueueNotEmptyException _ -> ProblemType.QUEUE_NOT_EMPTY;
+            case FenceException _ -> ProblemType.FENCED;
+            case DeliveryGoneException _ -> ProblemType.DELIVERY_GONE;
+            case CompactedException _ -> ProblemType.COMPACTED;
+            case QueueFullException _ -> ProblemType.QUEUE_FULL;
+            case LimitReachedException limit ->
+                limit.isLasting() ? ProblemType.LIMIT_REACHED : ProblemType.TOO_MANY_REQUESTS;
+            default -> ProblemType.INVALID_REQUEST;
+        };
     }
 
     /** Returns this problem as one that an entry of the request has caused. */

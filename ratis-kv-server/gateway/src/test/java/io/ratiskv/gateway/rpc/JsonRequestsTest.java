@@ -50,7 +50,8 @@ class JsonRequestsTest {
 
         assertThat(List.of("'MOD'", "2"))
                 .map(target -> parse("{'target':" + target + "}", compare))
-                .containsOnly(compare.toBuilder().setTargetValue(2).build());
+                .containsOnly(
+                        compare.toBuilder().setTarget(Compare.CompareTarget.MOD).build());
         assertThat(List.of("'mod'", "'MODS'", "'2'", "''", "2.0"))
                 .allSatisfy(target -> assertThatThrownBy(() -> parse("{'target':" + target + "}", compare))
                         .hasMessageContaining("target must be one of"));

@@ -139,7 +139,7 @@ public final class SnapshotVerifier implements AutoCloseable {
 
     private void continueAfter(Duration pause) {
         try {
-            var unused = thread.schedule(this::stepAndContinue, pause.toNanos(), TimeUnit.NANOSECONDS);
+            var _ = thread.schedule(this::stepAndContinue, pause.toNanos(), TimeUnit.NANOSECONDS);
         } catch (RejectedExecutionException closed) {
             LOG.debug("Verification ends, because the member stops.");
         }

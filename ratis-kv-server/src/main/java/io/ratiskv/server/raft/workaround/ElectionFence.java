@@ -207,8 +207,8 @@ public final class ElectionFence {
         if (election.getState() != Thread.State.BLOCKED) {
             return false;
         }
-        ThreadInfo info = ManagementFactory.getThreadMXBean().getThreadInfo(election.getId());
-        return info != null && info.getLockOwnerId() == Thread.currentThread().getId();
+        ThreadInfo info = ManagementFactory.getThreadMXBean().getThreadInfo(election.threadId());
+        return info != null && info.getLockOwnerId() == Thread.currentThread().threadId();
     }
 
     /** Ends the running elections unless this member has reached the given term; returns whether none is running. */

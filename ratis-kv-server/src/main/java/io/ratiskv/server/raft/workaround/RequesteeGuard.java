@@ -81,17 +81,13 @@ public class RequesteeGuard implements ServerInterceptor {
     }
 
     private static @Nullable RaftRpcRequestProto requestOf(Object message) {
-        if (message instanceof AppendEntriesRequestProto append) {
-            return append.getServerRequest();
-        } else if (message instanceof RequestVoteRequestProto vote) {
-            return vote.getServerRequest();
-        } else if (message instanceof InstallSnapshotRequestProto install) {
-            return install.getServerRequest();
-        } else if (message instanceof StartLeaderElectionRequestProto election) {
-            return election.getServerRequest();
-        } else if (message instanceof ReadIndexRequestProto read) {
-            return read.getServerRequest();
-        }
-        return null;
+        return switch (message) {
+            case AppendEntriesRequestProto append -> append.getServerRequest();
+            case RequestVoteRequestProto vote -> vote.getServerRequest();
+            case InstallSnapshotRequestProto install -> install.getServerRequest();
+            case StartLeaderElectionRequestProto election -> election.getServerRequest();
+            case ReadIndexRequestProto read -> read.getServerRequest();
+            default -> null;
+        };
     }
 }

@@ -61,6 +61,7 @@ class DurableNamesTest {
     }
 
     @Test
+    @SuppressWarnings("DistinctVarargsChecker") // Each call has its own result.
     void syncs_in_the_background_overlap_and_complete_with_the_disk() {
         AtomicInteger begun = new AtomicInteger();
         CompletableFuture<Void> disk = new CompletableFuture<>();

@@ -39,6 +39,7 @@ final class BodyBudget {
         }
 
         @Override
+        @SuppressWarnings("ReferenceEquality") // Identity is meant.
         public void channelRead(ChannelHandlerContext ctx, Object message) {
             if (message instanceof HttpContent content) {
                 int bytes = content.content().readableBytes();

@@ -235,24 +235,17 @@ final class KvShop implements Shop, AutoCloseable {
     }
 
     private static String keyOf(Row row) {
-        if (row instanceof Line r) {
-            return key("Line", r.w(), r.d(), r.o(), r.n());
-        } else if (row instanceof Stock r) {
-            return key("Stock", r.w(), r.i());
-        } else if (row instanceof Customer r) {
-            return key("Customer", r.w(), r.d(), r.c());
-        } else if (row instanceof Order r) {
-            return key("Order", r.w(), r.d(), r.o());
-        } else if (row instanceof NewOrder r) {
-            return key("NewOrder", r.w(), r.d(), r.o());
-        } else if (row instanceof Item r) {
-            return key("Item", r.i());
-        } else if (row instanceof District r) {
-            return key("District", r.w(), r.d());
-        } else if (row instanceof Warehouse r) {
-            return key("Warehouse", r.w());
-        }
-        return key("Payment", UUID.randomUUID().toString());
+        return switch (row) {
+            case Line r -> key("Line", r.w(), r.d(), r.o(), r.n());
+            case Stock r -> key("Stock", r.w(), r.i());
+            case Customer r -> key("Customer", r.w(), r.d(), r.c());
+            case Order r -> key("Order", r.w(), r.d(), r.o());
+            case NewOrder r -> key("NewOrder", r.w(), r.d(), r.o());
+            case Item r -> key("Item", r.i());
+            case District r -> key("District", r.w(), r.d());
+            case Warehouse r -> key("Warehouse", r.w());
+            default -> key("Payment", UUID.randomUUID().toString());
+        };
     }
 
     private static String key(Object... parts) {

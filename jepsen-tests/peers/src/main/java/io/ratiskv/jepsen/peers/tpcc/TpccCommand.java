@@ -208,7 +208,7 @@ public final class TpccCommand extends Benchmark {
                 List<Call> calls = terminals.run(count, duration(seconds));
                 double others = ProcessorTime.now().othersSince(before);
                 Sample sample = summary(named.labeled("threads", count), calls).with(Metric.OTHER_CPU, 100 * others);
-                byThreads.computeIfAbsent(count, unused -> new ArrayList<>()).add(logged(sample));
+                byThreads.computeIfAbsent(count, _ -> new ArrayList<>()).add(logged(sample));
                 all.addAll(calls);
             }
         }

@@ -73,6 +73,7 @@ final class ObjectDigest {
         }
     }
 
+    @SuppressWarnings("ReferenceEquality") // Identity is meant.
     static boolean isJdkClass(Class<?> type) {
         return type.getClassLoader() == null || type.getClassLoader() == ClassLoader.getPlatformClassLoader();
     }

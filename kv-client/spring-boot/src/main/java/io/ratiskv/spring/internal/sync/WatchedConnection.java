@@ -131,6 +131,7 @@ final class WatchedConnection {
         }
     }
 
+    @SuppressWarnings("ReferenceEquality") // Identity is meant.
     private @Nullable Object forward(Object self, Object to, Method method, Object[] arguments) throws Throwable {
         if (method.getName().equals("equals")) {
             return self == arguments[0];

@@ -340,15 +340,17 @@ public final class ReceiptChain {
     }
 
     private long discardUpTo(long micros) throws SQLException {
+        if (micros <= 0) {
+            return 0;
+        }
         long discarded = 0;
-        while (micros > 0) {
+        while (true) {
             List<RowId> rows = rowsUpTo(micros, DELETE_ROWS_MIN);
             if (rows.isEmpty()) {
-                break;
+                return discarded;
             }
             discarded += database.transaction(session -> table.delete(session, rows));
         }
-        return discarded;
     }
 
     /** @param doubtMicros rows of an outbox up to this time are in doubt if a restore has yet to load them */

@@ -351,6 +351,7 @@ public final class Connection extends ChannelInboundHandlerAdapter {
     /**
      * Like {@link #forget}, and also tells the member to stop reading if it has the request and supports cancellation.
      */
+    @SuppressWarnings("ReferenceEquality") // Identity is meant.
     public void cancel(Exchange read, long requestId) {
         FrameWriter writer = frames;
         if (welcome.getCancelsReads() && writer != null && open.get(requestId) == read) {

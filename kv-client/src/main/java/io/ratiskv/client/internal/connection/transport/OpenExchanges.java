@@ -65,6 +65,7 @@ final class OpenExchanges {
     }
 
     /** Removes the exchange, and returns whether it was open. */
+    @SuppressWarnings("ReferenceEquality") // Identity is meant.
     boolean remove(Exchange exchange) {
         for (int i = 0; i < places.length; i++) {
             if (places[i] == exchange) {

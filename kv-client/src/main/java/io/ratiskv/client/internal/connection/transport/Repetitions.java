@@ -37,6 +37,7 @@ public final class Repetitions {
     }
 
     /** Tests an exchange until it ends, unless another is being tested or the member is known to be this slow. */
+    @SuppressWarnings("ReferenceEquality") // Identity is meant.
     public boolean tryTest(Exchange original, long ageNanos, long nowNanos) {
         boolean expected = nowNanos - measuredNanos < MEMORY_NANOS && ageNanos < 2 * latencyNanos;
         if (expected || (tested != null && tested != original)) {
@@ -46,6 +47,7 @@ public final class Repetitions {
         return true;
     }
 
+    @SuppressWarnings("ReferenceEquality") // Identity is meant.
     void ended(Exchange exchange) {
         if (tested == exchange) {
             tested = null;

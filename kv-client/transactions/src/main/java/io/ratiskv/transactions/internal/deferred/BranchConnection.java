@@ -84,6 +84,7 @@ final class BranchConnection implements InvocationHandler, JdbcProxy.Owner {
     }
 
     @Override
+    @SuppressWarnings("ReferenceEquality") // Identity is meant.
     public @Nullable Object invoke(Object self, Method method, Object @Nullable [] given) throws Throwable {
         Object[] args = JdbcProxy.arguments(given);
         return switch (method.getName()) {

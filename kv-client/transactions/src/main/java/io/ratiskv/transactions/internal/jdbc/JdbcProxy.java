@@ -175,6 +175,7 @@ public final class JdbcProxy implements InvocationHandler {
     }
 
     /** @param receiver the target, or what it has unwrapped */
+    @SuppressWarnings("ReferenceEquality") // Identity is meant.
     private @Nullable Object invoke(Object self, Object receiver, Method method, Object[] args) throws Throwable {
         Call call = () -> call(receiver, method, args);
         return switch (method.getName()) {

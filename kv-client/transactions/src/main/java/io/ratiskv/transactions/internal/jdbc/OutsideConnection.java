@@ -60,6 +60,7 @@ final class OutsideConnection implements InvocationHandler, JdbcProxy.Owner {
     }
 
     @Override
+    @SuppressWarnings("ReferenceEquality") // Identity is meant.
     public @Nullable Object invoke(Object self, Method method, Object @Nullable [] given) throws Throwable {
         Object[] args = JdbcProxy.arguments(given);
         switch (method.getName()) {

@@ -42,6 +42,7 @@ final class Handle implements InvocationHandler, JdbcProxy.Owner {
     }
 
     @Override
+    @SuppressWarnings("ReferenceEquality") // Identity is meant.
     public @Nullable Object invoke(Object self, Method method, Object @Nullable [] given) throws Throwable {
         Object[] args = JdbcProxy.arguments(given);
         return switch (method.getName()) {

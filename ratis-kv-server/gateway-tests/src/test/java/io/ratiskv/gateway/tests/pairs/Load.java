@@ -56,7 +56,7 @@ final class Load implements AutoCloseable {
         }
         if (!isPrompt()) {
             long turnMs = Math.max(READER_TURN_MS_MIN, Math.min(READER_TURN_MS_MAX, lightNanos / 2_000_000));
-            var unused = threads.scheduleWithFixedDelay(this::readerTurn, 0, turnMs, MILLISECONDS);
+            var _ = threads.scheduleWithFixedDelay(this::readerTurn, 0, turnMs, MILLISECONDS);
         }
     }
 

@@ -125,7 +125,7 @@ final class WideTable extends DdlTable {
         Optional<DdlColumn> hashed = index.columns().stream()
                 .filter(column -> index.isUnique() && column.type.isVariable())
                 .max(Comparator.comparingLong((DdlColumn column) -> column.type.bytes())
-                        .thenComparing(index.columns()::indexOf));
+                        .thenComparingInt(index.columns()::indexOf));
         return "CREATE INDEX IF NOT EXISTS " + indexName(index.columns()) + " ON " + dialect.quote(name)
                 + (hashed.isPresent() ? " USING hash (" : " (")
                 + names(hashed.map(List::of).orElse(index.columns())) + ")";
