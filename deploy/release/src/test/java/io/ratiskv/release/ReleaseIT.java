@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ratiskv.testing.FreePorts;
 import java.io.IOException;
+import java.lang.classfile.ClassFile;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
@@ -156,6 +158,28 @@ class ReleaseIT {
         }
         assertThat(entries(published("kv-client", ".jar")))
                 .contains("io/ratiskv/client/internal/netty/buffer/ByteBuf.class");
+    }
+
+    /** A dependency that is shaded into a library could raise its requirement unnoticed. */
+    @Test
+    void the_libraries_that_services_link_have_only_classes_for_java_17() throws IOException {
+        List<String> libraries = Stream.of(
+                        root.resolve("maven/io/ratiskv").toFile().list())
+                .filter(library -> !List.of("ratis-kv-bom", "kv-junit").contains(library))
+                .toList();
+        assertThat(libraries).contains("kv-client");
+        for (String library : libraries) {
+            try (ZipFile jar = new ZipFile(published(library, ".jar").toFile())) {
+                for (ZipEntry entry : Collections.list(jar.entries())) {
+                    if (entry.getName().endsWith(".class") && !entry.getName().startsWith("META-INF/versions/")) {
+                        byte[] bytes = jar.getInputStream(entry).readAllBytes();
+                        assertThat(ClassFile.of().parse(bytes).majorVersion())
+                                .as("%s in %s", entry, library)
+                                .isLessThanOrEqualTo(ClassFile.JAVA_17_VERSION);
+                    }
+                }
+            }
+        }
     }
 
     @Test
