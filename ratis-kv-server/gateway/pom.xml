@@ -93,7 +93,7 @@
                         <goals><goal>copy-resources</goal></goals>
                         <configuration>
                             <outputDirectory>${gateway.directory}</outputDirectory>
-                            <overwrite>true</overwrite>
+                            <changeDetection>always</changeDetection>
                             <resources><resource><directory>src/launch</directory><filtering>true</filtering></resource></resources>
                         </configuration>
                     </execution>
