@@ -171,9 +171,12 @@ public record JobStatus(
     /** The decision of an operator that lets a blocked job continue. The problem states when it is appropriate. */
     public enum Remedy {
         NONE,
-        /** {@link RowsInDoubt#SEND}, for this job or a follower's capture. The problem may also offer to discard. */
+        /**
+         * {@link TableSync.RowsInDoubt#SEND}, for this job or a follower's capture. The problem may also offer to
+         * discard.
+         */
         SEND,
-        /** {@link TableSync#resume} with {@link RowsInDoubt#DISCARD}, which accepts lost rows. */
+        /** {@link TableSync#resume} with {@link TableSync.RowsInDoubt#DISCARD}, which accepts lost rows. */
         DISCARD,
         /** A repair, which replaces the rows of the follower's tables. */
         REPAIR,
