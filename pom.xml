@@ -693,6 +693,8 @@
                 <unit.tags>soak</unit.tags>
                 <integration.tags>soak | shortened</integration.tags>
                 <extended.skip>false</extended.skip>
+                <!-- The tests of memory limits run the release. -->
+                <archives.phase>package</archives.phase>
                 <!-- Long ones write more than memory can hold. -->
                 <tests.on-disk>true</tests.on-disk>
                 <test.timeout>2 h</test.timeout>
