@@ -19,7 +19,8 @@ install_jars() {
     # The published POMs omit shaded dependencies. With the original ones, tests get the class path of a single build.
     for module in . $(modules); do
         artifact="$(sed -n '/<parent>/,/<\/parent>/d; s|.*<artifactId>\(.*\)</artifactId>.*|\1|p' "$module/pom.xml" | head -n 1)"
-        find "$repository/io" -path "*/ratiskv/$artifact/*.pom" -exec cp "$module/pom.xml" {} \;
+        # Maven installs hard links, through which a copy would change the build's own files.
+        find "$repository/io" -path "*/ratiskv/$artifact/*.pom" -exec rm {} \; -exec cp "$module/pom.xml" {} \;
     done
 }
 
