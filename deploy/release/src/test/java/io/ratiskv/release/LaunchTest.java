@@ -18,7 +18,7 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the launchers and their error messages, with a script that prints its arguments in place of Java. */
-@DisabledOnOs(OS.WINDOWS)
+@DisabledOnOs(OS.WINDOWS) // These launchers need bash.
 class LaunchTest {
     private static final Path DIST = Path.of("src/dist");
 
