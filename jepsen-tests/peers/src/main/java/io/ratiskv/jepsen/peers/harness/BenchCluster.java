@@ -89,9 +89,7 @@ public final class BenchCluster implements AutoCloseable {
         for (int i = 0; i < count; i++) {
             KvClientBuilder builder = Clients.builder(cluster.endpoints(), "bench-" + i)
                     .inFlightMax(IN_FLIGHT_MAX)
-                    .attemptTimeout(attempt)
-                    // Callbacks run on the network thread, as in the comparison with other stores.
-                    .executor(Runnable::run);
+                    .attemptTimeout(attempt);
             clients.add(builder.build());
         }
         return new RatisKvTarget(clients, data);

@@ -80,8 +80,6 @@ final class RatisKvCluster implements StoreCluster {
             clients.add(Clients.builder(cluster.endpoints(), "peers-" + i)
                     .inFlightMax(IN_FLIGHT_MAX)
                     .attemptTimeout(ATTEMPT_TIMEOUT)
-                    // As with the other stores, callbacks run on the network thread.
-                    .executor(Runnable::run)
                     .build());
         }
         return new RatisKvTarget(clients, data);

@@ -65,7 +65,7 @@ public final class RatisKvStore implements Store {
         return List.of(
                 "defaults; members' JVM: -Xmx" + heap,
                 "client: " + StoreCluster.Access.CONNECTIONS
-                        + " instances of the Java client, with callbacks on the network thread, sessions for"
+                        + " instances of the Java client, with callbacks on their own threads, sessions for"
                         + " exactly-once writes, automatic failover and the default attempt timeout of 500 ms");
     }
 
