@@ -19,13 +19,22 @@ public final class Machine {
         return String.join(
                 ", ",
                 Runtime.getRuntime().availableProcessors() + " cores",
-                field("/proc/cpuinfo", "model name").orElse("unknown CPU"),
+                processor(),
                 field("/proc/meminfo", "MemTotal")
                         .map(kib -> Math.round(Long.parseLong(kib.replaceAll("\\D", "")) / 1024.0 / 1024) + " GiB")
                         .orElse("unknown memory"),
                 fileSystem(data),
                 System.getProperty("os.name") + " " + System.getProperty("os.version"),
                 System.getProperty("java.vm.name") + " " + System.getProperty("java.vm.version"));
+    }
+
+    /** Virtual machines give processors of different generations the same name, so this adds the model's numbers. */
+    private static String processor() {
+        return field("/proc/cpuinfo", "model name").orElse("unknown CPU")
+                + field("/proc/cpuinfo", "cpu family")
+                        .flatMap(family -> field("/proc/cpuinfo", "model\t")
+                                .map(model -> " (family " + family + ", model " + model + ")"))
+                        .orElse("");
     }
 
     private static Optional<String> field(String file, String name) {
