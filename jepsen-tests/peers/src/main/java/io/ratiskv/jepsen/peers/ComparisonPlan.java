@@ -16,6 +16,7 @@ import java.util.OptionalInt;
  * The stores, scenarios and sizes of a comparison.
  *
  * @param roundTrips the round-trip times between members at which each scenario runs; empty for the loopback interface
+ * @param windows the number of measurements of each workload on a warm cluster
  * @param firstTime how long a scenario without a warm-up runs
  * @param keys the number of keys that are written before the workloads start
  * @param loadKeys the number of keys that the {@code load} scenario writes
@@ -28,6 +29,7 @@ record ComparisonPlan(
         List<Scenario> scenarios,
         List<Duration> roundTrips,
         Timing timing,
+        int windows,
         Duration firstTime,
         int keys,
         int valueSize,
@@ -84,6 +86,9 @@ record ComparisonPlan(
                 valueSize,
                 seconds(timing.settle()),
                 seconds(timing.measured())));
+        if (windows > 1) {
+            lines.add("Each cluster is measured " + windows + " times, which count as rounds.");
+        }
         memoryMebibytes.ifPresent(limit -> lines.add(String.format(
                 Locale.ROOT, "After its start, each member may allocate %,d MiB, including its page cache.", limit)));
         if (timing.measured().toSeconds() < SUSTAINED_SECONDS) {

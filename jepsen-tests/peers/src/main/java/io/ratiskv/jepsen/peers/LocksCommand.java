@@ -3,7 +3,7 @@ package io.ratiskv.jepsen.peers;
 import io.ratiskv.jepsen.cluster.ShippedPrograms;
 import io.ratiskv.jepsen.peers.harness.Benchmark;
 import io.ratiskv.jepsen.peers.harness.Compilers;
-import io.ratiskv.jepsen.peers.harness.ProcessorTime;
+import io.ratiskv.jepsen.peers.harness.Windows;
 import io.ratiskv.jepsen.peers.report.Metric;
 import io.ratiskv.jepsen.peers.report.Sample;
 import io.ratiskv.jepsen.peers.report.Table;
@@ -72,6 +72,12 @@ final class LocksCommand extends Benchmark {
     @Option(names = "--rounds", paramLabel = "N", description = "Number of rounds. Each round starts new clusters.")
     private int rounds = 3;
 
+    @Option(
+            names = "--windows",
+            paramLabel = "N",
+            description = "Number of measurements of each workload on a warm cluster. Each counts as a round.")
+    private int windows = 1;
+
     private final AtomicLong names = new AtomicLong();
 
     @Override
@@ -79,6 +85,7 @@ final class LocksCommand extends Benchmark {
         requireAtLeast("--warm-up", warmUp, 0);
         requireAtLeast("--seconds", seconds, 1);
         requireAtLeast("--rounds", rounds, 1);
+        requireAtLeast("--windows", windows, 1);
         for (String workload : workloads) {
             if (!workload.matches("(free|contended|new-name)@[1-9]\\d{0,3}")) {
                 throw new IllegalArgumentException(
@@ -115,9 +122,12 @@ final class LocksCommand extends Benchmark {
                             run(locker, workload, time.toMillis() / 1e3 / workloads.size());
                         }
                     });
-                    for (String workload : workloads) {
-                        samples.add(
-                                logged(StoreComparison.labeled(run(locker, workload, seconds), name, round, workload)));
+                    for (int counted = (round - 1) * windows + 1; counted <= round * windows; counted++) {
+                        for (String workload : workloads) {
+                            Sample sample =
+                                    Windows.undisturbed(() -> Windows.observed(() -> run(locker, workload, seconds)));
+                            samples.add(logged(StoreComparison.labeled(sample, name, counted, workload)));
+                        }
                     }
                 }
             }
@@ -131,7 +141,6 @@ final class LocksCommand extends Benchmark {
     private Sample run(Locker locker, String workload, double time) throws Exception {
         int threads = Integer.parseInt(workload.substring(workload.indexOf('@') + 1));
         AtomicLong completed = new AtomicLong();
-        ProcessorTime before = ProcessorTime.now();
         long end = System.nanoTime() + duration(time).toNanos();
         List<Callable<Boolean>> loops = new ArrayList<>();
         for (int i = 0; i < threads; i++) {
@@ -154,8 +163,6 @@ final class LocksCommand extends Benchmark {
         } finally {
             pool.shutdownNow();
         }
-        return Sample.EMPTY
-                .with(Metric.PER_SECOND, completed.doubleValue() / time)
-                .with(Metric.OTHER_CPU, 100 * ProcessorTime.now().othersSince(before));
+        return Sample.EMPTY.with(Metric.PER_SECOND, completed.doubleValue() / time);
     }
 }

@@ -5,7 +5,7 @@ import io.ratiskv.cli.bench.load.Target;
 import io.ratiskv.jepsen.peers.harness.Benchmark;
 import io.ratiskv.jepsen.peers.harness.ClusterSize;
 import io.ratiskv.jepsen.peers.harness.Compilers;
-import io.ratiskv.jepsen.peers.harness.ProcessorTime;
+import io.ratiskv.jepsen.peers.harness.Windows;
 import io.ratiskv.jepsen.peers.report.Metric;
 import io.ratiskv.jepsen.peers.report.Sample;
 import io.ratiskv.jepsen.peers.report.Table;
@@ -24,6 +24,7 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -61,6 +62,17 @@ final class OverloadCommand extends Benchmark {
     @Option(names = "--seconds", paramLabel = "SECONDS", description = "Duration of each measurement.")
     private double seconds = ComparisonPlan.SUSTAINED_SECONDS;
 
+    @Option(
+            names = "--neighbors",
+            split = ",",
+            defaultValue = "import,scans,hot-key,delete",
+            paramLabel = "NAME",
+            description = "What the neighbor does: import, scans, hot-key or delete.")
+    private List<String> names = List.of();
+
+    @Option(names = "--rounds", paramLabel = "N", description = "Number of rounds on each cluster.")
+    private int rounds = 1;
+
     /**
      * A closed loop of requests.
      *
@@ -73,6 +85,11 @@ final class OverloadCommand extends Benchmark {
         requireAtLeast("--keys", keys, ROWS);
         requireAtLeast("--warm-up", warmUp, 0);
         requireAtLeast("--seconds", seconds, 1);
+        requireAtLeast("--rounds", rounds, 1);
+        if (!List.of("import", "scans", "hot-key", "delete").containsAll(names)) {
+            throw new IllegalArgumentException(
+                    "--neighbors accepts import, scans, hot-key and delete, but is " + String.join(",", names));
+        }
         selected.stores();
     }
 
@@ -98,47 +115,70 @@ final class OverloadCommand extends Benchmark {
             AtomicInteger row = new AtomicInteger();
             AtomicInteger page = new AtomicInteger();
             IntFunction<CompletableFuture<Integer>> write = lane -> write(heavy, lane, advance(row, ROWS));
-            for (int loaded = 0; loaded < keys; loaded += 16 * ROWS) {
-                CompletableFuture.allOf(IntStream.range(0, 16).mapToObj(write).toArray(CompletableFuture<?>[]::new))
-                        .get(1, TimeUnit.MINUTES);
+            List<Neighbor> neighbors = Stream.of(
+                            new Neighbor("import", 256, true, write),
+                            new Neighbor("scans", 8, true, lane -> heavy.range(lane, advance(page, PAGE), PAGE)),
+                            new Neighbor(
+                                    "hot-key",
+                                    64,
+                                    true,
+                                    lane -> heavy.transact(lane).thenApply(done -> 1)),
+                            new Neighbor("delete", 1, false, lane -> delete(cleaner, data)))
+                    .filter(neighbor -> names.contains(neighbor.name()))
+                    .toList();
+            List<Neighbor> repeating =
+                    neighbors.stream().filter(Neighbor::repeats).toList();
+            load(write);
+            if (!repeating.isEmpty()) {
+                Compilers.warmUp(duration(store.compilesWhileRunning() ? warmUp : warmUp / 3), time -> {
+                    for (Neighbor neighbor : repeating) {
+                        beside(neighbor, service, time.toMillis() / 1e3 / repeating.size());
+                    }
+                });
             }
-            List<Neighbor> neighbors = new ArrayList<>(List.of(
-                    new Neighbor("import", 256, true, write),
-                    new Neighbor("scans", 8, true, lane -> heavy.range(lane, advance(page, PAGE), PAGE)),
-                    new Neighbor(
-                            "hot key", 64, true, lane -> heavy.transact(lane).thenApply(done -> 1))));
-            Compilers.warmUp(duration(store.compilesWhileRunning() ? warmUp : warmUp / 3), time -> {
+            AtomicInteger locks = new AtomicInteger();
+            for (int round = 1; round <= rounds; round++) {
                 for (Neighbor neighbor : neighbors) {
-                    beside(neighbor, service, time.toMillis() / 1e3 / neighbors.size());
+                    Sample sample = Windows.undisturbed(() -> {
+                        Sample measured = holding(holder, "locks/" + locks.incrementAndGet(), neighbor, service);
+                        if (!neighbor.repeats()) {
+                            load(write);
+                        }
+                        // For a peer, failed calls and a lost lock are results.
+                        return measured.withError(measured.error().filter(any -> !name.equals(StoreOptions.ETCD)));
+                    });
+                    samples.add(logged(sample.labeled("store", name)
+                            .labeled("round", round)
+                            .labeled("neighbor", neighbor.name())));
                 }
-            });
-            BooleanSupplier held = holder.lock("locks/light", LOCK_TTL);
-            neighbors.add(new Neighbor(
-                    "delete",
-                    1,
-                    false,
-                    lane -> CompletableFuture.supplyAsync(() -> {
-                        cleaner.delete(data.key(0), data.key(keys));
-                        return keys;
-                    })));
-            for (Neighbor neighbor : neighbors) {
-                long term = holder.term();
-                ProcessorTime before = ProcessorTime.now();
-                Sample sample = beside(neighbor, service, seconds)
-                        .with(Metric.OTHER_CPU, 100 * ProcessorTime.now().othersSince(before))
-                        .labeled("store", name)
-                        .labeled("neighbor", neighbor.name());
-                boolean lost = !held.getAsBoolean();
-                if (lost) {
-                    held = holder.lock("locks/after " + neighbor.name(), LOCK_TTL);
-                }
-                Optional<String> error = lost ? Optional.of("the lock was lost") : sample.error();
-                // For a peer, failed calls and a lost lock are results.
-                samples.add(logged(sample.with(Metric.LOCKS_LOST, lost ? 1 : 0)
-                        .with(Metric.ELECTIONS, (double) (holder.term() - term))
-                        .withError(error.filter(any -> !name.equals(StoreOptions.ETCD)))));
             }
         }
+    }
+
+    /** Measures the service while it holds a new lock. */
+    private Sample holding(Tenant holder, String lock, Neighbor neighbor, LightService service) throws Exception {
+        BooleanSupplier held = holder.lock(lock, LOCK_TTL);
+        long term = holder.term();
+        Sample sample = Windows.observed(() -> beside(neighbor, service, seconds));
+        boolean lost = !held.getAsBoolean();
+        return sample.with(Metric.LOCKS_LOST, lost ? 1 : 0)
+                .with(Metric.ELECTIONS, (double) (holder.term() - term))
+                .withError(lost ? Optional.of("the lock was lost") : sample.error());
+    }
+
+    /** Writes all of the neighbor's keys. */
+    private void load(IntFunction<CompletableFuture<Integer>> write) throws Exception {
+        for (int loaded = 0; loaded < keys; loaded += 16 * ROWS) {
+            CompletableFuture.allOf(IntStream.range(0, 16).mapToObj(write).toArray(CompletableFuture<?>[]::new))
+                    .get(1, TimeUnit.MINUTES);
+        }
+    }
+
+    private CompletableFuture<Integer> delete(Tenant cleaner, Data data) {
+        return CompletableFuture.supplyAsync(() -> {
+            cleaner.delete(data.key(0), data.key(keys));
+            return keys;
+        });
     }
 
     /** Returns a position in the keys, and moves it on, or back to the start. */

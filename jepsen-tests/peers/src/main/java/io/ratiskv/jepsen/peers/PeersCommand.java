@@ -125,6 +125,12 @@ public final class PeersCommand extends Benchmark {
     private int rounds = 3;
 
     @Option(
+            names = "--windows",
+            paramLabel = "N",
+            description = "Number of measurements of each workload on a warm cluster. Each counts as a round.")
+    private int windows = 1;
+
+    @Option(
             names = "--warm-up",
             paramLabel = "SECONDS",
             description =
@@ -232,6 +238,7 @@ public final class PeersCommand extends Benchmark {
     @Override
     protected void validate() {
         requireAtLeast("--rounds", rounds, 1);
+        requireAtLeast("--windows", windows, 1);
         requireAtLeast("--trials", trials, 1);
         requireAtLeast("--warm-up", warmUp, 0);
         requireAtLeast("--settle", settle, 0);
@@ -268,6 +275,7 @@ public final class PeersCommand extends Benchmark {
                 Scenario.parseAll(workloads),
                 parsedRoundTrips(),
                 new Timing(duration(warmUp), duration(settle), duration(seconds)),
+                windows,
                 duration(firstSeconds),
                 keys,
                 valueSize,

@@ -12,7 +12,7 @@ import io.ratiskv.jepsen.fault.DiskFault;
 import io.ratiskv.jepsen.peers.harness.ClusterSize;
 import io.ratiskv.jepsen.peers.harness.Compilers;
 import io.ratiskv.jepsen.peers.harness.MemoryLimits;
-import io.ratiskv.jepsen.peers.harness.ProcessorTime;
+import io.ratiskv.jepsen.peers.harness.Windows;
 import io.ratiskv.jepsen.peers.report.Metric;
 import io.ratiskv.jepsen.peers.report.Sample;
 import io.ratiskv.jepsen.peers.store.Store;
@@ -51,6 +51,9 @@ final class StoreRound {
     private final Consumer<Sample> samples;
     /** Follows the name of each workload while the members are separated. */
     private String distance = "";
+
+    /** Counts the measurements of a warm cluster from 0. */
+    private int window;
 
     StoreRound(ComparisonPlan plan, Store store, int round, EtcdPeaks peaks, Consumer<Sample> samples) {
         this.plan = plan;
@@ -112,6 +115,7 @@ final class StoreRound {
 
     private void inNewCluster(List<Scenario> scenarios, Measurement measurement) throws InterruptedException {
         distance = "";
+        window = 0;
         boolean onHosts = scenarios.get(0).needsHosts() || !plan.roundTrips().isEmpty();
         succeeds(scenarios, () -> {
             Path directory = plan.directory().resolve(store.name());
@@ -142,11 +146,16 @@ final class StoreRound {
     }
 
     private void report(Scenario scenario, Sample sample) {
-        samples.accept(StoreComparison.labeled(sample, store.name(), round, scenario.name() + distance));
+        report(scenario.name() + distance, sample);
+    }
+
+    private void report(String workload, Sample sample) {
+        int counted = (round - 1) * plan.windows() + window + 1;
+        samples.accept(StoreComparison.labeled(sample, store.name(), counted, workload));
     }
 
     private void workloads(StoreCluster cluster, List<Scenario> scenarios) throws Exception {
-        samples.accept(StoreComparison.labeled(withMemory(Sample.EMPTY, cluster), store.name(), round, "idle"));
+        report("idle", withMemory(Sample.EMPTY, cluster));
         Data data = data(plan.keys());
         if (scenarios.stream()
                 .flatMap(scenario -> scenario.workload().stream())
@@ -165,26 +174,34 @@ final class StoreRound {
         if (!plan.roundTrips().isEmpty()) {
             Thread.sleep(ADAPTATION.toMillis());
         }
-        Map<Workload, Double> withFastReads = new HashMap<>();
-        for (Scenario scenario : scenarios) {
-            succeeds(List.of(scenario), () -> {
-                restartDeadMembers(cluster);
-                if (scenario.hasSlowReads()) {
-                    double fast = withFastReads.getOrDefault(scenario.workload().orElseThrow(), 0.0);
-                    report(scenario, withMemory(withSlowReads(cluster, data, scenario, fast), cluster));
-                    return;
-                }
-                ProcessorTime before = ProcessorTime.now();
-                Optional<Result> measured = run(cluster, data, scenario);
-                // The load generator's own figure would count the process that delays packets as another program.
-                double others = 100 * ProcessorTime.now().othersSince(before);
-                measured.ifPresent(result -> {
-                    withFastReads.put(result.workload(), result.perSecond());
-                    peaks.record(store.name(), result.workload(), result.perSecond());
-                    report(scenario, withMemory(Sample.of(result).with(Metric.OTHER_CPU, others), cluster));
-                });
-            });
+        for (window = 0; window < plan.windows(); window++) {
+            Map<Workload, Double> withFastReads = new HashMap<>();
+            for (Scenario scenario : scenarios) {
+                succeeds(List.of(scenario), () -> measure(cluster, data, scenario, withFastReads));
+            }
         }
+    }
+
+    private void measure(StoreCluster cluster, Data data, Scenario scenario, Map<Workload, Double> withFastReads)
+            throws Exception {
+        restartDeadMembers(cluster);
+        if (scenario.hasSlowReads()) {
+            double fast = withFastReads.getOrDefault(scenario.workload().orElseThrow(), 0.0);
+            report(scenario, withMemory(withSlowReads(cluster, data, scenario, fast), cluster));
+            return;
+        }
+        Workload workload = workloadOf(scenario);
+        try (Target target = cluster.connect(data, access(workload.kind()))) {
+            if (!target.supports(workload.kind())) {
+                return;
+            }
+        }
+        // The load generator's own figure would count the process that delays packets as another program.
+        Sample sample = Windows.undisturbed(() ->
+                Windows.observed(() -> Sample.of(run(cluster, data, scenario).orElseThrow())));
+        withFastReads.put(workload, sample.value(Metric.PER_SECOND));
+        peaks.record(store.name(), workload, sample.value(Metric.PER_SECOND));
+        report(scenario, withMemory(sample, cluster));
     }
 
     private Sample withSlowReads(StoreCluster cluster, Data data, Scenario scenario, double fastPerSecond)
@@ -224,8 +241,7 @@ final class StoreRound {
             for (int i = 1; i <= FIRST_PARTS; i++) {
                 Sample sample = Sample.of(BenchRun.run(target, workload, settings));
                 String until = " until " + Metric.format(part.multipliedBy(i).toMillis() / 1e3) + " s";
-                samples.accept(
-                        StoreComparison.labeled(sample, store.name(), round, scenario.name() + distance + until));
+                report(scenario.name() + distance + until, sample);
             }
         }
     }
@@ -285,8 +301,7 @@ final class StoreRound {
     /** Returns an empty result if the store does not support the workload. */
     private Optional<Result> run(StoreCluster cluster, Data data, Scenario scenario, Duration settle, Duration measured)
             throws Exception {
-        Workload workload = peaks.workloadOf(scenario)
-                .orElseThrow(() -> new IllegalStateException("the measurement of etcd's peak has failed"));
+        Workload workload = workloadOf(scenario);
         try (Target target = cluster.connect(data, access(workload.kind()))) {
             return target.supports(workload.kind())
                     ? Optional.of(BenchRun.run(
@@ -295,6 +310,11 @@ final class StoreRound {
                             settings(cluster, data, settle, measured, Math.max(1, scenario.watchers()))))
                     : Optional.empty();
         }
+    }
+
+    private Workload workloadOf(Scenario scenario) {
+        return peaks.workloadOf(scenario)
+                .orElseThrow(() -> new IllegalStateException("the measurement of etcd's peak has failed"));
     }
 
     private static StoreCluster.Access access(Kind kind) {

@@ -83,6 +83,7 @@ class ScenarioTest {
                 Scenario.ALL,
                 List.of(),
                 new Timing(Duration.ZERO, Duration.ZERO, Duration.ofSeconds(1)),
+                1,
                 Duration.ofSeconds(1),
                 1_000,
                 256,

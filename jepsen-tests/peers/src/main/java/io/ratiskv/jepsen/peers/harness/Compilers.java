@@ -37,10 +37,7 @@ public final class Compilers {
             Map<Long, Double> before = secondsByThread();
             long windowBegan = System.nanoTime();
             load.run(WINDOW);
-            double seconds = secondsByThread().entrySet().stream()
-                    .mapToDouble(thread -> thread.getValue() - before.getOrDefault(thread.getKey(), 0.0))
-                    .sum();
-            if (seconds < IDLE_SHARE * (System.nanoTime() - windowBegan) / 1e9) {
+            if (shareSince(before, windowBegan) < IDLE_SHARE) {
                 return;
             }
             if (System.nanoTime() - began > WARM_UP_MAX.toNanos()) {
@@ -51,7 +48,15 @@ public final class Compilers {
         }
     }
 
-    private static Map<Long, Double> secondsByThread() throws IOException {
+    /** Returns the CPU time of all compiler threads since a reading, as a fraction of the time that has passed. */
+    static double shareSince(Map<Long, Double> before, long beforeNanos) throws IOException {
+        double seconds = secondsByThread().entrySet().stream()
+                .mapToDouble(thread -> thread.getValue() - before.getOrDefault(thread.getKey(), 0.0))
+                .sum();
+        return seconds / ((System.nanoTime() - beforeNanos) / 1e9);
+    }
+
+    static Map<Long, Double> secondsByThread() throws IOException {
         ProcessHandle self = ProcessHandle.current();
         Map<Long, Double> seconds = new HashMap<>();
         for (ProcessHandle process : Stream.concat(Stream.of(self), self.descendants())

@@ -4,7 +4,6 @@ import io.ratiskv.client.Consume;
 import io.ratiskv.client.ConsumeHandle;
 import io.ratiskv.client.Queues;
 import io.ratiskv.jepsen.cluster.Poll;
-import io.ratiskv.jepsen.peers.harness.ProcessorTime;
 import io.ratiskv.jepsen.peers.harness.Timing;
 import io.ratiskv.jepsen.peers.report.Metric;
 import io.ratiskv.jepsen.peers.report.Sample;
@@ -30,7 +29,6 @@ final class HandlerLatency {
         int total = unmeasured + (int) Math.max(1, timing.measured().toMillis() * perSecond / 1000);
         long[] committed = new long[total];
         Map<Integer, Long> handled = new ConcurrentHashMap<>();
-        ProcessorTime before = ProcessorTime.now();
         try (BenchQueue queue = new BenchQueue(queues);
                 ConsumeHandle consumer = queues.consume(
                         Consume.from(Sender.QUEUE).workers(WORKERS),
@@ -55,8 +53,7 @@ final class HandlerLatency {
             return Sample.EMPTY
                     .with(Metric.COMMITS, achieved)
                     .with(Metric.P50, millis[millis.length / 2])
-                    .with(Metric.P99, millis[(int) (millis.length * 0.99)])
-                    .with(Metric.OTHER_CPU, 100 * ProcessorTime.now().othersSince(before));
+                    .with(Metric.P99, millis[(int) (millis.length * 0.99)]);
         }
     }
 }

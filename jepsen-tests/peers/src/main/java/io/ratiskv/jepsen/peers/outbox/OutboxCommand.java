@@ -6,8 +6,8 @@ import io.ratiskv.jepsen.peers.harness.BenchCluster;
 import io.ratiskv.jepsen.peers.harness.ClusterBenchmark;
 import io.ratiskv.jepsen.peers.harness.Compilers;
 import io.ratiskv.jepsen.peers.harness.Machine;
-import io.ratiskv.jepsen.peers.harness.ProcessorTime;
 import io.ratiskv.jepsen.peers.harness.Timing;
+import io.ratiskv.jepsen.peers.harness.Windows;
 import io.ratiskv.jepsen.peers.report.Metric;
 import io.ratiskv.jepsen.peers.report.Sample;
 import io.ratiskv.jepsen.peers.report.Table;
@@ -20,6 +20,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -76,13 +77,16 @@ public final class OutboxCommand extends ClusterBenchmark {
     @Option(names = "--writers", paramLabel = "N", description = "Number of concurrent transactions.")
     private int writers = 16;
 
-    @Option(names = "--rounds", paramLabel = "N", description = "Number of throughput rounds on each database.")
+    @Option(names = "--rounds", paramLabel = "N", description = "Number of rounds on each database.")
     private int rounds = 4;
 
     @Option(names = "--rate", paramLabel = "N", description = "Transactions per second while latency is measured.")
     private int rate = 50;
 
-    @Option(names = "--backlog", paramLabel = "ROWS", description = "Number of rows that wait for the relay.")
+    @Option(
+            names = "--backlog",
+            paramLabel = "ROWS",
+            description = "Number of rows that wait for the relay; 0 skips that measurement.")
     private int backlog = 1_000_000;
 
     @Option(
@@ -102,7 +106,9 @@ public final class OutboxCommand extends ClusterBenchmark {
         requireBetweenOneAnd("--gruelbox-threads", gruelboxThreads, GRUELBOX_THREADS_MAX);
         requireAtLeast("--rounds", rounds, 1);
         requireAtLeast("--rate", rate, 1);
-        requireAtLeast("--backlog", backlog, AccountDatabase.ACCOUNTS);
+        if (backlog != 0) {
+            requireAtLeast("--backlog", backlog, AccountDatabase.ACCOUNTS);
+        }
         engines.forEach(AccountDatabase.Engine::requireInstalled);
         if (fullOrQuick(true, false)) {
             Machine.requireDisk(Path.of(System.getProperty("java.io.tmpdir")), "JDK_JAVA_OPTIONS=-Djava.io.tmpdir=DIR");
@@ -122,10 +128,11 @@ public final class OutboxCommand extends ClusterBenchmark {
                 try (AccountDatabase database = AccountDatabase.start(engine, connections)) {
                     compareThroughput(database, store, timing().warmUp());
                     compareLatency(database, store);
-                    Duration duration = timing().measured();
-                    drain.add(logged(
-                            BacklogDrain.measure(database, cluster.cluster(), store.queues(), backlogRows(), duration)
-                                    .labeled(ThroughputComparison.DATABASE, engine)));
+                    if (backlog != 0) {
+                        Sample sample = BacklogDrain.measure(
+                                database, cluster.cluster(), store.queues(), backlogRows(), timing().measured());
+                        drain.add(logged(sample.labeled(ThroughputComparison.DATABASE, engine)));
+                    }
                 }
                 save(tables());
             }
@@ -142,27 +149,31 @@ public final class OutboxCommand extends ClusterBenchmark {
     }
 
     private List<Table> tables() {
-        return List.of(
-                ThroughputComparison.table(
-                        "Throughput of " + writers + " writers; medians of " + roundCount() + " rounds.", throughput),
-                Table.of("Latency from commit to handler.", latency, List.of()),
-                Table.of(
-                        "A relay that starts with " + Metric.format(backlogRows()) + " rows and a maximum heap of "
-                                + BacklogDrain.HEAP_MEBIBYTES + " MiB.",
-                        drain,
-                        List.of()));
+        return Stream.of(
+                        ThroughputComparison.table(
+                                "Throughput of " + writers + " writers; medians of " + roundCount() + " rounds.",
+                                throughput),
+                        Table.of("Latency from commit to handler.", latency, List.of()),
+                        Table.of(
+                                "A relay that starts with " + Metric.format(backlogRows())
+                                        + " rows and a maximum heap of " + BacklogDrain.HEAP_MEBIBYTES + " MiB.",
+                                drain,
+                                List.of()))
+                .filter(table -> !table.samples().isEmpty())
+                .toList();
     }
 
     private void compareThroughput(AccountDatabase database, KvClient store, Duration warmUp) throws Exception {
         List<Variant> order = new ArrayList<>(THROUGHPUT_VARIANTS);
-        for (Variant variant : order) {
-            Compilers.warmUp(
-                    warmUp.dividedBy(order.size()),
-                    duration -> write(variant, database, store, Duration.ZERO, duration));
-        }
+        Compilers.warmUp(warmUp, duration -> {
+            for (Variant variant : order) {
+                write(variant, database, store, Duration.ZERO, duration.dividedBy(order.size()));
+            }
+        });
         for (int round = 1; round <= roundCount(); round++) {
             for (Variant variant : order) {
-                Sample sample = write(variant, database, store, timing().settle(), timing().measured());
+                Sample sample = Windows.undisturbed(
+                        () -> write(variant, database, store, timing().settle(), timing().measured()));
                 throughput.add(logged(labeled(sample, database, variant).labeled(ThroughputComparison.ROUND, round)));
             }
             Collections.rotate(order, -1);
@@ -176,14 +187,14 @@ public final class OutboxCommand extends ClusterBenchmark {
                 Sender sender = open(variant, database, store);
                 Writers load = new Writers(sender, writers)) {
             TimeUnit.NANOSECONDS.sleep(settle.toNanos());
-            ProcessorTime before = ProcessorTime.now();
             Reading first = Reading.of(queue, load);
-            TimeUnit.NANOSECONDS.sleep(measured.toNanos());
+            Sample observed = Windows.observed(() -> {
+                TimeUnit.NANOSECONDS.sleep(measured.toNanos());
+                return Sample.EMPTY;
+            });
             Reading last = Reading.of(queue, load);
             double seconds = (last.nanos() - first.nanos()) / 1e9;
-            Sample sample = Sample.EMPTY
-                    .with(Metric.COMMITS, (last.commits() - first.commits()) / seconds)
-                    .with(Metric.OTHER_CPU, 100 * ProcessorTime.now().othersSince(before));
+            Sample sample = observed.with(Metric.COMMITS, (last.commits() - first.commits()) / seconds);
             long commits = load.stop();
             if (variant == Variant.LIMIT) {
                 database.execute("TRUNCATE TABLE unrelayed");
@@ -216,10 +227,13 @@ public final class OutboxCommand extends ClusterBenchmark {
                             LATENCY_WARM_UP_RATE,
                             new Timing(Duration.ZERO, Duration.ZERO, duration)));
         }
-        for (Variant variant : LATENCY_VARIANTS) {
-            try (Sender sender = open(variant, database, store)) {
-                Sample sample = HandlerLatency.measure(sender, store.queues(), rate, timing());
-                latency.add(logged(labeled(sample, database, variant)));
+        for (int round = 1; round <= roundCount(); round++) {
+            for (Variant variant : LATENCY_VARIANTS) {
+                try (Sender sender = open(variant, database, store)) {
+                    Sample sample = Windows.undisturbed(() ->
+                            Windows.observed(() -> HandlerLatency.measure(sender, store.queues(), rate, timing())));
+                    latency.add(logged(labeled(sample, database, variant).labeled(ThroughputComparison.ROUND, round)));
+                }
             }
         }
     }

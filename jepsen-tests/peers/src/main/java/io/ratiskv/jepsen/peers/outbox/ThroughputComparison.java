@@ -33,7 +33,7 @@ final class ThroughputComparison {
                         .map(row -> summary(row.getKey(), row.getValue()))
                         .toList(),
                 List.of());
-        return new Table(title, medians.cells(), medians.labelColumns(), List.of(), rated);
+        return medians.computedFrom(rated);
     }
 
     private static Sample withRatio(Sample sample, List<Sample> rounds) {

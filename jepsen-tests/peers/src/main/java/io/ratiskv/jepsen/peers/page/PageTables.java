@@ -4,7 +4,6 @@ import static io.ratiskv.jepsen.peers.report.Metric.ATTEMPTS;
 import static io.ratiskv.jepsen.peers.report.Metric.BACKLOG;
 import static io.ratiskv.jepsen.peers.report.Metric.EVENT_P99;
 import static io.ratiskv.jepsen.peers.report.Metric.GAP;
-import static io.ratiskv.jepsen.peers.report.Metric.IDLE_CPU;
 import static io.ratiskv.jepsen.peers.report.Metric.IDLE_GAP;
 import static io.ratiskv.jepsen.peers.report.Metric.LOCKS_LOST;
 import static io.ratiskv.jepsen.peers.report.Metric.MAX;
@@ -16,7 +15,6 @@ import static io.ratiskv.jepsen.peers.report.Metric.P999;
 import static io.ratiskv.jepsen.peers.report.Metric.PER_SECOND;
 import static io.ratiskv.jepsen.peers.report.Metric.RATIO;
 import static io.ratiskv.jepsen.peers.report.Metric.RESIDENT_MAX;
-import static io.ratiskv.jepsen.peers.report.Metric.ROWS;
 
 import io.ratiskv.jepsen.peers.page.PageTable.Column;
 import io.ratiskv.jepsen.peers.page.PageTable.Row;
@@ -44,7 +42,6 @@ final class PageTables {
                 neighbor(),
                 outbox(),
                 outboxLatency(),
-                sets(),
                 transfers(),
                 young(periodSeconds));
     }
@@ -76,7 +73,7 @@ final class PageTables {
     private static PageTable large() {
         return new PageTable(
                 "large",
-                "2,500,000 keys of 1 KiB, with 2 GiB for each member",
+                "2,200,000 keys of 1 KiB, with 2 GiB for each member",
                 List.of(OURS, ETCD, TO_ETCD),
                 List.of(
                         Row.of("`put@1000`, per second", "large", PER_SECOND, "put@1000"),
@@ -86,16 +83,13 @@ final class PageTables {
 
     private static PageTable zones() {
         String puts = "put:200/s:random at 2 ms";
-        String gets = "get:200/s:random at 2 ms";
         return new PageTable(
                 "zones",
                 "Latency in ms, at a round trip of 2 ms",
                 List.of(OURS, ETCD, TO_ETCD),
                 List.of(
                         Row.of("200 puts a second: p50", "zones", P50, puts),
-                        Row.of("200 puts a second: p99", "zones", P99, puts),
-                        Row.of("200 gets a second: p50", "zones", P50, gets),
-                        Row.of("200 gets a second: p99", "zones", P99, gets)));
+                        Row.of("200 puts a second: p99", "zones", P99, puts)));
     }
 
     private static PageTable failover() {
@@ -121,7 +115,6 @@ final class PageTables {
                 List.of(OURS, Column.of("Curator", "zookeeper"), ETCD),
                 List.of(
                         Row.of("1 thread", "locks", PER_SECOND, "free@1"),
-                        Row.of("32 threads, a lock each", "locks", PER_SECOND, "free@32"),
                         Row.of("8 threads, one lock", "locks", PER_SECOND, "contended@8")));
     }
 
@@ -147,8 +140,6 @@ final class PageTables {
                         Row.of("imports: p99 of watch events in ms", "overload", EVENT_P99, "import"),
                         Row.of("imports: lost locks", "overload", LOCKS_LOST, "import"),
                         Row.of("imports: its own keys per second", "overload", NEIGHBOR_KEYS, "import"),
-                        Row.of("scans: p99 of writes in ms", "overload", P99, "scans"),
-                        Row.of("contends for one key: p99 of writes in ms", "overload", P99, "hot key"),
                         Row.of("deletes all its keys: longest write in ms", "overload", MAX, "delete")));
     }
 
@@ -174,47 +165,24 @@ final class PageTables {
                 List.of(Row.of("p50", "outbox", P50), Row.of("p99", "outbox", P99)));
     }
 
-    private static PageTable sets() {
-        String single = "single tables";
-        return new PageTable(
-                "sets",
-                "PostgreSQL",
-                List.of(
-                        Column.of("Table set", "set"),
-                        Column.of("Single-table jobs", single),
-                        Column.ratio("Ratio", "set", single)),
-                List.of(
-                        Row.of("Rows per second that arrive from 16 writers", "sets", ROWS),
-                        Row.of("From a commit until a reader's wait ends: p50 in ms", "sets", P50)
-                                .without(single),
-                        Row.of("From a commit until a reader's wait ends: p99 in ms", "sets", P99)
-                                .without(single)));
-    }
-
     private static PageTable transfers() {
         return new PageTable(
                 "transfers",
                 "Concurrent transfers",
                 List.of(OURS, Column.of("Narayana", "narayana"), Column.ratio("Ratio", "ours", "narayana")),
                 List.of(
-                        Row.of("1: per second", "transfers", PER_SECOND, "1"),
-                        Row.of("1: p99 in ms", "transfers", P99, "1"),
                         Row.of("16: per second", "transfers", PER_SECOND, "16"),
                         Row.of("16: p99 in ms", "transfers", P99, "16")));
     }
 
     private static PageTable young(int periodSeconds) {
         String first = periodSeconds + " s";
-        String second = 2 * periodSeconds + " s";
         return new PageTable(
                 "young",
                 "A new cluster with 20 puts a second",
                 List.of(OURS, ETCD),
                 List.of(
                         Row.of("First minute: p50 in ms", "young", P50, first),
-                        Row.of("First minute: p99 in ms", "young", P99, first),
-                        Row.of("Second minute: p50 in ms", "young", P50, second),
-                        Row.of("Second minute: p99 in ms", "young", P99, second),
-                        Row.of("Idle before that: % of a core per member", "young", IDLE_CPU)));
+                        Row.of("First minute: p99 in ms", "young", P99, first)));
     }
 }

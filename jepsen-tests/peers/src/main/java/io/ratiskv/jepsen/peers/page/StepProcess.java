@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -59,10 +60,11 @@ final class StepProcess {
         return values(step, Files.readString(directory.resolve("results.json")));
     }
 
-    /** Reads the samples of a report. The step's own number of the round replaces theirs. */
+    /** Reads the samples of a report. Each further value of the same quantity belongs to the next round. */
     static List<Results.Value> values(Step step, String report) throws IOException {
         List<Results.Value> values = new ArrayList<>();
         for (JsonValue table : elements(JsonReader.parse(report), "tables")) {
+            Map<List<?>, Integer> counts = new HashMap<>();
             for (JsonValue sample : elements(table, "samples")) {
                 Map<String, JsonValue> fields = ((JsonValue.Document) sample).fields();
                 List<String> labels = new ArrayList<>();
@@ -74,8 +76,8 @@ final class StepProcess {
                 fields.forEach((name, field) -> {
                     if (field instanceof JsonValue.Numeral number) {
                         double value = Double.parseDouble(number.digits());
-                        values.add(
-                                new Results.Value(step.benchmark(), step.store(), step.round(), labels, name, value));
+                        int round = step.round() + counts.merge(List.of(labels, name), 1, Integer::sum) - 1;
+                        values.add(new Results.Value(step.benchmark(), step.store(), round, labels, name, value));
                     }
                 });
             }

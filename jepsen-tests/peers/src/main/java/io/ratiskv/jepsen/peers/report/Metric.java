@@ -47,6 +47,8 @@ public enum Metric {
     GENERATOR_CPU("client CPU µs/op"),
     /** The share of the machine's CPU time that neither the members nor the load generator used. */
     OTHER_CPU("other CPU %"),
+    /** The CPU time of the JIT compilers of all JVMs, which shows whether the warm-up was sufficient. */
+    COMPILER_CPU("compilers, % of a core"),
     RESIDENT("resident MiB/member"),
     RESIDENT_MAX("largest member MiB"),
     /** The largest heap usage after a full garbage collection. */

@@ -52,6 +52,11 @@ public record Table(
         return new Table(title, cells, labels.size(), notes, samples);
     }
 
+    /** Returns the same cells, as a summary of other samples. */
+    public Table computedFrom(List<Sample> rounds) {
+        return new Table(title, cells, labelColumns, notes, rounds);
+    }
+
     String text() {
         int[] widths = IntStream.range(0, cells.get(0).size())
                 .map(column -> cells.stream()

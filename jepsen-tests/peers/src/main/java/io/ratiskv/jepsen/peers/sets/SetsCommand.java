@@ -166,8 +166,7 @@ public final class SetsCommand extends ClusterBenchmark {
         if (!throughput.isEmpty()) {
             String title =
                     "Rows that arrive in the copy; medians of " + Metric.format(fullOrQuick(rounds, 1)) + " rounds.";
-            Table medians = Table.of(title, throughput, List.of());
-            tables.add(new Table(title, medians.cells(), medians.labelColumns(), List.of(), throughputRounds));
+            tables.add(Table.of(title, throughput, List.of()).computedFrom(throughputRounds));
         }
         return tables;
     }

@@ -5,7 +5,7 @@ import io.ratiskv.jepsen.cluster.LocalCluster;
 import io.ratiskv.jepsen.peers.harness.Benchmark;
 import io.ratiskv.jepsen.peers.harness.Compilers;
 import io.ratiskv.jepsen.peers.harness.Machine;
-import io.ratiskv.jepsen.peers.harness.ProcessorTime;
+import io.ratiskv.jepsen.peers.harness.Windows;
 import io.ratiskv.jepsen.peers.report.Metric;
 import io.ratiskv.jepsen.peers.report.Sample;
 import io.ratiskv.jepsen.peers.report.Table;
@@ -104,6 +104,7 @@ public final class TpccCommand extends Benchmark {
     private boolean quick;
 
     private final List<Sample> throughput = new ArrayList<>();
+    private final List<Sample> throughputRounds = new ArrayList<>();
     private final List<Sample> roundTrips = new ArrayList<>();
     private final List<Sample> consistency = new ArrayList<>();
 
@@ -139,9 +140,10 @@ public final class TpccCommand extends Benchmark {
         }
         return List.of(
                 Table.of(
-                        "Transactions, in the round with the median throughput.",
-                        throughput,
-                        List.of("Failed calls are those of all rounds.")),
+                                "Transactions, in the round with the median throughput.",
+                                throughput,
+                                List.of("Failed calls are those of all rounds."))
+                        .computedFrom(throughputRounds),
                 Table.of(
                         "Sequential round trips of the calls without a conflict.",
                         roundTrips,
@@ -202,14 +204,15 @@ public final class TpccCommand extends Benchmark {
 
         Sample named = Sample.EMPTY.labeled("store", store);
         Map<Integer, List<Sample>> byThreads = new TreeMap<>();
-        for (int round = 0; round < rounds; round++) {
+        for (int round = 1; round <= rounds; round++) {
             for (int count : threads) {
-                ProcessorTime before = ProcessorTime.now();
-                List<Call> calls = terminals.run(count, duration(seconds));
-                double others = ProcessorTime.now().othersSince(before);
-                Sample sample = summary(named.labeled("threads", count), calls).with(Metric.OTHER_CPU, 100 * others);
-                byThreads.computeIfAbsent(count, _ -> new ArrayList<>()).add(logged(sample));
-                all.addAll(calls);
+                Sample sample = Windows.undisturbed(() -> Windows.observed(() -> {
+                    List<Call> calls = terminals.run(count, duration(seconds));
+                    all.addAll(calls);
+                    return summary(named.labeled("threads", count), calls);
+                }));
+                byThreads.computeIfAbsent(count, _ -> new ArrayList<>()).add(sample);
+                throughputRounds.add(logged(sample.labeled("round", round)));
             }
         }
         byThreads.values().forEach(samples -> throughput.add(median(samples)));
