@@ -5,6 +5,7 @@ import io.ratiskv.cli.bench.load.Target;
 import io.ratiskv.jepsen.peers.harness.Benchmark;
 import io.ratiskv.jepsen.peers.harness.ClusterSize;
 import io.ratiskv.jepsen.peers.harness.ProcessorTime;
+import io.ratiskv.jepsen.peers.harness.Windows;
 import io.ratiskv.jepsen.peers.report.Metric;
 import io.ratiskv.jepsen.peers.report.Sample;
 import io.ratiskv.jepsen.peers.report.Table;
@@ -129,14 +130,17 @@ final class YoungCommand extends Benchmark {
             }
             List<Sample> samples = new ArrayList<>();
             for (int period = 1; period <= periods; period++) {
-                ProcessorTime before = ProcessorTime.now();
-                writePeriod(targets, new Random(period));
-                double others = 100 * ProcessorTime.now().othersSince(before);
+                Random random = new Random(period);
+                Sample machine = Windows.observed(() -> {
+                    writePeriod(targets, random);
+                    return Sample.EMPTY;
+                });
                 List<Sample> ofPeriod = new ArrayList<>();
                 for (Subject subject : subjects) {
                     ofPeriod.add(subject.takeWrites()
                             .labeled("until", period * seconds + " s")
-                            .with(Metric.OTHER_CPU, others));
+                            .with(Metric.OTHER_CPU, machine.value(Metric.OTHER_CPU))
+                            .with(Metric.STOLEN_CPU, machine.value(Metric.STOLEN_CPU)));
                 }
                 withRatios(ofPeriod).forEach(sample -> samples.add(logged(sample)));
             }

@@ -16,8 +16,9 @@ import java.util.stream.Stream;
  * @param busySeconds the CPU time of all processes
  * @param allSeconds the time of all CPUs, including idle time
  * @param ownSeconds the CPU time of this process and its running descendants
+ * @param stolenSeconds the time for which the hypervisor has withheld CPUs from this virtual machine
  */
-public record ProcessorTime(double busySeconds, double allSeconds, double ownSeconds) {
+public record ProcessorTime(double busySeconds, double allSeconds, double ownSeconds, double stolenSeconds) {
     private static final double TICKS_PER_SECOND = 100;
 
     public static ProcessorTime now() throws IOException {
@@ -28,12 +29,13 @@ public record ProcessorTime(double busySeconds, double allSeconds, double ownSec
             all += Long.parseLong(fields[i]) / TICKS_PER_SECOND;
         }
         double idle = (Long.parseLong(fields[4]) + Long.parseLong(fields[5])) / TICKS_PER_SECOND;
+        double stolen = Long.parseLong(fields[8]) / TICKS_PER_SECOND;
         ProcessHandle self = ProcessHandle.current();
         double own = Stream.concat(Stream.of(self), self.descendants())
                 .mapToDouble(process ->
                         process.info().totalCpuDuration().orElse(Duration.ZERO).toMillis() / 1e3)
                 .sum();
-        return new ProcessorTime(all - idle, all, own);
+        return new ProcessorTime(all - idle - stolen, all, own, stolen);
     }
 
     /** Returns the CPU time of a process, without that of its running JIT compiler threads. */
@@ -72,7 +74,15 @@ public record ProcessorTime(double busySeconds, double allSeconds, double ownSec
 
     /** Returns the share of CPU time that other programs have used since an earlier reading. */
     public double othersSince(ProcessorTime before) {
-        double others = (busySeconds - before.busySeconds) - (ownSeconds - before.ownSeconds);
-        return Math.max(0, others) / Math.max(1 / TICKS_PER_SECOND, allSeconds - before.allSeconds);
+        return shareSince(before, (busySeconds - before.busySeconds) - (ownSeconds - before.ownSeconds));
+    }
+
+    /** Returns the share of CPU time that the hypervisor has withheld since an earlier reading. */
+    double stolenSince(ProcessorTime before) {
+        return shareSince(before, stolenSeconds - before.stolenSeconds);
+    }
+
+    private double shareSince(ProcessorTime before, double seconds) {
+        return Math.max(0, seconds) / Math.max(1 / TICKS_PER_SECOND, allSeconds - before.allSeconds);
     }
 }

@@ -4,6 +4,7 @@ import io.ratiskv.jepsen.peers.report.Metric;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 import java.util.function.Consumer;
 
 /** Runs the steps that a results file lacks, and saves the file after each. */
@@ -17,13 +18,13 @@ final class Measurements {
     }
 
     private final Runner runner;
-    private final double otherCpuMax;
+    private final boolean acceptsDisturbed;
     private final Consumer<String> progress;
 
-    /** @param otherCpuMax a step is repeated if other programs used more than this percentage of the CPU time */
-    Measurements(Runner runner, double otherCpuMax, Consumer<String> progress) {
+    /** @param acceptsDisturbed if false, a step is repeated if it reports a window that other programs have disturbed */
+    Measurements(Runner runner, boolean acceptsDisturbed, Consumer<String> progress) {
         this.runner = runner;
-        this.otherCpuMax = otherCpuMax;
+        this.acceptsDisturbed = acceptsDisturbed;
         this.progress = progress;
     }
 
@@ -42,16 +43,15 @@ final class Measurements {
     private List<Results.Value> undisturbed(Step step) throws IOException, InterruptedException {
         for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
             List<Results.Value> values = runner.run(step);
-            double others = values.stream()
-                    .filter(value -> value.metric().equals(Metric.OTHER_CPU.key()))
-                    .mapToDouble(Results.Value::value)
-                    .max()
-                    .orElse(0);
-            if (others <= otherCpuMax) {
+            if (acceptsDisturbed || values.stream().noneMatch(Measurements::showsDisturbance)) {
                 return values;
             }
-            progress.accept("Other programs used " + Math.round(others) + " % of the CPU time; the step is discarded.");
+            progress.accept("Other programs used too much of the CPU time; the step is discarded.");
         }
         throw new IOException("other programs have disturbed all " + ATTEMPTS + " attempts of " + step);
+    }
+
+    private static boolean showsDisturbance(Results.Value value) {
+        return Metric.valueOf(value.metric().toUpperCase(Locale.ROOT)).showsDisturbance(value.value());
     }
 }

@@ -47,6 +47,8 @@ public enum Metric {
     GENERATOR_CPU("client CPU µs/op"),
     /** The share of the machine's CPU time that neither the members nor the load generator used. */
     OTHER_CPU("other CPU %"),
+    /** The share of the CPU time that the hypervisor gave to other machines, or spent on the virtual disk. */
+    STOLEN_CPU("stolen CPU %"),
     /** The CPU time of the JIT compilers of all JVMs, which shows whether the warm-up was sufficient. */
     COMPILER_CPU("compilers, % of a core"),
     RESIDENT("resident MiB/member"),
@@ -87,6 +89,14 @@ public enum Metric {
     /** Returns the column heading, which includes the unit. */
     public String label() {
         return label;
+    }
+
+    /**
+     * Returns whether this value makes its measurement unreliable. Stolen time has a higher limit, because a store that
+     * syncs often can cause over 10 % of it through its virtual disk.
+     */
+    public boolean showsDisturbance(double value) {
+        return (this == OTHER_CPU && value > Table.OTHER_CPU_MAX) || (this == STOLEN_CPU && value > Table.STOLEN_CPU_MAX);
     }
 
     /** Returns the name in JSON, such as {@code per_second}. */

@@ -85,6 +85,11 @@ public record Sample(Map<String, String> labels, Map<Metric, Double> values, Opt
         return values.containsKey(metric);
     }
 
+    /** Returns whether other programs or machines have used too much of the CPU time during the measurement. */
+    public boolean isDisturbed() {
+        return values.entrySet().stream().anyMatch(value -> value.getKey().showsDisturbance(value.getValue()));
+    }
+
     /** Returns the value of a label, or an empty string if the sample has no such label. */
     public String label(String name) {
         return labels.getOrDefault(name, "");

@@ -23,6 +23,9 @@ public record Table(
     /** A sample is unreliable if other programs used more than this percentage of the machine's CPU time. */
     public static final double OTHER_CPU_MAX = 10;
 
+    /** The same for {@link Metric#STOLEN_CPU}. */
+    static final double STOLEN_CPU_MAX = 20;
+
     public Table {
         cells = List.copyOf(cells);
         notes = List.copyOf(notes);
@@ -95,9 +98,7 @@ public record Table(
     /** Returns the notes, a warning about unreliable samples, and the errors. */
     private List<String> footer() {
         List<String> lines = new ArrayList<>(notes);
-        List<Sample> unreliable = samples.stream()
-                .filter(sample -> sample.value(Metric.OTHER_CPU) > OTHER_CPU_MAX)
-                .toList();
+        List<Sample> unreliable = samples.stream().filter(Sample::isDisturbed).toList();
         if (!unreliable.isEmpty()) {
             lines.add(String.format(
                     Locale.ROOT,

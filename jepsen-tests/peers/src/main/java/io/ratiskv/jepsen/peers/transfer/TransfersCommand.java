@@ -9,7 +9,7 @@ import io.ratiskv.jepsen.cluster.ServerProcess;
 import io.ratiskv.jepsen.peers.harness.Benchmark;
 import io.ratiskv.jepsen.peers.harness.Compilers;
 import io.ratiskv.jepsen.peers.harness.Machine;
-import io.ratiskv.jepsen.peers.harness.ProcessorTime;
+import io.ratiskv.jepsen.peers.harness.Windows;
 import io.ratiskv.jepsen.peers.report.Metric;
 import io.ratiskv.jepsen.peers.report.Sample;
 import io.ratiskv.jepsen.peers.report.Table;
@@ -194,22 +194,22 @@ public final class TransfersCommand extends Benchmark {
                         .findFirst());
         Compilers.warmUp(Duration.ofSeconds(warmUpSeconds), duration -> TimeUnit.NANOSECONDS.sleep(duration.toNanos()));
         Files.createFile(warmFile(process));
-        ProcessorTime warm = ProcessorTime.now();
-        List<TransferResult> results = Poll.until(
-                manager + " to be measured",
-                START_TIMEOUT.plusSeconds(2L * seconds * outstanding.size()),
-                () -> Optional.of(results(process)).filter(found -> found.size() == outstanding.size()));
-        double others = ProcessorTime.now().othersSince(warm);
-        for (TransferResult result : results) {
-            throughput.add(logged(Sample.EMPTY
-                    .labeled("manager", manager)
-                    .labeled("concurrency", result.outstanding())
-                    .with(Metric.PER_SECOND, result.perSecond())
-                    .with(Metric.P50, result.p50Millis())
-                    .with(Metric.P99, result.p99Millis())
-                    .with(Metric.OTHER_CPU, 100 * others)
-                    .with(Metric.FAILED, (double) result.failed())
-                    .withError(result.error())));
+        for (int i = 0; i < outstanding.size(); i++) {
+            int earlier = i;
+            throughput.add(logged(Windows.observed(() -> {
+                TransferResult result = Poll.until(
+                        manager + " to be measured",
+                        START_TIMEOUT.plusSeconds(2L * seconds),
+                        () -> results(process).stream().skip(earlier).findFirst());
+                return Sample.EMPTY
+                        .labeled("manager", manager)
+                        .labeled("concurrency", result.outstanding())
+                        .with(Metric.PER_SECOND, result.perSecond())
+                        .with(Metric.P50, result.p50Millis())
+                        .with(Metric.P99, result.p99Millis())
+                        .with(Metric.FAILED, (double) result.failed())
+                        .withError(result.error());
+            })));
         }
     }
 

@@ -11,10 +11,10 @@ import org.junit.jupiter.api.condition.OS;
 final class ProcessorTimeTest {
     @Test
     void busy_time_outside_this_process_tree_counts_as_other_programs() {
-        ProcessorTime before = new ProcessorTime(100, 1_000, 40);
+        ProcessorTime before = new ProcessorTime(100, 1_000, 40, 0);
 
-        assertThat(new ProcessorTime(118, 1_020, 52).othersSince(before)).isCloseTo(0.3, within(1e-9));
-        assertThat(new ProcessorTime(112, 1_020, 52).othersSince(before)).isZero();
+        assertThat(new ProcessorTime(118, 1_020, 52, 0).othersSince(before)).isCloseTo(0.3, within(1e-9));
+        assertThat(new ProcessorTime(112, 1_020, 52, 0).othersSince(before)).isZero();
     }
 
     @Test

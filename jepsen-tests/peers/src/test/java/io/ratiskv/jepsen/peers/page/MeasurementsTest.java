@@ -40,7 +40,7 @@ class MeasurementsTest {
                         {"store": "%1$s", "round": "1", "workload": "get@1", "per_second": 0.25, "other_cpu": 0}]}]}""";
             return StepProcess.values(step, report.formatted(step.store(), started.size(), next.next()));
         };
-        return new Measurements(runner, 10, line -> {}).complete(soFar, STEPS, file());
+        return new Measurements(runner, false, line -> {}).complete(soFar, STEPS, file());
     }
 
     private Path file() {
