@@ -10,6 +10,7 @@ import io.ratiskv.jepsen.peers.harness.MemoryLimits;
 import io.ratiskv.jepsen.peers.harness.Timing;
 import io.ratiskv.jepsen.peers.outbox.OutboxCommand;
 import io.ratiskv.jepsen.peers.page.PageCommand;
+import io.ratiskv.jepsen.peers.page.PublishCommand;
 import io.ratiskv.jepsen.peers.report.Sample;
 import io.ratiskv.jepsen.peers.report.Table;
 import io.ratiskv.jepsen.peers.scaling.FsyncCommand;
@@ -64,7 +65,8 @@ import picocli.CommandLine.ParseResult;
             OverloadCommand.class,
             LocksCommand.class,
             FsyncCommand.class,
-            PageCommand.class
+            PageCommand.class,
+            PublishCommand.class
         },
         footer = {
             "",

@@ -49,6 +49,9 @@ class PeersCommandTest {
                 "sets --measure=speed       | --measure",
                 "tpcc --threads=1,129       | --threads must be at most 128",
                 "tpcc --stores=etcd         | --stores accepts ours, postgresql",
+                "overload --neighbors=noise | --neighbors accepts import",
+                "locks --windows=0          | --windows must be at least 1",
+                "publish missing.tsv        | missing.tsv is not a file",
                 "young --stores=previous    | needs --previous",
                 "young --stores=zookeeper   | --stores accepts ours, gateway, previous and etcd",
                 "--seconds=1 values         | Options must follow the command"

@@ -33,6 +33,7 @@ final class Measurements {
         for (Step step : steps) {
             if (!results.has(step)) {
                 progress.accept("Step " + (steps.indexOf(step) + 1) + " of " + steps.size() + ": " + step);
+                progress.accept("bin/peers " + String.join(" ", step.arguments()));
                 results = results.with(undisturbed(step));
                 results.write(file);
             }

@@ -58,8 +58,7 @@ public final class PageCommand extends Benchmark {
         Results begun = quick ? new Results("none", machine, List.of()) : begin(file, machine);
         StepProcess process = new StepProcess(
                 command.root().userObject().getClass().getName(), directory().resolve("step"));
-        Results results = new Measurements(process::run, quick, this::progress)
-                .complete(begun, Step.all(quick), file);
+        Results results = new Measurements(process::run, quick, this::progress).complete(begun, Step.all(quick), file);
         progress("All values are in " + file + ".");
         return PageTables.all(quick ? 1 : 60).stream()
                 .map(table -> table.of(results))

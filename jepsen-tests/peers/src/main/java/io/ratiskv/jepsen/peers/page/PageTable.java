@@ -2,16 +2,9 @@ package io.ratiskv.jepsen.peers.page;
 
 import io.ratiskv.jepsen.peers.report.Metric;
 import io.ratiskv.jepsen.peers.report.Table;
-import java.math.BigDecimal;
-import java.math.MathContext;
-import java.text.DecimalFormat;
-import java.text.DecimalFormatSymbols;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
-import java.util.SortedMap;
 import java.util.stream.Stream;
 
 /**
@@ -33,14 +26,14 @@ record PageTable(String name, String corner, List<Column> columns, List<Row> row
         }
     }
 
-    /** @param absent the labels of the columns that this row does not apply to */
-    record Row(String title, String benchmark, Metric metric, List<String> labels, List<String> absent) {
+    record Row(String title, String benchmark, Metric metric, List<String> labels) {
         static Row of(String title, String benchmark, Metric metric, String... labels) {
-            return new Row(title, benchmark, metric, List.of(labels), List.of());
+            return new Row(title, benchmark, metric, List.of(labels));
         }
 
-        Row without(String... columns) {
-            return new Row(title, benchmark, metric, labels, List.of(columns));
+        /** Returns the values of this row in the column that has this label. */
+        Figure in(Results results, String label) {
+            return results.figure(benchmark, line(label, labels.stream()), metric);
         }
     }
 
@@ -58,35 +51,9 @@ record PageTable(String name, String corner, List<Column> columns, List<Row> row
     }
 
     private static String cell(Results results, Row row, Column column) {
-        if (row.absent().contains(column.label())
-                || column.divisor().filter(row.absent()::contains).isPresent()) {
-            return Table.MISSING;
-        }
-        SortedMap<Integer, Double> values = byRound(results, row, column.label());
-        if (column.divisor().isEmpty()) {
-            return summary(values.values(), 3);
-        }
-        SortedMap<Integer, Double> divisors =
-                byRound(results, row, column.divisor().get());
-        values.replaceAll((round, value) -> value / divisors.getOrDefault(round, Double.NaN));
-        return summary(values.values(), 2);
-    }
-
-    private static SortedMap<Integer, Double> byRound(Results results, Row row, String label) {
-        return results.byRound(row.benchmark(), line(label, row.labels().stream()), row.metric());
-    }
-
-    private static String summary(Collection<Double> values, int digits) {
-        List<String> sorted =
-                values.stream().sorted().map(value -> rounded(value, digits)).toList();
-        String median = sorted.get(sorted.size() / 2);
-        String least = sorted.get(0);
-        String most = sorted.get(sorted.size() - 1);
-        return least.equals(most) ? median : median + " (" + least + "–" + most + ")";
-    }
-
-    private static String rounded(double value, int digits) {
-        return new DecimalFormat("#,##0.######", DecimalFormatSymbols.getInstance(Locale.ROOT))
-                .format(new BigDecimal(value, new MathContext(digits)));
+        Figure figure = row.in(results, column.label());
+        return column.divisor()
+                .map(divisor -> figure.dividedBy(row.in(results, divisor)).format(2))
+                .orElseGet(() -> figure.format(3));
     }
 }

@@ -10,7 +10,7 @@ import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
-import java.util.SortedMap;
+import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
@@ -91,6 +91,16 @@ record Results(String commit, String machine, List<Value> values) {
                 commit, machine, Stream.concat(values.stream(), more.stream()).toList());
     }
 
+    /** The description of the machine begins with the number of its cores. */
+    int cores() {
+        return Integer.parseInt(machine.substring(0, machine.indexOf(' ')));
+    }
+
+    /** The description of the machine ends with the name and version of etcd. */
+    String etcd() {
+        return machine.substring(machine.lastIndexOf(", ") + 2);
+    }
+
     boolean has(Step step) {
         return values.stream()
                 .anyMatch(value -> value.benchmark().equals(step.benchmark())
@@ -103,9 +113,9 @@ record Results(String commit, String machine, List<Value> values) {
      *
      * @throws IllegalStateException if there is none, or if a round has several
      */
-    SortedMap<Integer, Double> byRound(String benchmark, Collection<String> labels, Metric metric) {
+    Figure figure(String benchmark, Collection<String> labels, Metric metric) {
         String wanted = metric.key() + " of " + benchmark + " " + labels;
-        SortedMap<Integer, Double> found = new TreeMap<>();
+        Map<Integer, Double> found = new TreeMap<>();
         for (Value value : values) {
             if (value.benchmark().equals(benchmark)
                     && value.metric().equals(metric.key())
@@ -117,6 +127,6 @@ record Results(String commit, String machine, List<Value> values) {
         if (found.isEmpty()) {
             throw new IllegalStateException("the results have no value for " + wanted);
         }
-        return found;
+        return new Figure(found);
     }
 }

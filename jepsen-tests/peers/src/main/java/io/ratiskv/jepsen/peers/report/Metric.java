@@ -96,7 +96,8 @@ public enum Metric {
      * syncs often can cause over 10 % of it through its virtual disk.
      */
     public boolean showsDisturbance(double value) {
-        return (this == OTHER_CPU && value > Table.OTHER_CPU_MAX) || (this == STOLEN_CPU && value > Table.STOLEN_CPU_MAX);
+        return (this == OTHER_CPU && value > Table.OTHER_CPU_MAX)
+                || (this == STOLEN_CPU && value > Table.STOLEN_CPU_MAX);
     }
 
     /** Returns the name in JSON, such as {@code per_second}. */

@@ -18,6 +18,15 @@ final class ProcessorTimeTest {
     }
 
     @Test
+    void stolen_time_is_counted_apart_from_other_programs() {
+        ProcessorTime before = new ProcessorTime(100, 1_000, 40, 7);
+        ProcessorTime after = new ProcessorTime(112, 1_020, 52, 12);
+
+        assertThat(after.stolenSince(before)).isCloseTo(0.25, within(1e-9));
+        assertThat(after.othersSince(before)).isZero();
+    }
+
+    @Test
     void the_cpu_time_of_this_machine_can_be_read() throws Exception {
         ProcessorTime now = ProcessorTime.now();
 

@@ -48,7 +48,8 @@ class MeasurementsTest {
     }
 
     private static Map<Integer, Double> putsOf(String store, Results results) {
-        return results.byRound("stores", List.of(store, "put@1"), Metric.PER_SECOND);
+        return results.figure("stores", List.of(store, "put@1"), Metric.PER_SECOND)
+                .byRound();
     }
 
     @Test
@@ -60,6 +61,20 @@ class MeasurementsTest {
         assertThat(started).isEqualTo(STEPS);
         assertThat(putsOf("ours", results)).isEqualTo(Map.of(1, 1.0, 2, 3.0));
         assertThat(Results.read(file())).isEqualTo(results);
+    }
+
+    @Test
+    void further_samples_with_the_same_labels_belong_to_the_next_rounds() throws Exception {
+        String report = """
+                {"tables": [{"samples": [
+                    {"store": "ours", "workload": "put@1", "per_second": 30},
+                    {"store": "ours", "workload": "get@1", "per_second": 99},
+                    {"store": "ours", "workload": "put@1", "per_second": 10},
+                    {"store": "ours", "workload": "put@1", "per_second": 20}]}]}""";
+
+        Results results = NONE.with(StepProcess.values(step("ours", 1), report));
+
+        assertThat(putsOf("ours", results)).isEqualTo(Map.of(1, 30.0, 2, 10.0, 3, 20.0));
     }
 
     @Test

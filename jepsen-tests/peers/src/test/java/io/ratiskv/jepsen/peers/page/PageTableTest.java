@@ -41,12 +41,11 @@ class PageTableTest {
     }
 
     @Test
-    void a_missing_value_is_an_error_unless_the_row_expects_it() {
+    void a_missing_value_is_an_error() {
         Results onlyOurs = new Results("abc", "2 cores", RESULTS.values().subList(0, 1));
         Row row = Row.of("puts", "stores", Metric.PER_SECOND);
 
         assertThatThrownBy(() -> cells(onlyOurs, row)).hasMessageContaining("no value for per_second of stores [etcd]");
-        assertThat(cells(onlyOurs, row.without("etcd"))).containsExactly("puts", "30,000", "–", "–");
     }
 
     @Test
