@@ -45,21 +45,30 @@ public final class Observation {
         all.stream().filter(member -> !member.equals(leader)).forEach(members::add);
     }
 
-    /** Returns the observed situation, or empty if there is no leader. */
+    /** Returns the observed situation of members that read no key from their disks, or empty if there is no leader. */
     public static Optional<Situation> of(List<Observed> members) {
+        return of(members, 0);
+    }
+
+    /**
+     * Like {@link #of(List)}, for disks with this read latency. The model then attributes part of the leader's CPU time
+     * to disk reads, instead of to a slower processor.
+     */
+    public static Optional<Situation> of(List<Observed> members, double diskReadMillis) {
         return members.stream()
                 .filter(Observed::leads)
                 .findFirst()
-                .map(leader -> new Observation(leader, members).situation());
+                .map(leader -> new Observation(leader, members).situation(diskReadMillis));
     }
 
-    private Situation situation() {
+    private Situation situation(double diskReadMillis) {
         Cluster.Machines machines = new Cluster.Machines(
                 (int) leader.pulse().level("system_cpu_count").orElse(1),
                 (int) members.stream()
                         .filter(member -> member.host().equals(leader.host()))
                         .count(),
-                false);
+                false,
+                diskReadMillis);
         Cluster cluster = new Cluster(
                 members.stream().map(Observation::sync).toList(),
                 members.stream().skip(1).map(this::roundTripMillis).toList(),
@@ -127,7 +136,8 @@ public final class Observation {
     /** Scales the reference costs by the ratio of the leader's measured CPU usage to the predicted one. */
     private Costs costs(Cluster cluster, Load load) {
         double busy = leader.pulse().rate("process_cpu_time_ns_total") / 1e9;
-        Cluster.Machines own = new Cluster.Machines(cluster.machines().cores(), 1, false);
+        Cluster.Machines own = new Cluster.Machines(
+                cluster.machines().cores(), 1, false, cluster.machines().diskReadMillis());
         Cluster apart = new Cluster(cluster.syncs(), cluster.roundTripsMillis(), own);
         double expected = new Plan(new Situation(apart, load, Costs.REFERENCE)).busyCores();
         return busy < BUSY_CORES_MIN || expected <= 0 ? Costs.REFERENCE : Costs.times(busy / expected);

@@ -10,6 +10,9 @@ final class Processors {
     private final Cluster cluster;
     private final Load load;
     private final Costs costs;
+    /** The mean CPU time for finding a key that may be outside the key cache, on the reference processor. */
+    private final double lookup;
+
     private final double free;
 
     /**
@@ -21,6 +24,8 @@ final class Processors {
         this.cluster = cluster;
         this.load = load;
         this.costs = costs;
+        this.lookup = Costs.MISS * load.data().missing()
+                + Costs.DISK_READ * ColdReads.of(cluster, load.data()).share();
         this.free = Math.max(0, 1 - readsAndEvents());
     }
 
@@ -62,7 +67,7 @@ final class Processors {
 
     private double writeOfMembers() {
         Load.Data data = load.data();
-        double each = Costs.WRITE + Costs.WRITE_KIB * data.kibibytes() + Costs.MISS * data.missing();
+        double each = Costs.WRITE + Costs.WRITE_KIB * data.kibibytes() + lookup;
         return costs.operations() * cluster.besideLeader() * each;
     }
 
@@ -81,7 +86,7 @@ final class Processors {
     /** Returns the members' part of {@link #read}. */
     double membersForRead(double inRound) {
         Load.Data data = load.data();
-        double each = Costs.READ + Costs.READ_KIB * data.kibibytes() + Costs.MISS * data.missing();
+        double each = Costs.READ + Costs.READ_KIB * data.kibibytes() + lookup;
         int asked = cluster.majority() - 1;
         double round = Costs.READ_WOKEN * (1 + asked + Math.min(asked, cluster.besideLeader() - 1));
         return costs.operations() * each + costs.rounds() * round / inRound;

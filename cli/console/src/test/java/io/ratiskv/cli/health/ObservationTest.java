@@ -82,6 +82,19 @@ class ObservationTest {
     }
 
     @Test
+    void the_cpu_time_of_disk_reads_is_not_counted_twice() {
+        String large = LEADER.replaceAll("(ratiskv_mvcc_live_keys) .*", "$1 100000000");
+        List<Observation.Observed> members = List.of(
+                member("n1", "a", large, "ratiskv_propose_entry_writes_sum 30000\nprocess_cpu_time_ns_total 1e10\n"));
+
+        Situation seen = Observation.of(members, 0.2).orElseThrow();
+
+        assertThat(seen.cluster().machines().diskReadMillis()).isEqualTo(0.2);
+        assertThat(seen.costs().operations())
+                .isLessThan(Observation.of(members, 0).orElseThrow().costs().operations());
+    }
+
+    @Test
     void there_is_no_observation_without_a_leader() {
         assertThat(Observation.of(List.of(member("n1", "a", FOLLOWER, "")))).isEmpty();
     }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.within;
 
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Each formula against cases that can be computed by hand. */
@@ -78,16 +79,16 @@ class FormulasTest {
     void the_latency_of_a_single_writer_is_the_sum_of_network_processing_and_fsync_times() {
         Situation situation = new Situation(
                 cluster(List.of(50.0, 50.0, 50.0), List.of(10.0, 10.0)), new Load(0, 0, 0, 8, SMALL), Costs.REFERENCE);
-        // 8 + 10 + 50, and 1.28 ms of work: the entry at the leader, its way to a follower, the entry there.
-        assertThat(new Plan(situation).writesOf(1).perSecond()).isCloseTo(1_000 / 69.28, within(0.01));
+        // 8 + 10 + 50, and 1 ms of work: the entry at the leader, its way to a follower, the entry there.
+        assertThat(new Plan(situation).writesOf(1).perSecond()).isCloseTo(1_000 / 69.0, within(0.01));
     }
 
     @Test
     void a_single_read_waits_for_as_many_followers_as_a_majority_needs() {
-        // 0.096 ms of the call, and 0.066 ms for each follower that is asked: none, one, two.
-        assertThat(reads(1, 0, 1)).isCloseTo(1_000 / 0.096, within(1.0));
-        assertThat(reads(3, 0, 1)).isCloseTo(1_000 / 0.162, within(1.0));
-        assertThat(reads(5, 0, 1)).isCloseTo(1_000 / 0.228, within(1.0));
+        // 0.1 ms of the call, and 0.072 ms for each follower that is asked: none, one, two.
+        assertThat(reads(1, 0, 1)).isCloseTo(1_000 / 0.1, within(1.0));
+        assertThat(reads(3, 0, 1)).isCloseTo(1_000 / 0.172, within(1.0));
+        assertThat(reads(5, 0, 1)).isCloseTo(1_000 / 0.244, within(1.0));
     }
 
     @Test
@@ -115,8 +116,8 @@ class FormulasTest {
                 new Load(1_000, 0, 0, 0, new Load.Data(1_000, 16, 1_008)),
                 Costs.REFERENCE);
         Plan.Limit limit = new Plan(situation).limit();
-        // 8 entries of 1 MiB a second, each with 1,024 writes; their CPU adds 8 ms.
-        assertThat(limit.times() * 1_000).isCloseTo(8 * 1_024, within(80.0));
+        // 8 entries of 1 MiB a second, each with 1,024 writes; their CPU adds 12 ms.
+        assertThat(limit.times() * 1_000).isCloseTo(8 * 1_024 / 1.012, within(10.0));
         assertThat(limit.why()).isEqualTo(Bound.NETWORK);
     }
 
@@ -188,5 +189,21 @@ class FormulasTest {
             assertThat(plan.limit().why()).isEqualTo(Bound.DISK_READS);
             assertThat(plan.readsOf(4_000).perSecond()).isCloseTo(16_000, within(1.0));
         }
+    }
+
+    @Test
+    void a_disk_read_costs_cpu_time_unless_the_memory_holds_all_keys() {
+        Load halfCached = new Load(0, 0, 0, 0, new Load.Data(1 << 20, 16, 1_008));
+        List<Plan> plans = Stream.of(0.0, 0.2)
+                .map(diskRead -> Cluster.of(3, always(1), 0.5, new Cluster.Machines(4, 1, false, diskRead)))
+                .map(cluster -> new Plan(new Situation(cluster, halfCached, Costs.REFERENCE)))
+                .toList();
+
+        // 0.105 ms for every second key.
+        assertThat(plans.get(1).readsOf(1).cpuMillis() - plans.get(0).readsOf(1).cpuMillis())
+                .isCloseTo(0.0525, within(1e-9));
+        assertThat(plans.get(1).writesOf(1).cpuMillis()
+                        - plans.get(0).writesOf(1).cpuMillis())
+                .isCloseTo(0.0525, within(1e-9));
     }
 }

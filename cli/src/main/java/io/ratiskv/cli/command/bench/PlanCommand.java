@@ -110,7 +110,7 @@ public final class PlanCommand extends SessionCommand {
                     endpoint.substring(0, endpoint.lastIndexOf(':')),
                     new ScrapeInterval(before.get(i), after.get(i), seconds)));
         }
-        return Observation.of(members)
+        return Observation.of(members, options.diskReadMillis())
                 .orElseThrow(() -> new UnavailableException(
                         String.format(
                                 Locale.ROOT, "none of the %d members is the leader; see 'kvctl status'", views.size()),

@@ -41,6 +41,10 @@ final class PlanOptions {
                 usual.costs());
     }
 
+    double diskReadMillis() {
+        return machines.diskRead;
+    }
+
     /** Parses a time, which may be shorter than {@code 1ms}, into milliseconds. */
     static final class Millis implements ITypeConverter<Double> {
         @Override
