@@ -37,7 +37,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Tests the limits of table sets in docs/reference/limits.md, and prints what they cost. It asserts no duration. */
 @Tag("soak")
 class SetLimitsIT {
-    /** More than a capture relays from one snapshot, which lasts 30 s, at the rate in docs/reference/performance.md. */
+    /** More than a capture relays from one snapshot, which lasts 30 s, at up to 10,000 rows a second. */
     private static final int ROWS = Integer.getInteger("sets.rows", 400_000);
 
     private static final int HEAP_MEBIBYTES = Integer.getInteger("sets.heap-mib", 100);

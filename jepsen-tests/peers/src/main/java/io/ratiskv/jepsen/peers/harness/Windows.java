@@ -20,7 +20,7 @@ public final class Windows {
     public static Sample undisturbed(Callable<Sample> window) throws Exception {
         Sample sample = window.call();
         for (int attempt = 1; attempt < ATTEMPTS && sample.error().isEmpty() && sample.isDisturbed(); attempt++) {
-            System.err.println("A disturbed window is repeated" + sample.summary());
+            System.err.println("Repeating a disturbed window " + sample.summary());
             sample = window.call();
         }
         return sample;

@@ -16,7 +16,7 @@ record Figure(Map<Integer, Double> byRound) {
         byRound = Map.copyOf(byRound);
     }
 
-    /** Divides within each round, so that a temporary slowdown of the machine affects both sides. */
+    /** Divides the values of the same round. */
     Figure dividedBy(Figure divisor) {
         Map<Integer, Double> ratios = new TreeMap<>(byRound);
         ratios.replaceAll((round, value) -> value / divisor.in(round));

@@ -47,9 +47,10 @@ final class Measurements {
             if (acceptsDisturbed || values.stream().noneMatch(Measurements::showsDisturbance)) {
                 return values;
             }
-            progress.accept("Other programs used too much of the CPU time; the step is discarded.");
+            progress.accept("Other programs or the hypervisor took too much CPU time; the step is discarded.");
         }
-        throw new IOException("other programs have disturbed all " + ATTEMPTS + " attempts of " + step);
+        throw new IOException(
+                "other programs or the hypervisor have disturbed all " + ATTEMPTS + " attempts of " + step);
     }
 
     private static boolean showsDisturbance(Results.Value value) {

@@ -17,38 +17,25 @@ final class Overview {
 
     static Table of(Results results) {
         String etcd = results.etcd();
+        Row single = perSecond("puts per second, one at a time", "stores", "put@1");
+        Row atomic = perSecond("atomic writes of 8 keys per second, 256 in flight", "stores", "txn@256");
+        Row memory = Row.of("resident memory of a member after these writes", "stores", RESIDENT_MAX, "txn@256");
         List<Ratio> ratios = List.of(
-                new Ratio(Row.of("puts per second, 1,000 in flight", "stores", PER_SECOND, "put@1000"), etcd, "etcd"),
+                new Ratio(single, etcd, "etcd"),
+                new Ratio(perSecond("puts per second, 1,000 in flight", "stores", "put@1000"), etcd, "etcd"),
                 new Ratio(
-                        Row.of("linearizable gets per second, 1,000 in flight", "stores", PER_SECOND, "get@1000"),
-                        etcd,
-                        "etcd"),
+                        perSecond("linearizable gets per second, 1,000 in flight", "stores", "get@1000"), etcd, "etcd"),
+                new Ratio(atomic, etcd, "etcd"),
+                new Ratio(memory, etcd, "etcd"),
+                new Ratio(perSecond("puts per second, store larger than memory", "large", "put@1000"), etcd, "etcd"),
+                new Ratio(perSecond("gets per second, store larger than memory", "large", "get@1000"), etcd, "etcd"),
+                new Ratio(single, "ZooKeeper", "zookeeper"),
+                new Ratio(atomic, "ZooKeeper", "zookeeper"),
                 new Ratio(
-                        Row.of("atomic writes of 8 keys per second, 256 in flight", "stores", PER_SECOND, "txn@256"),
-                        etcd,
-                        "etcd"),
-                new Ratio(Row.of("puts per second, one at a time", "stores", PER_SECOND, "put@1"), etcd, "etcd"),
-                new Ratio(
-                        Row.of("memory of the largest member under these loads", "stores", RESIDENT_MAX, "txn@256"),
-                        etcd,
-                        "etcd"),
-                new Ratio(
-                        Row.of("puts per second, store larger than memory", "large", PER_SECOND, "put@1000"),
-                        etcd,
-                        "etcd"),
-                new Ratio(
-                        Row.of("gets per second, store larger than memory", "large", PER_SECOND, "get@1000"),
-                        etcd,
-                        "etcd"),
-                new Ratio(
-                        Row.of("puts per second, one at a time", "stores", PER_SECOND, "put@1"),
-                        "ZooKeeper",
-                        "zookeeper"),
-                new Ratio(
-                        Row.of("transactions per second, derived from TPC-C", "tpcc", PER_SECOND),
+                        perSecond("serializable transactions per second, derived from TPC-C", "tpcc"),
                         "PostgreSQL",
                         "quorum"),
-                new Ratio(Row.of("two-phase commits per second", "transfers", PER_SECOND), "Narayana", "narayana"));
+                new Ratio(perSecond("two-phase commits per second", "transfers"), "Narayana", "narayana"));
         List<List<String>> cells = new ArrayList<>();
         cells.add(List.of("measurement", "peer", "ratis-kv divided by the peer"));
         for (Ratio ratio : ratios) {
@@ -57,5 +44,9 @@ final class Overview {
             cells.add(List.of(ratio.row().title(), ratio.peer(), figure.format(2)));
         }
         return new Table("overview", cells, 2, List.of(), List.of());
+    }
+
+    private static Row perSecond(String title, String benchmark, String... labels) {
+        return Row.of(title, benchmark, PER_SECOND, labels);
     }
 }

@@ -20,7 +20,7 @@ import picocli.CommandLine.Spec;
         header = "Measures all figures of the performance page, in three rounds.",
         description = {
             "Runs each benchmark of the page for each store, and prints the tables with the median and the range of"
-                    + " the rounds. A step is repeated if other programs have used more than 10 %% of the CPU time."
+                    + " the rounds. A window is repeated if other programs or the hypervisor have disturbed it."
                     + " After an interruption, the same command continues, if the machine and the code are the same."
                     + " Needs root, etcd on the PATH, ip, nft, gcc and strace.",
             ""

@@ -3,6 +3,7 @@ package io.ratiskv.jepsen.peers.page;
 import static io.ratiskv.jepsen.peers.report.Metric.ATTEMPTS;
 import static io.ratiskv.jepsen.peers.report.Metric.BACKLOG;
 import static io.ratiskv.jepsen.peers.report.Metric.EVENT_P99;
+import static io.ratiskv.jepsen.peers.report.Metric.FAILED;
 import static io.ratiskv.jepsen.peers.report.Metric.GAP;
 import static io.ratiskv.jepsen.peers.report.Metric.IDLE_GAP;
 import static io.ratiskv.jepsen.peers.report.Metric.LOCKS_LOST;
@@ -49,7 +50,7 @@ final class PageTables {
     private static PageTable disk() {
         return new PageTable(
                 "disk",
-                "Latency in ms",
+                "The disk's latency in ms",
                 List.of(Column.of("fsync", "fsync")),
                 List.of(Row.of("p50", "disk", P50), Row.of("p99", "disk", P99)));
     }
@@ -67,7 +68,7 @@ final class PageTables {
                         Row.of("3,000 puts a second: p50 in ms", "stores", P50, STEADY_PUTS),
                         Row.of("3,000 puts a second: p99.9 in ms", "stores", P999, STEADY_PUTS),
                         Row.of("Largest member in MiB, empty", "stores", RESIDENT_MAX, "idle"),
-                        Row.of("Largest member in MiB, after the loads", "stores", RESIDENT_MAX, STEADY_PUTS)));
+                        Row.of("Largest member in MiB, after `txn@256`", "stores", RESIDENT_MAX, "txn@256")));
     }
 
     private static PageTable large() {
@@ -78,7 +79,7 @@ final class PageTables {
                 List.of(
                         Row.of("`put@1000`, per second", "large", PER_SECOND, "put@1000"),
                         Row.of("`get@1000`, per second", "large", PER_SECOND, "get@1000"),
-                        Row.of("Largest member in MiB", "large", RESIDENT_MAX, "get@1000")));
+                        Row.of("Largest member in MiB, after the gets", "large", RESIDENT_MAX, "get@1000")));
     }
 
     private static PageTable zones() {
@@ -138,6 +139,7 @@ final class PageTables {
                 List.of(
                         Row.of("imports: p99 of writes in ms", "overload", P99, "import"),
                         Row.of("imports: p99 of watch events in ms", "overload", EVENT_P99, "import"),
+                        Row.of("imports: failed calls of the service", "overload", FAILED, "import"),
                         Row.of("imports: lost locks", "overload", LOCKS_LOST, "import"),
                         Row.of("imports: its own keys per second", "overload", NEIGHBOR_KEYS, "import"),
                         Row.of("deletes all its keys: longest write in ms", "overload", MAX, "delete")));
@@ -168,11 +170,11 @@ final class PageTables {
     private static PageTable transfers() {
         return new PageTable(
                 "transfers",
-                "Concurrent transfers",
+                "16 concurrent transfers",
                 List.of(OURS, Column.of("Narayana", "narayana"), Column.ratio("Ratio", "ours", "narayana")),
                 List.of(
-                        Row.of("16: per second", "transfers", PER_SECOND, "16"),
-                        Row.of("16: p99 in ms", "transfers", P99, "16")));
+                        Row.of("Per second", "transfers", PER_SECOND, "16"),
+                        Row.of("p99 in ms", "transfers", P99, "16")));
     }
 
     private static PageTable young(int periodSeconds) {

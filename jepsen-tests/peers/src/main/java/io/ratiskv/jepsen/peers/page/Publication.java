@@ -1,6 +1,9 @@
 package io.ratiskv.jepsen.peers.page;
 
+import io.ratiskv.jepsen.peers.report.Metric;
+import io.ratiskv.jepsen.peers.report.Table;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -29,11 +32,30 @@ final class Publication {
 
     Publication(Results results) {
         parts.put("machine", () -> "Commit `" + results.commit().substring(0, 9) + "`: " + results.machine() + ".\n");
+        parts.put("conditions", () -> conditions(results));
         parts.put("overview", () -> Overview.of(results).markdownCells());
         parts.put("plan", () -> new PlanAccuracy(results).table().markdownCells());
         for (PageTable table : PageTables.all(PERIOD_SECONDS)) {
             parts.put(table.name(), () -> table.of(results).markdownCells());
         }
+    }
+
+    /** Summarizes the use of the CPUs over all windows. Those of the first minute do not record the compilers. */
+    private static String conditions(Results results) {
+        List<List<String>> cells = new ArrayList<>(List.of(List.of("Of all windows", "Median", "Maximum")));
+        cells.add(condition(results, "Other programs, % of the machine", Metric.OTHER_CPU));
+        cells.add(condition(results, "Withheld by the hypervisor, % of the machine", Metric.STOLEN_CPU));
+        cells.add(condition(results, "JIT compilers after a warm-up, % of a core", Metric.COMPILER_CPU));
+        return new Table("conditions", cells, 1, List.of(), List.of()).markdownCells();
+    }
+
+    private static List<String> condition(Results results, String title, Metric metric) {
+        List<Double> sorted = results.values().stream()
+                .filter(value -> value.metric().equals(metric.key()))
+                .map(Results.Value::value)
+                .sorted()
+                .toList();
+        return List.of(title, Figure.rounded(sorted.get(sorted.size() / 2), 2), Figure.rounded(sorted.getLast(), 2));
     }
 
     Set<String> names() {

@@ -116,8 +116,8 @@ record Step(String benchmark, String store, int round, List<String> arguments) {
                     "--keys=1000 --warm-up=0 --seconds=1"));
 
     /**
-     * Returns all steps. The stores of a benchmark follow each other, so that a ratio compares the same state of the
-     * machine, and their order rotates from round to round.
+     * Returns all steps. The stores of a benchmark follow each other, so that a ratio compares about the same state of
+     * the machine. If each round has new servers, their order rotates.
      */
     static List<Step> all(boolean quick) {
         List<Step> steps = new ArrayList<>();

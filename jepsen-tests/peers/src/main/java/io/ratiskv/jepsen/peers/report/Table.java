@@ -102,9 +102,10 @@ public record Table(
         if (!unreliable.isEmpty()) {
             lines.add(String.format(
                     Locale.ROOT,
-                    "WARNING: other programs used more than %.0f %% of the CPU time during %d of %d measurements, first"
-                            + " during %s. These results are unreliable.",
+                    "WARNING: other programs used more than %.0f %% of the CPU time, or the hypervisor withheld more"
+                            + " than %.0f %%, during %d of %d measurements, first during %s. These results are unreliable.",
                     OTHER_CPU_MAX,
+                    STOLEN_CPU_MAX,
                     unreliable.size(),
                     samples.size(),
                     unreliable.get(0).name()));
