@@ -209,16 +209,6 @@
                     <groupId>org.springframework.boot</groupId><artifactId>spring-boot</artifactId><version>${spring-boot.version}</version><scope>test</scope>
                     <exclusions><exclusion><groupId>io.micrometer</groupId><artifactId>*</artifactId></exclusion></exclusions>
                 </dependency>
-                <!-- Real rows for the demo's test: countries and time zones. MIT; the data itself is IANA's, public domain. -->
-                <dependency>
-                    <groupId>org.webjars.npm</groupId>
-                    <artifactId>moment-timezone</artifactId>
-                    <version>0.6.6</version>
-                    <scope>test</scope>
-                    <exclusions>
-                        <exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion>
-                    </exclusions>
-                </dependency>
             </dependencies>
         </profile>
     </profiles>

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
-import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
@@ -23,8 +22,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests local clusters with real member processes and real data. */
 final class LocalClusterIT {
-    private static final String ZONES = "/META-INF/resources/webjars/moment-timezone/0.6.0/data/meta/latest.json";
-
     private static final Pattern KEPT_CLASSES = Pattern.compile("-XX:SharedArchiveFile=([^\\x00]+)");
 
     @TempDir
@@ -48,20 +45,10 @@ final class LocalClusterIT {
     @Test
     @Tag("soak")
     void the_demo_on_real_data_loses_nothing_when_the_leader_is_killed() throws Exception {
-        Path data = directory.resolve("latest.json");
-        try (InputStream in = LocalClusterIT.class.getResourceAsStream(ZONES)) {
-            Files.copy(java.util.Objects.requireNonNull(in), data);
-        }
         Path out = directory.resolve("demo.out");
         Path err = directory.resolve("demo.err");
-        Process demo = kvctl.start(
-                List.of(
-                        RealKvctl.ROOT
-                                .resolve("kv-client/examples/time-zones/run")
-                                .toString(),
-                        data.toString()),
-                out,
-                err);
+        Path script = RealKvctl.ROOT.resolve("kv-client/examples/time-zones/run");
+        Process demo = kvctl.start(List.of(script.toString()), out, err);
         assertThat(demo.waitFor(8, java.util.concurrent.TimeUnit.MINUTES)).isTrue();
         assertThat(demo.exitValue()).as(() -> read(out) + read(err)).isZero();
         assertThat(read(out)).contains("247 countries, 418 zones", "No data was lost.");
