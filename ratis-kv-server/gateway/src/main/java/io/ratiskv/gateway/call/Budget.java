@@ -230,7 +230,7 @@ public final class Budget {
         book(claim.call, granted ? claim.units : 0);
         if (wasWaiting) {
             // In a task of its own, which holds no lock.
-            claim.call.context().runOnContext(later -> claim.granted.complete(granted));
+            claim.call.afterPolling(() -> claim.granted.complete(granted));
         }
         return wasWaiting;
     }

@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
@@ -132,6 +133,15 @@ public final class Call implements Executor {
         } else {
             context.runOnContext(ignored -> task.run());
         }
+    }
+
+    /**
+     * Runs the task on the event loop after that has polled its sockets, even if the call has ended. Netty otherwise
+     * runs tasks for up to a second without polling, as long as each leads to another one. Timers wait for the poll.
+     */
+    void afterPolling(Runnable task) {
+        context.runOnContext(
+                later -> context.owner().timer(1, TimeUnit.NANOSECONDS).onSuccess(expired -> task.run()));
     }
 
     /**

@@ -1,14 +1,24 @@
 package io.ratiskv.gateway.call;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
+import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.awaitility.Awaitility.await;
 
 import io.ratiskv.protocol.platform.Futures;
+import io.vertx.core.Context;
+import io.vertx.core.Vertx;
+import io.vertx.core.VertxOptions;
+import io.vertx.core.net.NetServer;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -62,6 +72,40 @@ class BudgetTest {
         inTurns.forEach(this::finish);
 
         assertThat(started.keySet()).containsExactlyElementsOf(inTurns);
+    }
+
+    @Test
+    void an_event_loop_reads_its_sockets_while_reads_take_their_turns() throws Exception {
+        int reads = 200;
+        Vertx vertx = Vertx.vertx(new VertxOptions().setEventLoopPoolSize(1));
+        AtomicInteger served = new AtomicInteger();
+        CompletableFuture<Context> loop = new CompletableFuture<>();
+        CompletableFuture<Integer> servedBeforeInput = new CompletableFuture<>();
+        NetServer server = vertx.createNetServer().connectHandler(accepted -> {
+            accepted.handler(input -> servedBeforeInput.complete(served.get()));
+            loop.complete(Vertx.currentContext());
+        });
+        InetAddress host = InetAddress.getLoopbackAddress();
+        int port = server.listen(0, host.getHostAddress()).await().actualPort();
+        try (Socket socket = new Socket(host, port)) {
+            Context context = loop.get(TIMEOUT.toSeconds(), SECONDS);
+            context.runOnContext(any -> {
+                read(calls.of("ann", "connection", context), "first");
+                for (int i = 0; i < reads; i++) {
+                    var _ = slots.run(
+                            calls.of("ann", "connection", context),
+                            LONG,
+                            () -> CompletableFuture.completedFuture(served.incrementAndGet()));
+                }
+                assertThatNoException()
+                        .isThrownBy(() -> socket.getOutputStream().write(1));
+                started.get("first").complete("done");
+            });
+
+            assertThat(servedBeforeInput.get(TIMEOUT.toSeconds(), SECONDS)).isLessThan(reads);
+        } finally {
+            vertx.close().await();
+        }
     }
 
     @Test

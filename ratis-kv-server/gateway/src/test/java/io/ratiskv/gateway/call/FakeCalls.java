@@ -8,6 +8,7 @@ import io.ratiskv.gateway.users.Users;
 import io.vertx.core.Context;
 import io.vertx.core.Handler;
 import io.vertx.core.MultiMap;
+import io.vertx.core.Timer;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpConnection;
 import io.vertx.core.http.HttpServerRequest;
@@ -34,6 +35,11 @@ public final class FakeCalls {
         if (method.getName().equals("setTimer")) {
             timers.add((Handler<?>) arguments[1]);
             return 1L;
+        } else if (method.getName().equals("timer")) {
+            return fake(Timer.class, (timer, onSuccess, handler) -> {
+                tasks.add((Handler<?>) handler[0]);
+                return timer;
+            });
         }
         return true;
     });
@@ -64,6 +70,11 @@ public final class FakeCalls {
 
     /** @param connection equal for the calls of one connection */
     public Call of(String user, Object connection) {
+        return of(user, connection, context);
+    }
+
+    /** @param loop on which this method runs, in place of the test's thread */
+    Call of(String user, Object connection, Context loop) {
         HttpConnection shared =
                 connections.computeIfAbsent(connection, any -> returning(HttpConnection.class, Map.of()));
         HttpServerResponse response = fake(HttpServerResponse.class, (self, method, arguments) -> {
@@ -88,7 +99,7 @@ public final class FakeCalls {
                                 shared,
                                 "headers",
                                 MultiMap.caseInsensitiveMultiMap())),
-                context,
+                loop,
                 budget,
                 returning(Users.class, Map.of("authenticate", CompletableFuture.completedFuture(caller))));
         call.authenticate().join();
