@@ -12,7 +12,8 @@ import java.util.stream.Stream;
 
 /** Measures a member's heap and threads from outside, with {@code jcmd} and {@code /proc}. */
 public final class MemberHeap {
-    private static final Pattern USED = Pattern.compile("(?:heap|generation|PSYoungGen|ParOldGen) .*?used (\\d+)K");
+    /** The heap, or each of its generations, has a line with a total. */
+    private static final Pattern USED = Pattern.compile(" total .*?used (\\d+)K");
 
     private MemberHeap() {}
 
