@@ -102,6 +102,16 @@ final class MetricsPortTest {
     }
 
     @Test
+    void plan_reports_a_missing_grant_as_a_rejection_if_the_http_port_has_no_metrics() {
+        onClientPort = () -> {
+            throw new PermissionDeniedException("requires 'observe'", null);
+        };
+        onHttpPort = "";
+
+        assertThat(kvctl(PLAN).expect(5).err()).contains("requires 'observe'").doesNotContain("no member serves");
+    }
+
+    @Test
     void the_diagnosis_is_incomplete_if_neither_port_provides_the_metrics() {
         onClientPort = () -> "";
         onHttpPort = "";

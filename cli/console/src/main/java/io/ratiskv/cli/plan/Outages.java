@@ -7,7 +7,10 @@ public final class Outages {
      * connections, a follower starts an election immediately, and clients find the new leader. Measured by
      * {@code bin/peers --workloads=failover}.
      */
-    private static final double TAKE_OVER_SECONDS = 0.5;
+    private static final double TAKE_OVER_SECONDS = 0.6;
+
+    /** What the same benchmark measures beyond the election timeout and the above, if no connection is closed. */
+    private static final double SILENT_TAKE_OVER_SECONDS = 0.6;
 
     /** {@code raft.election-timeout-min} and {@code raft.election-timeout-max}. */
     private static final double SILENCE_SECONDS_MIN = 1;
@@ -30,20 +33,19 @@ public final class Outages {
         return cluster.members() > 2;
     }
 
-    /** Returns the time without a leader when its process crashes but its host stays up. */
+    /** Returns the time without writes when the leader's process crashes but its host stays up. */
     public double processSeconds() {
         return survivesOne() ? election : Double.POSITIVE_INFINITY;
     }
 
     /**
-     * Returns the time without a leader when it stops responding, using the expected minimum of the followers' random
+     * Returns the time without writes when the leader stops responding, using the expected minimum of the followers' random
      * timeouts.
      */
     public double silenceSeconds() {
         double followers = cluster.members() - 1;
-        return survivesOne()
-                ? SILENCE_SECONDS_MIN + (SILENCE_SECONDS_MAX - SILENCE_SECONDS_MIN) / (followers + 1) + election
-                : Double.POSITIVE_INFINITY;
+        double timeout = SILENCE_SECONDS_MIN + (SILENCE_SECONDS_MAX - SILENCE_SECONDS_MIN) / (followers + 1);
+        return processSeconds() + timeout + SILENT_TAKE_OVER_SECONDS;
     }
 
     /**

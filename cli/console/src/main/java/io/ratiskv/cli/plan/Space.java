@@ -2,6 +2,7 @@ package io.ratiskv.cli.plan;
 
 import io.ratiskv.protocol.memory.MemoryPlan;
 import java.util.Optional;
+import java.util.OptionalDouble;
 import java.util.function.Predicate;
 
 /**
@@ -11,7 +12,8 @@ import java.util.function.Predicate;
  * @param memoryBytes container memory, including the heap
  * @param allKeysBytes the container memory with which the key cache holds all keys; 0 for a large store
  * @param liveBytes size of the current keys
- * @param historyBytes size of the history that an hour of writes creates
+ * @param historyBytes size of the history that an hour of writes creates, as far as the quota has room for it
+ * @param shortHistorySeconds present if the quota has room for only this much of that hour
  * @param diskBytes size of the data directory
  * @param large present if the keys need more than the default quota
  */
@@ -21,6 +23,7 @@ public record Space(
         long allKeysBytes,
         long liveBytes,
         long historyBytes,
+        OptionalDouble shortHistorySeconds,
         long diskBytes,
         Optional<LargeStore> large) {
     private static final long GIB = 1L << 30;
@@ -52,7 +55,8 @@ public record Space(
         boolean isLarge = live > QUOTA_BYTES / 4 * 3;
         // A quota for a large store allows for as much history as keys. Beyond that, history is compacted early.
         long historyMax = isLarge ? live : QUOTA_BYTES - live;
-        long history = Math.min(historyMax, (long) (load.writesPerSecond() * HISTORY_SECONDS * change));
+        long hour = (long) (load.writesPerSecond() * HISTORY_SECONDS * change);
+        long history = Math.min(historyMax, hour);
         long store = live + history;
         Optional<LargeStore> large = isLarge ? Optional.of(LargeStore.of(data, (double) store)) : Optional.empty();
         MemoryPlan.Demands demands = large.map(LargeStore::demands).orElse(MemoryPlan.Demands.DEFAULTS);
@@ -64,6 +68,7 @@ public record Space(
                 isLarge ? 0 : smallestMemory(demands, plan -> plan.keyCacheBytes() >= data.cachedBytes()),
                 live,
                 history,
+                history < hour ? OptionalDouble.of(HISTORY_SECONDS * history / hour) : OptionalDouble.empty(),
                 Math.min(large.map(LargeStore::quotaBytes).orElse(store) / 2, (Long.MAX_VALUE - GIB) / 5) * 5 + GIB,
                 large);
     }

@@ -131,10 +131,10 @@ class FormulasTest {
     }
 
     @Test
-    void failover_from_an_unresponsive_leader_adds_the_shortest_election_timeout_to_that_of_a_crash() {
+    void failover_from_an_unresponsive_leader_adds_the_shortest_election_timeout_and_a_constant_to_that_of_a_crash() {
         // Two of 1 to 2 s, uniformly: 1 1/3 s in the mean.
         assertThat(outages(3, 1).silenceSeconds() - outages(3, 1).processSeconds())
-                .isCloseTo(4 / 3.0, within(1e-9));
+                .isCloseTo(4 / 3.0 + 0.6, within(1e-9));
         assertThat(outages(2, 1).survivesOne()).isFalse();
     }
 

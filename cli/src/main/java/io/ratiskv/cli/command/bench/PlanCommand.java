@@ -127,6 +127,9 @@ public final class PlanCommand extends SessionCommand {
             }
         }
         if (silent.size() == addresses.size()) {
+            scraper.denial().ifPresent(denied -> {
+                throw denied;
+            });
             throw new UnavailableException(
                     "no member serves metrics at " + String.join(", ", silent)
                             + (scraper.usesHttp()

@@ -107,6 +107,11 @@ final class PlanReport {
                 "disk of a member",
                 Units.bytes(space.diskBytes()),
                 Units.bytes(space.liveBytes()) + " of keys, " + Units.bytes(space.historyBytes()) + " of history");
+        space.shortHistorySeconds()
+                .ifPresent(seconds -> row(
+                        "history",
+                        "less than " + minutes(seconds),
+                        "storage.quota-bytes has no room for an hour; undo and watches need it"));
         space.large().ifPresent(large -> large(large, space.liveBytes() + space.historyBytes()));
     }
 
@@ -135,7 +140,7 @@ final class PlanReport {
 
     private void outages(Outages outages) {
         if (outages.survivesOne()) {
-            row("leader's process ends", seconds(outages.processSeconds()), "until a new leader is elected");
+            row("leader's process ends", seconds(outages.processSeconds()), "until writes succeed again");
             row("leader's host is silent", seconds(outages.silenceSeconds()), "followers first wait 1 to 2 s");
         } else {
             row("leader is lost", "no writes", "until it returns, because there is no majority without it");
@@ -163,7 +168,7 @@ final class PlanReport {
             case PROCESSORS -> "limited by the CPUs of the leader's machine";
             case CONNECTIONS -> "limited by the leader's 2 network threads";
             case APPLYING -> "limited by the thread that applies writes";
-            case NETWORK -> "limited by network latency, with at most 4 log entries in flight";
+            case NETWORK -> "limited by network latency, with at most 16 log entries in flight";
             case DISK_READS -> "limited by the disk's read latency, with 32 reads at a time";
             case DISKS -> "limited by fsync latency, with at most 4 log entries in flight";
         };
@@ -226,6 +231,7 @@ final class PlanReport {
         row.number("heapBytes", space.heapBytes())
                 .number("memoryBytes", space.memoryBytes())
                 .number("diskBytes", space.diskBytes());
+        space.shortHistorySeconds().ifPresent(seconds -> number(row, "historySecondsMax", seconds));
         space.large().ifPresent(large -> {
             row.number("quotaBytes", large.quotaBytes()).number("blockCacheBytes", large.blockCacheBytes());
             number(row, "newMemberSeconds", large.fillSeconds());

@@ -8,6 +8,7 @@ import io.ratiskv.cli.session.Access;
 import io.ratiskv.client.KvClient;
 import io.ratiskv.client.KvException;
 import io.ratiskv.client.MemberFigures;
+import io.ratiskv.client.PermissionDeniedException;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -27,6 +28,7 @@ public final class MemberScraper {
     private final MemberPages pages;
     private final boolean usesClientPort;
     private final boolean usesHttp;
+    private volatile Optional<PermissionDeniedException> denial = Optional.empty();
 
     public MemberScraper(KvClient db, Access access, HttpOptions http, Duration timeout) throws IOException {
         this.db = db;
@@ -38,6 +40,11 @@ public final class MemberScraper {
 
     public boolean usesHttp() {
         return usesHttp;
+    }
+
+    /** Returns the last refusal of a member to give this user its metrics on the client port. */
+    public Optional<PermissionDeniedException> denial() {
+        return denial;
     }
 
     /** Returns the HTTP address of each member, in the same order, or its client address if HTTP is not used. */
@@ -91,6 +98,9 @@ public final class MemberScraper {
         try {
             return Optional.of(db.admin().figures(view.endpoint()))
                     .filter(figures -> !usesHttp || !figures.metrics().isEmpty());
+        } catch (PermissionDeniedException denied) {
+            denial = Optional.of(denied);
+            return Optional.empty();
         } catch (KvException unavailable) {
             return Optional.empty();
         }

@@ -19,14 +19,14 @@ final class Overview {
         String etcd = results.etcd();
         Row single = perSecond("puts per second, one at a time", "stores", "put@1");
         Row atomic = perSecond("atomic writes of 8 keys per second, 256 in flight", "stores", "txn@256");
-        Row memory = Row.of("resident memory of a member after these writes", "stores", RESIDENT_MAX, "txn@256");
         List<Ratio> ratios = List.of(
                 new Ratio(single, etcd, "etcd"),
                 new Ratio(perSecond("puts per second, 1,000 in flight", "stores", "put@1000"), etcd, "etcd"),
                 new Ratio(
                         perSecond("linearizable gets per second, 1,000 in flight", "stores", "get@1000"), etcd, "etcd"),
                 new Ratio(atomic, etcd, "etcd"),
-                new Ratio(memory, etcd, "etcd"),
+                new Ratio(memory("resident memory of a member after the puts", "put@1000"), etcd, "etcd"),
+                new Ratio(memory("resident memory of a member after the atomic writes", "txn@256"), etcd, "etcd"),
                 new Ratio(perSecond("puts per second, store larger than memory", "large", "put@1000"), etcd, "etcd"),
                 new Ratio(perSecond("gets per second, store larger than memory", "large", "get@1000"), etcd, "etcd"),
                 new Ratio(single, "ZooKeeper", "zookeeper"),
@@ -44,6 +44,10 @@ final class Overview {
             cells.add(List.of(ratio.row().title(), ratio.peer(), figure.format(2)));
         }
         return new Table("overview", cells, 2, List.of(), List.of());
+    }
+
+    private static Row memory(String title, String workload) {
+        return Row.of(title, "stores", RESIDENT_MAX, workload);
     }
 
     private static Row perSecond(String title, String benchmark, String... labels) {

@@ -68,6 +68,7 @@ final class PageTables {
                         Row.of("3,000 puts a second: p50 in ms", "stores", P50, STEADY_PUTS),
                         Row.of("3,000 puts a second: p99.9 in ms", "stores", P999, STEADY_PUTS),
                         Row.of("Largest member in MiB, empty", "stores", RESIDENT_MAX, "idle"),
+                        Row.of("Largest member in MiB, after `put@1000`", "stores", RESIDENT_MAX, "put@1000"),
                         Row.of("Largest member in MiB, after `txn@256`", "stores", RESIDENT_MAX, "txn@256")));
     }
 

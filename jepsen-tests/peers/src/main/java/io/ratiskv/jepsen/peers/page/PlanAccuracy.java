@@ -7,6 +7,7 @@ import io.ratiskv.cli.plan.Costs;
 import io.ratiskv.cli.plan.Expected;
 import io.ratiskv.cli.plan.Load;
 import io.ratiskv.cli.plan.LogNormal;
+import io.ratiskv.cli.plan.Outages;
 import io.ratiskv.cli.plan.Plan;
 import io.ratiskv.cli.plan.Situation;
 import io.ratiskv.jepsen.peers.harness.ClusterSize;
@@ -65,6 +66,25 @@ final class PlanAccuracy {
 
     List<Comparison> tailLatency() {
         return compare(Metric.P99, Expected::p99Millis);
+    }
+
+    List<Comparison> failovers() {
+        Outages outages = plan(SETUPS.getFirst(), 0, 0).outages();
+        return List.of(
+                failover("killed", "failover", outages.processSeconds()),
+                failover("frozen", "failover:frozen", outages.silenceSeconds()),
+                failover("cut off from the members", "failover:isolated", outages.silenceSeconds()));
+    }
+
+    private Comparison failover(String name, String label, double predicted) {
+        return new Comparison(name, results.figure("failover", List.of("ours", label), Metric.GAP), predicted);
+    }
+
+    Table failoverTable() {
+        List<List<String>> cells = new ArrayList<>();
+        cells.add(List.of("the leader is", "pause of busy clients in s", "error"));
+        failovers().forEach(row -> cells.add(List.of(row.name(), row.measured().format(3), percent(row.error()))));
+        return new Table("plan-failover", cells, 1, List.of(), List.of());
     }
 
     /** Returns a row for each workload. */

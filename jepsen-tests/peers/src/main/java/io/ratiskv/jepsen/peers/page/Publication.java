@@ -35,6 +35,8 @@ final class Publication {
         parts.put("conditions", () -> conditions(results));
         parts.put("overview", () -> Overview.of(results).markdownCells());
         parts.put("plan", () -> new PlanAccuracy(results).table().markdownCells());
+        parts.put(
+                "plan-failover", () -> new PlanAccuracy(results).failoverTable().markdownCells());
         for (PageTable table : PageTables.all(PERIOD_SECONDS)) {
             parts.put(table.name(), () -> table.of(results).markdownCells());
         }

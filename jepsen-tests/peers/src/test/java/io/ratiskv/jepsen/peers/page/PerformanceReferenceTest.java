@@ -81,14 +81,15 @@ class PerformanceReferenceTest {
     }
 
     @Test
-    void every_rate_and_median_has_three_rounds_and_no_window_was_disturbed() {
+    void every_rate_median_and_pause_has_three_rounds_and_no_window_was_disturbed() {
         assertThat(results.values())
-                .filteredOn(value -> value.metric().equals(Metric.PER_SECOND.key())
-                        || value.metric().equals(Metric.P50.key()))
+                .filteredOn(value -> List.of(Metric.PER_SECOND, Metric.P50, Metric.GAP, Metric.IDLE_GAP)
+                        .contains(metricOf(value)))
                 .isNotEmpty()
                 .allSatisfy(value -> assertThat(results.figure(value.benchmark(), value.labels(), metricOf(value))
                                 .byRound())
                         .containsOnlyKeys(1, 2, 3));
+        assertThat(results.values()).allMatch(value -> value.value() >= 0);
         assertThat(results.values()).noneMatch(value -> metricOf(value).showsDisturbance(value.value()));
     }
 
@@ -99,6 +100,13 @@ class PerformanceReferenceTest {
     @Test
     void the_constants_of_the_plan_name_the_processor_of_the_results() {
         assertThat(results.machine()).contains(", " + Costs.PROCESSOR + ",");
+    }
+
+    @Test
+    void the_plan_predicts_failovers_within_a_sixth() {
+        assertThat(new PlanAccuracy(results).failovers())
+                .isNotEmpty()
+                .allSatisfy(each -> assertThat(each.error()).as(each.name()).isBetween(-1 / 6.0, 1 / 6.0));
     }
 
     @Test
