@@ -121,16 +121,21 @@ public final class ProbeMain {
         }
     }
 
+    /** The first call declares the queue. Like any first call of a new process, it can miss its deadline. */
     private void consume(KvClient db) throws InterruptedException {
         String queue = name.replace('/', '-');
         Map<String, CountDownLatch> awaited = new ConcurrentHashMap<>();
-        db.queues().declare(QueueSpec.of(queue));
-        db.queues()
-                .consume(
-                        Consume.from(queue),
-                        (message, tx) -> Optional.ofNullable(awaited.remove(message.bodyText()))
-                                .ifPresent(CountDownLatch::countDown));
+        AtomicBoolean consuming = new AtomicBoolean();
         repeat(REGULAR, () -> {
+            if (!consuming.get()) {
+                db.queues().declare(QueueSpec.of(queue));
+                db.queues()
+                        .consume(
+                                Consume.from(queue),
+                                (message, tx) -> Optional.ofNullable(awaited.remove(message.bodyText()))
+                                        .ifPresent(CountDownLatch::countDown));
+                consuming.set(true);
+            }
             String body = UUID.randomUUID().toString();
             CountDownLatch delivered = new CountDownLatch(1);
             awaited.put(body, delivered);
