@@ -240,7 +240,7 @@ public final class ClusterSpec {
 
     /** Gives each member its own share of the processors, instead of one for all members and this JVM. */
     public ClusterSpec ownSessions() {
-        environment = ProcessEnvironment.OWN_SESSION;
+        environment = ProcessEnvironment.inOwnSession();
         return this;
     }
 

@@ -17,12 +17,14 @@ record ProcessEnvironment(List<String> prefix, Map<String, String> environment) 
     /** The environment of this JVM, unchanged. */
     static final ProcessEnvironment HERE = new ProcessEnvironment(List.of(), Map.of());
 
-    /** In a session of its own, to which Linux gives a share of the processors, as it does to each database session. */
-    static final ProcessEnvironment OWN_SESSION = new ProcessEnvironment(Platform.CURRENT.detach(), Map.of());
-
     ProcessEnvironment {
         prefix = List.copyOf(prefix);
         environment = Map.copyOf(environment);
+    }
+
+    /** In a session of its own, to which Linux gives a share of the processors, as it does to each database session. */
+    static ProcessEnvironment inOwnSession() {
+        return new ProcessEnvironment(Platform.CURRENT.detach(), Map.of());
     }
 
     /** In a network namespace. */

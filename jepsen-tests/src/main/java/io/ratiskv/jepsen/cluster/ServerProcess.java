@@ -68,7 +68,7 @@ public final class ServerProcess implements AutoCloseable {
 
     /** Returns a process that gets its own share of the processors. */
     public static ServerProcess inOwnSession(String name, Path directory) {
-        return new ServerProcess(name, directory, ProcessEnvironment.OWN_SESSION);
+        return new ServerProcess(name, directory, ProcessEnvironment.inOwnSession());
     }
 
     /** Ends what a run that was itself killed has left running in this directory. */
