@@ -45,6 +45,8 @@ public final class GatewayMain {
     private GatewayMain() {}
 
     public static void main(String[] words) {
+        // The shortest that Netty accepts. An event loop that watches keep busy polls its sockets only this often.
+        System.getProperties().putIfAbsent("io.netty.eventLoop.maxTaskProcessingQuantumMs", "100");
         List<String> arguments = List.of(words);
         Optional<String> information = information(arguments);
         if (information.isPresent()) {

@@ -137,7 +137,7 @@ public final class Call implements Executor {
 
     /**
      * Runs the task on the event loop after that has polled its sockets, even if the call has ended. Netty otherwise
-     * runs tasks for up to a second without polling, as long as each leads to another one. Timers wait for the poll.
+     * runs tasks for a whole quantum without polling, as long as each leads to another one. Timers wait for the poll.
      */
     void afterPolling(Runnable task) {
         context.runOnContext(
