@@ -19,11 +19,8 @@ public final class Observation {
     /** Size of a write in a log entry, excluding its key and value. */
     private static final int WRITE_OVERHEAD_BYTES = 27;
 
-    /** Below this CPU usage, background work would be mistaken for the cost of operations. */
+    /** Below this CPU usage, measured or predicted, background work would be mistaken for the cost of operations. */
     private static final double BUSY_CORES_MIN = 0.1;
-
-    /** A load that needs less of the reference processor does not explain that usage, but a JIT compiler would. */
-    private static final double EXPECTED_CORES_MIN = BUSY_CORES_MIN / 4;
 
     private static final double MILLIS = 1_000;
     private static final String ROUND_TRIP = "ratis_appender_round_trip_seconds";
@@ -143,6 +140,6 @@ public final class Observation {
                 cluster.machines().cores(), 1, false, cluster.machines().diskReadMillis());
         Cluster apart = new Cluster(cluster.syncs(), cluster.roundTripsMillis(), own);
         double expected = new Plan(new Situation(apart, load, Costs.REFERENCE)).busyCores();
-        return busy < BUSY_CORES_MIN || expected < EXPECTED_CORES_MIN ? Costs.REFERENCE : Costs.times(busy / expected);
+        return Math.min(busy, expected) < BUSY_CORES_MIN ? Costs.REFERENCE : Costs.times(busy / expected);
     }
 }

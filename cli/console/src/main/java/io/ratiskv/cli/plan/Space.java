@@ -13,7 +13,7 @@ import java.util.function.Predicate;
  * @param allKeysBytes the container memory with which the key cache holds all keys; 0 for a large store
  * @param liveBytes size of the current keys
  * @param historyBytes size of the history that an hour of writes creates, as far as the quota has room for it
- * @param shortHistorySeconds present if the quota has room for only this much of that hour
+ * @param shortHistorySeconds present if the quota has room for at most this much of that hour
  * @param diskBytes size of the data directory
  * @param large present if the keys need more than the default quota
  */
@@ -44,7 +44,7 @@ public record Space(
     /** {@code compaction.retain-time}. */
     private static final double HISTORY_SECONDS = 3_600;
 
-    /** {@code storage.quota-bytes}: close to it, history is compacted early. */
+    /** {@code storage.quota-bytes}: from 7/8 of it, history is compacted early. */
     private static final long QUOTA_BYTES = 8 * GIB;
 
     static Space of(Cluster cluster, Load load) {
@@ -59,6 +59,8 @@ public record Space(
         long history = Math.min(historyMax, hour);
         long store = live + history;
         Optional<LargeStore> large = isLarge ? Optional.of(LargeStore.of(data, (double) store)) : Optional.empty();
+        long quota = large.map(LargeStore::quotaBytes).orElse(QUOTA_BYTES);
+        long room = quota / 8 * 7 - live;
         MemoryPlan.Demands demands = large.map(LargeStore::demands).orElse(MemoryPlan.Demands.DEFAULTS);
         long memory = smallestMemory(demands, plan -> plan.missingBytes() == 0);
         // The disk holds the store, the files that snapshots retain, a snapshot from the leader, and the log.
@@ -68,7 +70,7 @@ public record Space(
                 isLarge ? 0 : smallestMemory(demands, plan -> plan.keyCacheBytes() >= data.cachedBytes()),
                 live,
                 history,
-                history < hour ? OptionalDouble.of(HISTORY_SECONDS * history / hour) : OptionalDouble.empty(),
+                room < hour ? OptionalDouble.of(HISTORY_SECONDS * room / hour) : OptionalDouble.empty(),
                 Math.min(large.map(LargeStore::quotaBytes).orElse(store) / 2, (Long.MAX_VALUE - GIB) / 5) * 5 + GIB,
                 large);
     }

@@ -83,7 +83,7 @@ class ObservationTest {
 
     @Test
     void the_cpu_time_of_a_leader_with_little_load_is_not_attributed_to_its_operations() {
-        String compiling = "ratiskv_propose_entry_writes_sum 300\nprocess_cpu_time_ns_total 5e9\n";
+        String compiling = "ratiskv_propose_entry_writes_sum 600\nprocess_cpu_time_ns_total 5e9\n";
 
         Situation seen =
                 Observation.of(List.of(member("n1", "a", LEADER, compiling))).orElseThrow();

@@ -158,6 +158,18 @@ class FormulasTest {
     }
 
     @Test
+    void the_history_is_short_if_an_hour_of_it_would_fill_seven_eighths_of_the_quota() {
+        Load.Data data = new Load.Data(0, 16, 256);
+        double writesMax = (7L << 30) / (3_600.0 * 348);
+        Cluster cluster = Situation.USUAL.cluster();
+
+        assertThat(Space.of(cluster, new Load(0.99 * writesMax, 0, 0, 0, data)).shortHistorySeconds())
+                .isEmpty();
+        assertThat(Space.of(cluster, new Load(1.125 * writesMax, 0, 0, 0, data)).shortHistorySeconds())
+                .hasValueCloseTo(3_200.0, within(1.0));
+    }
+
+    @Test
     void the_disk_estimate_includes_live_keys_an_hour_of_history_and_overhead() {
         Load load = new Load(100, 0, 0, 0, new Load.Data(1_000_000, 16, 256));
         Space space = new Plan(new Situation(Situation.USUAL.cluster(), load, Costs.REFERENCE)).space();
