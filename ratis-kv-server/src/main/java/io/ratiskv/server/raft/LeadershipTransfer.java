@@ -9,6 +9,7 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -104,7 +105,10 @@ public final class LeadershipTransfer {
         long deadline = System.nanoTime() + ATTEMPTS_WITHIN.toNanos();
         if (transferring.tryLock(ATTEMPTS_WITHIN.toNanos(), TimeUnit.NANOSECONDS)) {
             try {
-                for (RaftPeerId successor : candidates(isEligible)) {
+                Set<RaftPeerId> first = bestWithoutLastEntries();
+                for (RaftPeerId successor : candidates(isEligible).stream()
+                        .sorted(Comparator.comparing(id -> !first.contains(id)))
+                        .toList()) {
                     if (System.nanoTime() - deadline < 0 && takesOver(successor, attempt)) {
                         return true;
                     }
@@ -117,8 +121,7 @@ public final class LeadershipTransfer {
     }
 
     private boolean takesOver(RaftPeerId successor, Duration attempt) throws InterruptedException {
-        if (isBestWithoutLastEntries(successor)) {
-
+        if (bestWithoutLastEntries().contains(successor)) {
             TermIndex applied = machine.getLastAppliedTermIndex();
             return startsElection(successor, new LogPosition(applied.getTerm(), applied.getIndex()));
         }
@@ -137,14 +140,19 @@ public final class LeadershipTransfer {
 
     /**
      * If a majority gets heartbeats but no entries, as when a network drops large packets, no transfer can complete.
-     * That majority can elect its member with the longest log without this leader's vote.
+     * That majority can elect one of its members with the longest log without this leader's vote. They are asked first,
+     * because a follower that still acknowledges entries on a narrow link has found its own link to be no better.
      */
-    private boolean isBestWithoutLastEntries(RaftPeerId successor) {
+    private Set<RaftPeerId> bestWithoutLastEntries() {
         List<RaftPeerId> responsive = candidates(memberId -> true);
         Map<RaftPeerId, Long> cutOff = stored(to ->
                 responsive.contains(to.getFollowerId()) && to.entriesSilence().toMillis() > silenceMillis);
-        return cutOff.size() > division.getRaftConf().getCurrentPeers().size() / 2
-                && Collections.max(cutOff.values()).equals(cutOff.get(successor));
+        if (cutOff.size() <= division.getRaftConf().getCurrentPeers().size() / 2) {
+            return Set.of();
+        }
+        long longest = Collections.max(cutOff.values());
+        cutOff.values().removeIf(last -> last < longest);
+        return cutOff.keySet();
     }
 
     /** The last entry that each of these followers has acknowledged. */

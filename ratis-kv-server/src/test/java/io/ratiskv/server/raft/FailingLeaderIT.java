@@ -239,13 +239,51 @@ class FailingLeaderIT {
         }
     }
 
+    /** The follower that still gets entries may share the leader's narrow link. */
+    @Test
+    void the_successor_is_one_of_the_majority_that_gets_no_entries() throws Exception {
+        EntryLoss loss = new EntryLoss();
+        try (LocalGroup group = new LocalGroup(root, 5)) {
+            group.toleratePauses();
+            for (String id : List.of("n1", "n2", "n3", "n4", "n5")) {
+                group.give(id, loss);
+                group.start(id);
+            }
+            try {
+                group.put("before", 1);
+                group.awaitAllApplied();
+                String first = group.leader();
+                RatisMember leader = group.member(first);
+                loss.spared = first.equals("n2") ? "n3" : "n2";
+                loss.sender = first;
+                var _ = group.propose("lost", 1);
+                Duration silence =
+                        Duration.ofMillis(leader.division().properties().minRpcTimeoutMs());
+                await().until(() -> ((KvStateMachine) leader.division().getStateMachine())
+                                .appenders().stream()
+                                        .filter(to -> to.entriesSilence().compareTo(silence) > 0)
+                                        .count()
+                        == 3);
+
+                await().until(() -> leader.handOver().toAnother());
+
+                String successor = await().until(group::leader, id -> !id.equals(first));
+                assertThat(successor).isNotEqualTo(loss.spared);
+            } finally {
+                loss.ended.complete(null);
+            }
+        }
+    }
+
     /** Blocks a direct connection at the first entry of one sender, and drops its entries on gRPC. */
     private static final class EntryLoss implements RaftParts {
         final CompletableFuture<Void> ended = new CompletableFuture<>();
         volatile String sender = "";
+        volatile String spared = "";
 
         private boolean affects(RaftRpcRequestProto request) {
-            return request.getRequestorId().toStringUtf8().equals(sender);
+            return request.getRequestorId().toStringUtf8().equals(sender)
+                    && !request.getReplyId().toStringUtf8().equals(spared);
         }
 
         @Override
