@@ -32,6 +32,7 @@ import org.junit.jupiter.api.Test;
 class InterruptedFillIT {
     private static final long MIB = 1 << 20;
     private static final long STORE_BYTES = Long.getLong("fill.mib", 64) * MIB;
+    private static final long MESSAGE_BYTES_MAX = 4 * MIB;
     private static final int VALUE_BYTES = 32 * 1024;
     private static final long LINK_BYTES_PER_SECOND = 6 * MIB;
     private static final long SLOW_LINK_BYTES_PER_SECOND = 400 * 1024;
@@ -104,7 +105,15 @@ class InterruptedFillIT {
         cluster.awaitServing(filled, TIMEOUT);
         cluster.awaitSameState(TIMEOUT);
 
-        assertThat(link.bytes()).isBetween(missed, missed * 12 / 10);
+        // The leader reopens its connection to a member that has returned and is still silent. If the first response
+        // arrives just then, it cancels a stream that works, and sends the message in flight again.
+        long cancelled = filled.process()
+                .log()
+                .lines()
+                .filter(line -> line.contains("APPEND_ENTRIES onError") && line.contains("CANCELLED"))
+                .count();
+        assertThat(cancelled).isLessThanOrEqualTo(1);
+        assertThat(link.bytes()).isBetween(missed, missed * 12 / 10 + cancelled * MESSAGE_BYTES_MAX);
     }
 
     @Test
