@@ -1,5 +1,6 @@
 package io.ratiskv.jepsen.cluster;
 
+import static io.ratiskv.testing.Timeouts.TIMEOUT;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -49,6 +50,7 @@ class MemberHeapTest {
                         Holder.class.getName())
                 .redirectErrorStream(true)
                 .start();
+        assertThat(jvm.onExit()).succeedsWithin(TIMEOUT).returns(0, Process::exitValue);
         String heapInfo = new String(jvm.getInputStream().readAllBytes(), UTF_8);
 
         assertThat(MemberHeap.used(heapInfo)).as(heapInfo).isBetween(2L * KEPT_BYTES, 3L * KEPT_BYTES);

@@ -39,8 +39,8 @@ public final class Outages {
     }
 
     /**
-     * Returns the time without writes when the leader stops responding, using the expected minimum of the followers' random
-     * timeouts.
+     * Returns the time without writes when the leader stops responding, using the expected minimum of the followers'
+     * random timeouts.
      */
     public double silenceSeconds() {
         double followers = cluster.members() - 1;
