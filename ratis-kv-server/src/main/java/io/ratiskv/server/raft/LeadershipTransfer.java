@@ -5,6 +5,7 @@ import io.ratiskv.server.consensus.LogStatus;
 import io.ratiskv.server.consensus.MemberId;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
@@ -105,19 +106,32 @@ public final class LeadershipTransfer {
         long deadline = System.nanoTime() + ATTEMPTS_WITHIN.toNanos();
         if (transferring.tryLock(ATTEMPTS_WITHIN.toNanos(), TimeUnit.NANOSECONDS)) {
             try {
-                Set<RaftPeerId> first = bestWithoutLastEntries();
-                for (RaftPeerId successor : candidates(isEligible).stream()
-                        .sorted(Comparator.comparing(id -> !first.contains(id)))
-                        .toList()) {
-                    if (System.nanoTime() - deadline < 0 && takesOver(successor, attempt)) {
-                        return true;
-                    }
+                List<RaftPeerId> others = new ArrayList<>(candidates(isEligible));
+                List<RaftPeerId> first = others.stream()
+                        .filter(bestWithoutLastEntries()::contains)
+                        .toList();
+                others.removeAll(first);
+                // A request to a member that is cut off may hang, so the others have their own time.
+                long nanos = deadline - System.nanoTime();
+                if (anyTakesOver(first, nanos, attempt) || anyTakesOver(others, nanos, attempt)) {
+                    return true;
                 }
             } finally {
                 transferring.unlock();
             }
         }
         return !division.getInfo().isLeader();
+    }
+
+    private boolean anyTakesOver(List<RaftPeerId> successors, long withinNanos, Duration attempt)
+            throws InterruptedException {
+        long deadline = System.nanoTime() + withinNanos;
+        for (RaftPeerId successor : successors) {
+            if (System.nanoTime() - deadline < 0 && takesOver(successor, attempt)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private boolean takesOver(RaftPeerId successor, Duration attempt) throws InterruptedException {
@@ -141,7 +155,7 @@ public final class LeadershipTransfer {
     /**
      * If a majority gets heartbeats but no entries, as when a network drops large packets, no transfer can complete.
      * That majority can elect one of its members with the longest log without this leader's vote. They are asked first,
-     * because a follower that still acknowledges entries on a narrow link has found its own link to be no better.
+     * because a follower that still acknowledges entries on a narrow link may have a link that is little better.
      */
     private Set<RaftPeerId> bestWithoutLastEntries() {
         List<RaftPeerId> responsive = candidates(memberId -> true);

@@ -23,6 +23,7 @@ import java.util.stream.Stream;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.thirdparty.io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
@@ -32,6 +33,8 @@ import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
 import org.apache.ratis.util.TimeDuration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests, over real Ratis, the ways in which a leader gives way. */
 class FailingLeaderIT {
@@ -240,9 +243,12 @@ class FailingLeaderIT {
     }
 
     /** The follower that still gets entries may share the leader's narrow link. */
-    @Test
-    void the_successor_is_one_of_the_majority_that_gets_no_entries() throws Exception {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void the_successor_is_one_of_the_majority_that_gets_no_entries_unless_requests_to_it_hang(boolean requestsHang)
+            throws Exception {
         EntryLoss loss = new EntryLoss();
+        loss.blocksElectionRequests = requestsHang;
         try (LocalGroup group = new LocalGroup(root, 5)) {
             group.toleratePauses();
             for (String id : List.of("n1", "n2", "n3", "n4", "n5")) {
@@ -268,7 +274,9 @@ class FailingLeaderIT {
                 await().until(() -> leader.handOver().toAnother());
 
                 String successor = await().until(group::leader, id -> !id.equals(first));
-                assertThat(successor).isNotEqualTo(loss.spared);
+                assertThat(successor.equals(loss.spared))
+                        .as("the successor is %s", successor)
+                        .isEqualTo(requestsHang);
             } finally {
                 loss.ended.complete(null);
             }
@@ -280,6 +288,7 @@ class FailingLeaderIT {
         final CompletableFuture<Void> ended = new CompletableFuture<>();
         volatile String sender = "";
         volatile String spared = "";
+        volatile boolean blocksElectionRequests;
 
         private boolean affects(RaftRpcRequestProto request) {
             return request.getRequestorId().toStringUtf8().equals(sender)
@@ -303,6 +312,11 @@ class FailingLeaderIT {
                     return new SimpleForwardingServerCallListener<>(next.startCall(call, headers)) {
                         @Override
                         public void onMessage(Q request) {
+                            if (blocksElectionRequests
+                                    && request instanceof StartLeaderElectionRequestProto election
+                                    && affects(election.getServerRequest())) {
+                                ended.join();
+                            }
                             if (!(request instanceof AppendEntriesRequestProto append
                                     && append.getEntriesCount() > 0
                                     && affects(append.getServerRequest()))) {
