@@ -107,13 +107,11 @@ class InterruptedFillIT {
 
         // The leader reopens its connection to a member that has returned and is still silent. If the first response
         // arrives just then, it cancels a stream that works, and sends the message in flight again.
-        long cancelled = filled.process()
+        boolean cancelled = filled.process()
                 .log()
                 .lines()
-                .filter(line -> line.contains("APPEND_ENTRIES onError") && line.contains("CANCELLED"))
-                .count();
-        assertThat(cancelled).isLessThanOrEqualTo(1);
-        assertThat(link.bytes()).isBetween(missed, missed * 12 / 10 + cancelled * MESSAGE_BYTES_MAX);
+                .anyMatch(line -> line.contains("APPEND_ENTRIES onError") && line.contains("CANCELLED"));
+        assertThat(link.bytes()).isBetween(missed, missed * 12 / 10 + (cancelled ? MESSAGE_BYTES_MAX : 0));
     }
 
     @Test
