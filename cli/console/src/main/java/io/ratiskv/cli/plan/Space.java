@@ -69,7 +69,7 @@ public record Space(
                 memory + watchers * (WATCHER_HEAP_BYTES + WATCHER_BYTES),
                 isLarge ? 0 : smallestMemory(demands, plan -> plan.keyCacheBytes() >= data.cachedBytes()),
                 live,
-                history,
+                Math.min(room, history),
                 room < hour ? OptionalDouble.of(HISTORY_SECONDS * room / hour) : OptionalDouble.empty(),
                 Math.min(large.map(LargeStore::quotaBytes).orElse(store) / 2, (Long.MAX_VALUE - GIB) / 5) * 5 + GIB,
                 large);
