@@ -25,6 +25,7 @@ final class Overview {
                 new Ratio(
                         perSecond("linearizable gets per second, 1,000 in flight", "stores", "get@1000"), etcd, "etcd"),
                 new Ratio(atomic, etcd, "etcd"),
+                new Ratio(memory("resident memory of an empty member", "idle"), etcd, "etcd"),
                 new Ratio(memory("resident memory of a member after the puts", "put@1000"), etcd, "etcd"),
                 new Ratio(memory("resident memory of a member after the atomic writes", "txn@256"), etcd, "etcd"),
                 new Ratio(perSecond("puts per second, store larger than memory", "large", "put@1000"), etcd, "etcd"),

@@ -59,7 +59,12 @@ final class PageTables {
         return new PageTable(
                 "stores",
                 "600,000 keys of 256 bytes",
-                List.of(OURS, ETCD, Column.of("ZooKeeper", "zookeeper"), TO_ETCD),
+                List.of(
+                        OURS,
+                        ETCD,
+                        Column.of("ZooKeeper", "zookeeper"),
+                        TO_ETCD,
+                        Column.ratio("To ZooKeeper", "ours", "zookeeper")),
                 List.of(
                         Row.of("`put@1`, per second", "stores", PER_SECOND, "put@1"),
                         Row.of("`put@1000`, per second", "stores", PER_SECOND, "put@1000"),
