@@ -175,7 +175,7 @@ public final class SnapshotTaker implements AutoCloseable {
         }
         try {
             releaseRetainedLog();
-            archive.received().deleteUpTo(machine.getLastAppliedTermIndex().getIndex());
+            machine.keptTables().deleteUpTo(machine.getLastAppliedTermIndex().getIndex());
         } catch (IOException | RuntimeException | Error e) {
             LOG.warn("Files that are no longer needed could not be deleted; this will be retried: {}", e.toString());
         }

@@ -87,6 +87,18 @@ public final class KeptTables implements AutoCloseable {
         return search.isValid() && search.transferId.equals(transferId) ? search.tables : Set.of();
     }
 
+    /**
+     * Deletes the transfers that an applied entry has made obsolete, but not during a search. The leader may offer a
+     * snapshot that this member has just installed, and would send every table that the search could not link.
+     */
+    public void deleteUpTo(long appliedIndex) throws IOException {
+        received.deleteUpTo(appliedIndex, this::isSearching);
+    }
+
+    private synchronized boolean isSearching() {
+        return current != null && !current.result.isDone();
+    }
+
     @Override
     public void close() {
         thread.shutdownNow();

@@ -11,6 +11,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.FileChunkProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
@@ -61,11 +62,15 @@ public final class ReceivedSnapshots {
         return new IncomingSnapshot(directoryOf(piece), kept);
     }
 
-    /** Deletes the transfers of snapshots that end at or before an applied entry, which are never installed. */
-    public void deleteUpTo(long appliedIndex) throws IOException {
+    /**
+     * Deletes the transfers of snapshots that end at or before an applied entry, which are never installed.
+     *
+     * @param inUse is asked after a transfer has been found, so that it also protects one that was just created
+     */
+    void deleteUpTo(long appliedIndex, BooleanSupplier inUse) throws IOException {
         for (Path transfer : list(group.resolve(RECEIVED))) {
             long index = newestIn(transfer);
-            if (index >= 0 && index <= appliedIndex) {
+            if (index >= 0 && index <= appliedIndex && !inUse.getAsBoolean()) {
                 LOG.info("Deleting {}: this member no longer needs that snapshot.", transfer);
                 DurableFiles.deleteTree(transfer);
             }

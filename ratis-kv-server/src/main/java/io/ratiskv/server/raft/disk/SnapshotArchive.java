@@ -155,7 +155,7 @@ public final class SnapshotArchive implements StateMachineStorage {
         received().sync();
     }
 
-    public ReceivedSnapshots received() {
+    ReceivedSnapshots received() {
         return new ReceivedSnapshots(requireNonNull(home().getParent()));
     }
 

@@ -1,5 +1,6 @@
 package io.ratiskv.server.raft.disk;
 
+import static java.util.stream.Collectors.toMap;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -11,6 +12,8 @@ import java.time.Duration;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -85,6 +88,28 @@ class KeptTablesTest {
         assertThat(names(newer, find(newer))).containsExactly("1.sst");
         assertThat(directory(earlier, 200)).doesNotExist();
         assertThat(tables.takeFor(earlier.getTransferId())).isEmpty();
+    }
+
+    /** A member that was killed just after it had received a snapshot has applied it before the leader asks again. */
+    @Test
+    void the_deletion_of_obsolete_transfers_waits_for_a_running_search() throws Exception {
+        Map<String, String> files = IntStream.range(0, 20).boxed().collect(toMap(i -> i + ".sst", i -> "table " + i));
+        write(group.resolve("sm/snapshot.3_200"), files);
+        SnapshotManifest snapshot = snapshot(200, files);
+
+        KeptTablesResponse response = await().until(
+                        () -> {
+                            CompletableFuture<KeptTablesResponse> search = tables.find(snapshot);
+                            while (!search.isDone()) {
+                                tables.deleteUpTo(200);
+                            }
+                            return search.get();
+                        },
+                        found -> !found.getPending());
+
+        assertThat(names(snapshot, response)).hasSize(files.size());
+        tables.deleteUpTo(200);
+        assertThat(directory(response, 200)).doesNotExist();
     }
 
     @Test
