@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.ratiskv.client.fake.FakeMember.Action;
 import io.ratiskv.protocol.ErrorCode;
+import io.ratiskv.protocol.Operation;
 import io.ratiskv.protocol.Request.BodyCase;
 import java.io.IOException;
 import java.time.Duration;
@@ -217,6 +218,36 @@ class ConsumerTest extends QueueFixture {
             away.set(false);
             await().until(() -> store.consumers().size() == 1);
         }
+    }
+
+    @Test
+    void a_consumer_that_is_closed_while_its_credentials_are_refused_is_removed_later() {
+        AtomicBoolean refused = new AtomicBoolean(true);
+        one.script(request -> request.hasConsumer() && request.getConsumer().getPrefetch() == 0 && refused.get()
+                ? Action.error(ErrorCode.UNAUTHENTICATED)
+                : Action.SERVE);
+        queues.consume(Consume.from("audit"), (message, tx) -> {});
+        queues.consume(Consume.from("jobs"), (message, tx) -> {}).close();
+        assertThat(store.consumers()).hasSize(2);
+        refused.set(false);
+        await().until(() -> store.consumers().size() == 1);
+    }
+
+    @Test
+    void a_message_whose_settlement_is_refused_for_the_credentials_is_returned_afterwards() {
+        AtomicBoolean refuses = new AtomicBoolean(true);
+        send("a");
+        one.script(request ->
+                request.getTxn().getSuccessList().stream().anyMatch(Operation::hasSettle) && refuses.getAndSet(false)
+                        ? Action.error(ErrorCode.UNAUTHENTICATED)
+                        : Action.SERVE);
+        queues.consume(Consume.from("jobs"), (message, tx) -> {
+            if (message.failures() == 0) {
+                throw new IOException("fails once");
+            }
+        });
+        awaitEmpty();
+        assertThat(refuses).isFalse();
     }
 
     /** Serves the request once it is released, while later requests on the connection overtake it. */

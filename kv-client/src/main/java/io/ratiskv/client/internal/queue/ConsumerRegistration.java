@@ -48,7 +48,7 @@ final class ConsumerRegistration {
     }
 
     /**
-     * Removes the consumer, which releases its messages. A transient failure is retried for as long as the client is
+     * Removes the consumer, which releases its messages. A failure that may pass is retried for as long as the client is
      * open, because the messages would otherwise wait for a consumer that no longer exists. An id of 0 means that the
      * consumer is not registered, although its removal may still be in flight.
      *
@@ -67,7 +67,7 @@ final class ConsumerRegistration {
             if (failure instanceof OutcomeUnknownException unknown) {
                 cluster.abandon(unknown.id());
             }
-            if (failure instanceof KvException missed && OpenConsumer.isTransient(missed)) {
+            if (failure instanceof KvException missed && OpenConsumer.mustRepeat(missed)) {
                 cluster.after(OpenConsumer.pauseNanos(tries), () -> leave(leaving, tries + 1));
             }
             return true;

@@ -346,7 +346,7 @@ final class OpenConsumer {
                 // The retry has the same token, so it is idempotent.
                 cluster.abandon(unknown.id());
             }
-            if (failure instanceof KvException missed && isTransient(missed)) {
+            if (failure instanceof KvException missed && mustRepeat(missed)) {
                 cluster.after(pauseNanos(tries), () -> settle(settlement, tries + 1));
             } else {
                 forget(settlement.token());
@@ -683,6 +683,14 @@ final class OpenConsumer {
     /** Whether the same call may succeed later. */
     static boolean isTransient(KvException failure) {
         return failure.retryable() || failure.outcome() == Outcome.UNKNOWN || Refusals.isOfTokenSupplier(failure);
+    }
+
+    /**
+     * Whether a settlement or a removal is sent again, because the members would keep the messages for this consumer.
+     * They close it for a lost grant, but not while its certificate or password is being replaced.
+     */
+    static boolean mustRepeat(KvException failure) {
+        return isTransient(failure) || Refusals.isOfAccess(failure);
     }
 
     private long nextPauseNanos() {
