@@ -27,8 +27,11 @@ import org.junit.jupiter.api.Test;
 class ShortDiskIT {
     private static final int DISK_MIB = 128;
 
-    /** More tables than those at which RocksDB's defaults block flushes (19) and writes (36). */
-    private static final int SNAPSHOTS = 40;
+    /** Logged at 36 tables, where RocksDB's defaults block writes. They block flushes at 19. Each snapshot adds one. */
+    private static final String WARNING = "its compaction is far behind";
+
+    private static final int SNAPSHOTS_AFTER_WARNING = 4;
+    private static final int SNAPSHOTS_MAX = 80;
 
     @Test
     void a_leader_without_space_for_compactions_renews_leases_and_takes_snapshots() throws IOException {
@@ -59,13 +62,15 @@ class ShortDiskIT {
                             .filter(status -> status.getAlarmsCount() > 0)
                             .isPresent());
 
-            for (int i = 0; i < SNAPSHOTS; i++) {
+            // No fixed number will do: the tables are counted only every 100 ms, and very small compactions may run.
+            for (int i = 0, warned = 0; i < SNAPSHOTS_MAX && warned <= SNAPSHOTS_AFTER_WARNING; i++) {
                 client.leases().keepAlive(lease);
                 cluster.awaitServing(member, TIMEOUT);
                 member.takeSnapshot(TIMEOUT);
+                warned += member.process().log().contains(WARNING) ? 1 : 0;
             }
             assertThat(client.get("before")).isPresent();
-            assertThat(member.process().log()).contains("its compaction is far behind");
+            assertThat(member.process().log()).contains(WARNING);
 
             Files.delete(filler);
             client.put("after", "1");
