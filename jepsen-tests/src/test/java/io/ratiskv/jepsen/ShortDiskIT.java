@@ -25,7 +25,10 @@ import org.junit.jupiter.api.Test;
 /** Leaves the leader less free space than its reserve while a second member is down. Needs permission to mount. */
 @Tag("soak")
 class ShortDiskIT {
-    private static final int DISK_MIB = 128;
+    /** So large that the member reclaims no space before the disk shrinks. */
+    private static final int DISK_MIB = 512;
+
+    private static final int FREE_MIB = 12;
 
     /** Logged at 36 tables, where RocksDB's defaults block writes. They block flushes at 19. Each snapshot adds one. */
     private static final String WARNING = "its compaction is far behind";
@@ -56,13 +59,16 @@ class ShortDiskIT {
                 return cluster.awaitLeader(TIMEOUT).id().equals("n1");
             });
             cluster.member("n3").kill();
-            Path filler = disk.fillUpTo(12);
+            // In one step. While a disk fills gradually, the member moves the message to the last level, and can then
+            // merge the renewals with each other.
+            long freeMib = Files.getFileStore(disk.path()).getUsableSpace() >> 20;
+            disk.resize((int) (DISK_MIB - freeMib + FREE_MIB));
             await("the alarm")
                     .until(() -> member.status()
                             .filter(status -> status.getAlarmsCount() > 0)
                             .isPresent());
 
-            // No fixed number will do: the tables are counted only every 100 ms, and very small compactions may run.
+            // No fixed number will do, because the store counts its tables only every 100 ms.
             for (int i = 0, warned = 0; i < SNAPSHOTS_MAX && warned <= SNAPSHOTS_AFTER_WARNING; i++) {
                 client.leases().keepAlive(lease);
                 cluster.awaitServing(member, TIMEOUT);
@@ -72,7 +78,7 @@ class ShortDiskIT {
             assertThat(client.get("before")).isPresent();
             assertThat(member.process().log()).contains(WARNING);
 
-            Files.delete(filler);
+            disk.resize(DISK_MIB);
             client.put("after", "1");
             cluster.member("n3").start();
             cluster.awaitSameState(TIMEOUT);
