@@ -46,6 +46,9 @@ public final class ClusterSpec {
             "-XX:+UseSerialGC",
             // In short-lived processes, the optimizing compiler would only compete with the members for CPU.
             "-XX:TieredStopAtLevel=1",
+            // Compiled code would trigger a full collection, which stops a member with little CPU time for seconds. G1,
+            // which installed members use, does that work concurrently.
+            "-XX:SweeperThreshold=90",
             "-Xshare:auto",
             "-XX:-UsePerfData"));
     final Map<String, String> settings = new LinkedHashMap<>();
