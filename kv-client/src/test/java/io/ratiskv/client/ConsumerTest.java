@@ -8,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 import io.ratiskv.client.fake.FakeMember.Action;
 import io.ratiskv.protocol.ErrorCode;
 import io.ratiskv.protocol.Operation;
+import io.ratiskv.protocol.Request;
 import io.ratiskv.protocol.Request.BodyCase;
 import java.io.IOException;
 import java.time.Duration;
@@ -231,6 +232,27 @@ class ConsumerTest extends QueueFixture {
         assertThat(store.consumers()).hasSize(2);
         refused.set(false);
         await().until(() -> store.consumers().size() == 1);
+    }
+
+    @Test
+    void a_refused_removal_is_not_repeated_after_the_consumers_lease_has_ended() {
+        one.script(request -> request.hasConsumer() && request.getConsumer().getPrefetch() == 0
+                ? Action.error(ErrorCode.UNAUTHENTICATED)
+                : Action.SERVE);
+        queues.consume(Consume.from("jobs"), (message, tx) -> {}).close();
+        // These two share a new lease, so the repetitions of the second one's removal serve as a clock.
+        queues.consume(Consume.from("audit"), (message, tx) -> {});
+        queues.consume(Consume.from("audit"), (message, tx) -> {}).close();
+        await().until(() -> removals("audit") >= 6);
+        assertThat(removals("jobs")).isBetween(1L, 2L);
+    }
+
+    private long removals(String queue) {
+        return seen(BodyCase.CONSUMER).stream()
+                .map(Request::getConsumer)
+                .filter(consumer ->
+                        consumer.getPrefetch() == 0 && consumer.getQueue().equals(queue))
+                .count();
     }
 
     @Test

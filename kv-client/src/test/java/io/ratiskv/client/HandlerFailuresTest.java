@@ -3,6 +3,8 @@ package io.ratiskv.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ratiskv.client.fake.FakeMember.Action;
+import io.ratiskv.protocol.ErrorCode;
 import io.ratiskv.protocol.SettleRequest;
 import io.ratiskv.protocol.SettleRequest.Kind;
 import java.io.IOException;
@@ -11,11 +13,15 @@ import java.lang.reflect.InvocationTargetException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * The outcome of a message whose handler throws or whose commit is rejected. The members ignore delays, as in log
@@ -53,6 +59,45 @@ class HandlerFailuresTest extends QueueFixture {
         eventually().until(() -> store.messages("parked.dead"), List::isEmpty);
         assertThat(settlements(Kind.DEAD)).isEmpty();
         assertThat(settlements(Kind.RETRY)).hasSize(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void refused_credentials_are_not_blamed_on_the_messages(boolean deadLetters) {
+        Set<Long> refused = ConcurrentHashMap.newKeySet();
+        List<Integer> failures = new CopyOnWriteArrayList<>();
+        send("a", "b", "c");
+        // The refusal lasts until the consumer has tried to return each message.
+        one.script(request -> {
+            if (refused.size() == 3 || !(request.hasCommit() || request.hasTxn())) {
+                return Action.SERVE;
+            }
+            request.getTxn()
+                    .getSuccessList()
+                    .forEach(operation -> refused.add(operation.getSettle().getToken()));
+            return Action.error(ErrorCode.UNAUTHENTICATED);
+        });
+        Consume jobs = Consume.from("jobs").prefetch(3);
+        queues.consume(deadLetters ? jobs.noRetryOn(RuntimeException.class) : jobs, (message, tx) -> {
+            failures.add(message.failures());
+            tx.put("effect/" + message.bodyText(), "1");
+        });
+        awaitEmpty();
+        assertThat(List.of("a", "b", "c"))
+                .allSatisfy(body -> assertThat(value("effect/" + body)).isPresent());
+        assertThat(failures).hasSizeGreaterThanOrEqualTo(6).containsOnly(0);
+    }
+
+    @Test
+    void a_write_that_the_user_may_not_make_counts_as_a_failure() {
+        AtomicBoolean denies = new AtomicBoolean(true);
+        send("a");
+        one.script(request -> request.hasCommit() && denies.getAndSet(false)
+                ? Action.error(ErrorCode.PERMISSION_DENIED)
+                : Action.SERVE);
+        queues.consume(Consume.from("jobs"), (message, tx) -> tx.put("failures", "" + message.failures()));
+        awaitEmpty();
+        assertThat(value("failures")).contains("1");
     }
 
     @Test

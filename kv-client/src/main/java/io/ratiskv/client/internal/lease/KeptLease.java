@@ -256,7 +256,7 @@ public final class KeptLease implements Lease {
     }
 
     /** Returns whether the lease is known to be lost or closed. */
-    boolean isOver() {
+    public boolean isOver() {
         return Locks.get(lock, term::isOver);
     }
 

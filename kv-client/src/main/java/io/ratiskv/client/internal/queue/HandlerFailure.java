@@ -3,6 +3,7 @@ package io.ratiskv.client.internal.queue;
 import io.ratiskv.client.KvException;
 import io.ratiskv.client.ProtocolMismatchException;
 import io.ratiskv.client.internal.support.ApplicationCode;
+import io.ratiskv.client.internal.support.Refusals;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.UndeclaredThrowableException;
 import java.util.ArrayList;
@@ -56,6 +57,10 @@ final class HandlerFailure {
     Optional<KvException> transientError() {
         return find(KvException.class)
                 .filter(error -> OpenConsumer.isTransient(error) || error instanceof ProtocolMismatchException);
+    }
+
+    boolean isOfAccess() {
+        return chain.stream().anyMatch(Refusals::isOfAccess);
     }
 
     /** The exception and those of its causes that add information. */

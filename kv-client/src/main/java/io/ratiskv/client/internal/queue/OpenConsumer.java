@@ -326,6 +326,11 @@ final class OpenConsumer {
 
     /** Settles a message, and retries that for as long as this consumer holds it. */
     void settle(Settlement settlement) {
+        settle(settlement, settlement);
+    }
+
+    /** @param afterRefusal replaces the settlement once the members have refused the client's credentials for it */
+    void settle(Settlement settlement, Settlement afterRefusal) {
         noteReturn(settlement);
         lock.lock();
         try {
@@ -334,10 +339,10 @@ final class OpenConsumer {
         } finally {
             lock.unlock();
         }
-        settle(settlement, 0);
+        send(settlement, afterRefusal, 0);
     }
 
-    private void settle(Settlement settlement, int tries) {
+    private void send(Settlement settlement, Settlement afterRefusal, int tries) {
         if (!holds(settlement.token())) {
             return;
         }
@@ -346,8 +351,11 @@ final class OpenConsumer {
                 // The retry has the same token, so it is idempotent.
                 cluster.abandon(unknown.id());
             }
-            if (failure instanceof KvException missed && mustRepeat(missed)) {
-                cluster.after(pauseNanos(tries), () -> settle(settlement, tries + 1));
+            if (failure instanceof KvException missed && isTransient(missed)) {
+                cluster.after(pauseNanos(tries), () -> send(settlement, afterRefusal, tries + 1));
+            } else if (Refusals.isOfAccess(failure)) {
+                // Members close a consumer for a lost grant, but not while its credentials are being replaced.
+                cluster.after(pauseNanos(tries), () -> send(afterRefusal, afterRefusal, tries + 1));
             } else {
                 forget(settlement.token());
             }
@@ -372,7 +380,7 @@ final class OpenConsumer {
                 step = this::register;
             } else if (suspended && registered != 0) {
                 List<ReceivedMessage> unstarted = held.settleUnstarted();
-                step = () -> unstarted.forEach(message -> settle(Settlement.release(message), 0));
+                step = () -> unstarted.stream().map(Settlement::release).forEach(release -> send(release, release, 0));
             } else {
                 return;
             }
@@ -393,7 +401,7 @@ final class OpenConsumer {
      */
     private Runnable unregister() {
         Call<Taken> unwanted = asking;
-        changes.leave(id, consume.queue());
+        changes.leave(id, consume.queue(), lease);
         unregistered = true;
         turn++;
         asking = null;
@@ -455,6 +463,7 @@ final class OpenConsumer {
     private CompletableFuture<Boolean> end(KvException reason) {
         Call<Taken> unwanted;
         long last;
+        KeptLease on;
         lock.lock();
         try {
             if (end != null) {
@@ -464,6 +473,7 @@ final class OpenConsumer {
             turn++;
             unwanted = asking;
             last = id;
+            on = lease;
             held.clear();
         } finally {
             lock.unlock();
@@ -473,7 +483,7 @@ final class OpenConsumer {
             unwanted.giveUp();
         }
         owner.ready();
-        return changes.leave(last, consume.queue()).handle((left, failure) -> {
+        return changes.leave(last, consume.queue(), on).handle((left, failure) -> {
             // Not earlier: when a lease ends, members treat its consumers as crashed and their running messages as
             // failed.
             leases.leave(this);
@@ -500,7 +510,7 @@ final class OpenConsumer {
         revoked.forEach(owner::revoked);
         // Leases report their end on a thread that must not call the client.
         cluster.after(0, () -> {
-            changes.leave(before, consume.queue());
+            changes.leave(before, consume.queue(), lost);
             register();
         });
     }
@@ -683,14 +693,6 @@ final class OpenConsumer {
     /** Whether the same call may succeed later. */
     static boolean isTransient(KvException failure) {
         return failure.retryable() || failure.outcome() == Outcome.UNKNOWN || Refusals.isOfTokenSupplier(failure);
-    }
-
-    /**
-     * Whether a settlement or a removal is sent again, because the members would keep the messages for this consumer.
-     * They close it for a lost grant, but not while its certificate or password is being replaced.
-     */
-    static boolean mustRepeat(KvException failure) {
-        return isTransient(failure) || Refusals.isOfAccess(failure);
     }
 
     private long nextPauseNanos() {
